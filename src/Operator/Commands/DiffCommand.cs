@@ -1,5 +1,4 @@
 using System.CommandLine;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -9,8 +8,6 @@ internal static class DiffCommand
 {
     public static Command Create(ModuleFactory modules)
     {
-        var options = new PlanningOptions(modules);
-        var output = new OutputOption("markdown", "json-list");
         var command = new OperatorCommand(
             "diff",
             """
@@ -24,13 +21,11 @@ internal static class DiffCommand
             OperatorCommand.Exit(ExitCode.Changes, "differences were found"),
             OperatorCommand.Exit(ExitCode.Progressing, "the latest commit is still being applied"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
-        )
-        {
-            output,
-        };
-        ColorOption.AddTo(command);
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var output = command.AddOutput("markdown", "json-list");
+        command.AddColor();
+        var options = new PlanningOptions(command, modules);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
                 var result = new CommandResult { IsDiff = true };
@@ -38,6 +33,5 @@ internal static class DiffCommand
                 return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
             }
         );
-        return command;
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.CommandLine;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
@@ -9,20 +8,13 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Implements <c>explain</c>, which shows why a cluster is in its current state.</summary>
-internal static class ExplainCommand
+/// <param name="named">The name of the cluster as the user specified it.</param>
+internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal terminal)
 {
+    private ImmutableArray<Finding> _findings = [];
+
     public static Command Create(ModuleFactory modules)
     {
-        var options = new PlanningOptions(modules);
-        var cluster = new Argument<string>("cluster") { Description = ClusterArgument.Syntax };
-        var path = new Argument<string?>("path")
-        {
-            Description = "Folder or file with the manifests to explain offline",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var output = new OutputOption();
-        var render = new RenderOption();
-        var explained = modules();
         var command = new OperatorCommand(
             "explain",
             """
@@ -38,73 +30,47 @@ internal static class ExplainCommand
             """,
             OperatorCommand.Exit(ExitCode.Success, "the explanation was printed"),
             OperatorCommand.Exit(ExitCode.Blocked, "the manifests do not produce a valid configuration")
-        )
-        {
-            cluster,
-            path,
-            output,
-            render,
-        };
-        ColorOption.AddTo(command);
-        options.AddTo(command);
-        foreach (var option in explained.SelectMany(module => module.Explainer?.Options ?? []))
-        {
-            command.Options.Add(option);
-        }
-
-        command.SetAction(
+        );
+        var explained = modules();
+        var cluster = command.AddArgument<string>(ClusterArgument.Name, ClusterArgument.Syntax);
+        var path = command.AddArgument<string?>("path", "Folder or file with the manifests to explain offline", isOptional: true);
+        var output = command.AddOutput();
+        var render = command.AddOption(new RenderOption());
+        command.AddColor();
+        var options = new PlanningOptions(command, modules);
+        explained.SelectMany(module => module.Explainer?.Options ?? []).ToList().ForEach(command.Options.Add);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
                 var named = parsed.GetRequiredValue(cluster);
-                var colors = output.IsJson(parsed) ? TerminalColors.Disabled : terminal.Colors;
-                var findings = new List<Finding>();
-                string text;
-                var isUsable = true;
-                try
+                var isJson = parsed.GetValue(output) == "json";
+                var run = new ExplainCommand(named, parsed, terminal);
+                var (text, isUsable) = parsed.GetValue(path) is { } folder
+                    ? await run.ExplainManifestAsync(explained, new(folder, explained, render.Read(parsed)), cancellationToken)
+                    : (await run.ExplainClusterAsync(options, isJson ? TerminalColors.Disabled : terminal.Colors, cancellationToken), true);
+                if (isJson)
                 {
-                    if (parsed.GetValue(path) is { } folder)
-                    {
-                        var local = new LocalFolder(folder, explained, render.Read(parsed));
-                        (text, isUsable) = await ExplainManifestAsync(explained, named, local, findings, parsed, cancellationToken);
-                    }
-                    else
-                    {
-                        text = await ExplainClusterAsync(options, named, findings, colors, parsed, cancellationToken);
-                    }
-                }
-                finally
-                {
-                    // An invalid manifest may be the reason why the cluster was not found.
-                    terminal.Warn(findings.Select(finding => finding.ToString()));
-                }
-
-                if (output.IsJson(parsed))
-                {
-                    terminal.PrintJson(ResultJson.Write(findings, ("cluster", named), ("explanation", text.TrimEnd('\n'))));
+                    terminal.PrintJson(ResultJson.Write(run._findings, ("cluster", named), ("explanation", text.TrimEnd('\n'))));
                 }
                 else
                 {
                     terminal.PrintText(text);
                 }
 
-                return ExitCodes.From(isUsable ? Verdict.Done : Verdict.Blocked);
+                return isUsable ? Verdict.Done : Verdict.Blocked;
             }
         );
-        return command;
     }
 
-    private static async Task<(string Text, bool IsUsable)> ExplainManifestAsync(
+    private async Task<(string Text, bool IsUsable)> ExplainManifestAsync(
         ImmutableArray<IDomainModule> modules,
-        string named,
         LocalFolder folder,
-        List<Finding> findings,
-        ParseResult parsed,
         CancellationToken cancellationToken
     )
     {
         var state = folder.Read().Interpret(new(modules.SelectMany(module => module.Kinds)));
-        findings.AddRange(state.Findings);
-        if (state.Documents.FirstOrDefault(document => IsNamed(document.Key, named)) is not { } found)
+        Report(state.Findings);
+        if (state.Documents.FirstOrDefault(document => IsNamed(document.Key)) is not { } found)
         {
             var there = string.Join(", ", state.Documents.Select(document => document.Key));
             var hint = there.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {there}";
@@ -125,18 +91,10 @@ internal static class ExplainCommand
     /// Queries the running operator for an explanation of the cluster's state. If the operator has no explanation and a configuration file
     /// specifies where to find the manifests, observes the cluster directly.
     /// </summary>
-    private static async Task<string> ExplainClusterAsync(
-        PlanningOptions options,
-        string named,
-        List<Finding> findings,
-        TerminalColors colors,
-        ParseResult parsed,
-        CancellationToken cancellationToken
-    )
+    private async Task<string> ExplainClusterAsync(PlanningOptions options, TerminalColors colors, CancellationToken cancellationToken)
     {
         var selection = ClusterSelection.Parse(named, @namespace: null);
         var cluster = selection.Cluster!.Value;
-        var terminal = new Terminal(parsed.InvocationConfiguration);
         using var running = (await options.FindAsync(parsed, [cluster], cancellationToken))[0].Operator;
         try
         {
@@ -154,12 +112,19 @@ internal static class ExplainCommand
         var configuration = await options.ReadAsync(parsed, running, cancellationToken);
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
         var read = await session.ReadRepositoriesAsync(cancellationToken);
-        findings.AddRange(read.Findings);
+        Report(read.Findings);
         return read.Documents.FirstOrDefault(found => found.Cluster == cluster) is var (document, source)
             ? await session.Domains[cluster.Domain].ExplainAsync(document, source, cancellationToken)
             : throw new CommandException(
                 $"Cannot find a manifest for {named} in the configured repositories. Use a name such as etcd/orders"
             );
+    }
+
+    /// <summary>Prints the findings immediately, because an invalid manifest may be the reason why the cluster is not found.</summary>
+    private void Report(ImmutableArray<Finding> findings)
+    {
+        _findings = findings;
+        terminal.Warn(findings.Select(finding => finding.ToString()));
     }
 
     /// <summary>
@@ -172,6 +137,5 @@ internal static class ExplainCommand
         return string.Join('\n', explanation.Split('\n').Where(line => !shown.Contains(line.TrimStart().TrimEnd('.'))));
     }
 
-    private static bool IsNamed(ClusterKey key, string named) =>
-        named == $"{key.Domain}/{key.Name}" || named == $"{key.Domain}/{key.Namespace}/{key.Name}";
+    private bool IsNamed(ClusterKey key) => named == $"{key.Domain}/{key.Name}" || named == $"{key.Domain}/{key.Namespace}/{key.Name}";
 }

@@ -14,44 +14,30 @@ internal static partial class InitCommand
 {
     public static Command Create(ModuleFactory modules)
     {
-        var templates = Templates(modules);
-        var cluster = new Argument<string>("cluster")
-        {
-            Description = "Name of the new cluster, as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders",
-        };
         var command = new OperatorCommand(
             "init",
             """
             Print starter manifests, with comments, for a new cluster. The output is ready to commit to Git.
             """,
             OperatorCommand.Exit(ExitCode.Success, "the manifests were printed")
-        )
-        {
-            cluster,
-        };
-        command.SetAction(
-            async (parsed, cancellationToken) =>
-            {
-                var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
-                var template = Find(templates, key.Domain);
-                var text = Regex.Replace(
-                    template.Text(),
-                    $@"\b{Regex.Escape(template.Name)}\b",
-                    key.Name.Replace("$", "$$", StringComparison.Ordinal)
-                );
-                text = Namespace().Replace(text, $"namespace: {key.Namespace}");
-                ThrowIfRefused(text, modules());
-                await parsed.InvocationConfiguration.Output.WriteAsync(text.AsMemory(), cancellationToken);
-                return ExitCode.Success;
-            }
         );
-        return command;
+        var cluster = command.AddArgument<string>(
+            "cluster",
+            "Name of the new cluster, as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders"
+        );
+        return command.WithOutput(parsed =>
+        {
+            var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
+            var template = Find(Templates(modules), key.Domain);
+            var text = Regex.Replace(template.Text(), $@"\b{Regex.Escape(template.Name)}\b", _ => key.Name);
+            text = Namespace().Replace(text, $"namespace: {key.Namespace}");
+            ThrowIfRefused(text, modules());
+            return text;
+        });
     }
 
     public static Command CreateSchema(ModuleFactory modules)
     {
-        var templates = Templates(modules);
-        var kind = new Argument<string>("kind") { Description = $"Kind of cluster, such as {templates[0].Domain}" };
         var command = new OperatorCommand(
             "schema",
             """
@@ -61,25 +47,18 @@ internal static partial class InitCommand
             `# yaml-language-server: $schema=FILE`
             """,
             OperatorCommand.Exit(ExitCode.Success, "the schema was printed")
-        )
-        {
-            kind,
-        };
-        command.SetAction(
-            async (parsed, cancellationToken) =>
-            {
-                var named = parsed.GetRequiredValue(kind);
-                var schema =
-                    Find(templates, named).Schema?.Invoke()
-                    ?? throw new CommandException(
-                        $"No schema is available for {named}, because these manifests use another operator's format. Download the schema "
-                            + "from that operator's project, or check the manifests with gitops-operator validate"
-                    );
-                await parsed.InvocationConfiguration.Output.WriteAsync(schema.AsMemory(), cancellationToken);
-                return ExitCode.Success;
-            }
         );
-        return command;
+        var templates = Templates(modules);
+        var kind = command.AddArgument<string>("kind", $"Kind of cluster, such as {templates[0].Domain}");
+        return command.WithOutput(parsed =>
+        {
+            var named = parsed.GetRequiredValue(kind);
+            return Find(templates, named).Schema?.Invoke()
+                ?? throw new CommandException(
+                    $"No schema is available for {named}, because these manifests use another operator's format. Download the schema "
+                        + "from that operator's project, or check the manifests with gitops-operator validate"
+                );
+        });
     }
 
     /// <exception cref="CommandException">The cluster's name or namespace is invalid.</exception>

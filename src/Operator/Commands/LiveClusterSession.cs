@@ -7,7 +7,6 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
-using k8s.Autorest;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -46,7 +45,10 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     )
     {
         using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
-        configuration.SecretsDenied = await FindDeniedSecretsAsync(new(client, account: null), configuration, cancellationToken);
+        configuration.SecretsDenied = await new AccessReviews(client, account: null).FindDeniedSecretsAsync(
+            configuration.Namespaces,
+            cancellationToken
+        );
         var look = new LiveClusterSession(configuration);
         try
         {
@@ -86,30 +88,5 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         await _services.DisposeAsync();
         _loggers.Dispose();
         _scratch.Dispose();
-    }
-
-    /// <returns>
-    /// The reason why the user is not allowed to list Secrets. Null if the user can list Secrets in all watched namespaces, or if the API
-    /// server rejects the access review.
-    /// </returns>
-    private static async Task<string?> FindDeniedSecretsAsync(
-        AccessReviews reviews,
-        OperatorConfiguration configuration,
-        CancellationToken cancellationToken
-    )
-    {
-        var list = new RbacPermission("", "secrets", "list", Name: null);
-        var needed = configuration.Namespaces.DefaultIfEmpty().Select(name => list with { Namespace = name });
-        try
-        {
-            return await reviews.FindDeniedAsync(needed, cancellationToken) is [var denied, ..]
-                ? $"the current user cannot list Secrets in {(denied.Namespace is { } name ? $"namespace {name}" : "all namespaces")}. "
-                    + "Grant the permissions listed in deploy/plan/secrets.yaml, or run the command inside the Kubernetes cluster"
-                : null;
-        }
-        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
-        {
-            return null;
-        }
     }
 }

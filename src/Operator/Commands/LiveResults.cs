@@ -123,7 +123,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
         var drifts = await domain.DriftsAsync(document, source, cancellationToken);
         var isApplied = IsApplied(plan, domain.IsChange(document), hasDrift: drifts.Any(DriftFiles.IsOpen));
-        result.Add(CommandRoutes.DriftOf(document.Key, drifts, isApplied));
+        result.Add(document.Key, CommandRoutes.DriftOf(document.Key, drifts, isApplied));
         result.Problems.AddRange(plan.LeftOut.Select(Problem.Skipped));
         if (!isApplied && !document.IsSwitchedOff && plan.Verdict != PlanVerdict.Suspended)
         {
@@ -136,18 +136,11 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     /// Labels the plan with the path of the local manifest file. The local path is used even if an identical manifest is already committed
     /// and applied. The plan already contains the source's note.
     /// </summary>
-    private static PlanView WithLocalPath(PlanView plan, ClusterDocument document, DocumentSource source) =>
-        PlanView.Create(
-            plan.Forecast with
-            {
-                Source = $"{document.Entry.Path}:{document.Entry.Line}",
-                Commit = source.Commit,
-            },
-            source with
-            {
-                Note = null,
-            }
-        );
+    private static PlanView WithLocalPath(PlanView plan, ClusterDocument document, DocumentSource source)
+    {
+        var local = plan.Forecast with { Source = $"{document.Entry.Path}:{document.Entry.Line}", Commit = source.Commit };
+        return PlanView.Create(local, source with { Note = null });
+    }
 
     /// <summary>
     /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,

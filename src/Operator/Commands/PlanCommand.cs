@@ -1,5 +1,4 @@
 using System.CommandLine;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -17,31 +16,6 @@ internal static class PlanCommand
 
     public static Command Create(ModuleFactory modules)
     {
-        var options = new PlanningOptions(modules);
-        var path = new Argument<string?>("path")
-        {
-            Description = "Folder of manifests to plan. Defaults to the repositories set in the configuration file or the running operator",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var output = new OutputOption("markdown", "json-list");
-        var revision = new Option<string?>("--revision")
-        {
-            Description = "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment",
-        };
-        var repository = new Option<string?>("--repository") { Description = "Repository that --revision refers to" };
-        var documentsOnly = new Option<bool>("--documents-only")
-        {
-            Description = "Validate the manifests and show the changed fields without reading the live state. Requires --revision",
-        };
-        var whatIf = new Option<string?>("--what-if")
-        {
-            Description =
-                "Simulate the loss of each member (including its data), node or zone, and show the resulting plans. Clusters that "
-                + "do not support this simulation are skipped",
-        };
-        whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
-        var verbose = new Option<bool>("--verbose") { Description = "Include the details of the fault analysis in the text output" };
-        var render = new RenderOption();
         var command = new OperatorCommand(
             "plan",
             """
@@ -62,39 +36,43 @@ internal static class PlanCommand
             OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or an approval is missing"),
             OperatorCommand.Exit(ExitCode.Unmanaged, "a cluster is no longer managed")
-        )
-        {
-            path,
-            output,
-            revision,
-            repository,
-            documentsOnly,
-            whatIf,
-            verbose,
-            render,
-        };
-        command.Validators.Add(parsed =>
-        {
-            if (parsed.GetValue(revision) is null && (parsed.GetValue(repository) is not null || parsed.GetValue(documentsOnly)))
-            {
-                parsed.AddError("--repository and --documents-only require --revision");
-            }
-            else if (parsed.GetValue(revision) is not null && parsed.GetValue(path) is not null)
-            {
-                parsed.AddError("specify either a folder or --revision, but not both");
-            }
-            else if (parsed.GetValue(revision) is not null && parsed.GetValue(whatIf) is not null)
-            {
-                parsed.AddError("cannot combine --what-if with --revision. Use --what-if with the current commit or a folder");
-            }
-            else if (parsed.GetValue(render) is not null && parsed.GetValue(path) is null)
-            {
-                parsed.AddError("--render requires a folder");
-            }
-        });
-        ColorOption.AddTo(command);
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var path = command.AddArgument<string?>(
+            "path",
+            "Folder of manifests to plan. Defaults to the repositories set in the configuration file or the running operator",
+            isOptional: true
+        );
+        var output = command.AddOutput("markdown", "json-list");
+        var revision = command.AddOption<string?>(
+            "--revision",
+            "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment"
+        );
+        var repository = command.AddOption<string?>("--repository", "Repository that --revision refers to");
+        var documentsOnly = command.AddOption<bool>(
+            "--documents-only",
+            "Validate the manifests and show the changed fields without reading the live state. Requires --revision"
+        );
+        var whatIf = command.AddOption<string?>(
+            "--what-if",
+            "Simulate the loss of each member (including its data), node or zone, and show the resulting plans. Clusters that "
+                + "do not support this simulation are skipped"
+        );
+        whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
+        var verbose = command.AddOption<bool>("--verbose", "Include the details of the fault analysis in the text output");
+        var render = command.AddOption(new RenderOption());
+        command.AddColor();
+        var options = new PlanningOptions(command, modules);
+        command.Reject(
+            has => !has(revision) && (has(repository) || has(documentsOnly)),
+            "--repository and --documents-only require --revision"
+        );
+        command.Reject(has => has(revision) && has(path), "specify either a folder or --revision, but not both");
+        command.Reject(
+            has => has(revision) && has(whatIf),
+            "cannot combine --what-if with --revision. Use --what-if with the current commit or a folder"
+        );
+        command.Reject(has => has(render) && !has(path), "--render requires a folder");
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
                 var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
@@ -106,20 +84,13 @@ internal static class PlanCommand
                     var settings = isLive
                         ? await options.ReadAsync(parsed, running, cancellationToken)
                         : options.ReadWithoutOperator(parsed);
-                    await RevisionPlan.AddAsync(
-                        settings,
-                        proposed,
-                        parsed.GetValue(repository),
-                        !isLive,
-                        result,
-                        terminal,
-                        cancellationToken
-                    );
+                    var plan = new RevisionPlan(settings, parsed.GetValue(repository), result);
+                    await plan.AddAsync(proposed, isLive, terminal, cancellationToken);
                 }
                 else if (parsed.GetValue(path) is { } folder)
                 {
                     var local = new LocalFolder(folder, modules(), render.Read(parsed));
-                    await new FolderPlan(local, result, loss).AddAsync(options, parsed, cancellationToken);
+                    await new FolderPlan(local, result, loss, terminal).AddAsync(options, parsed, cancellationToken);
                 }
                 else
                 {
@@ -129,6 +100,5 @@ internal static class PlanCommand
                 return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
             }
         );
-        return command;
     }
 }

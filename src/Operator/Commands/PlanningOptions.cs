@@ -14,16 +14,10 @@ namespace GitOpsOperator.Operator.Commands;
 /// configuration file take precedence, and the running operator supplies the rest. If the operator does not respond, the command assumes
 /// values for the missing settings and prints the assumed values.
 /// </summary>
-internal sealed class PlanningOptions(ModuleFactory modules)
+internal sealed class PlanningOptions(Command command, ModuleFactory modules)
 {
-    private readonly ConfigurationOptions _configuration = new(modules);
-    private readonly OperatorOptions _operator = new();
-
-    public void AddTo(Command command)
-    {
-        _configuration.AddTo(command);
-        _operator.AddIdentityFlagsTo(command);
-    }
+    private readonly ConfigurationOptions _configuration = new(command, modules);
+    private readonly OperatorOptions _operator = new(command);
 
     /// <summary>Returns whether a configuration file is specified or exists at the operator's default path.</summary>
     public bool HasFile(ParseResult parsed) => _configuration.IsThere(parsed);
@@ -40,15 +34,13 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     {
         if (!HasFile(parsed))
         {
-            return new(_operator.Find(parsed, id));
+            return _operator.Find(parsed, id);
         }
 
         var configuration = _configuration.ReadOver(parsed, "", [], isWhole: false);
-        return new(
-            _operator.IsNamed(parsed)
-                ? _operator.Find(parsed, id, configuration.Kubeconfig)
-                : OperatorClient.FromConfiguration(configuration)
-        );
+        return _operator.IsNamed(parsed)
+            ? _operator.Find(parsed, id, configuration.Kubeconfig)
+            : new(OperatorClient.FromConfiguration(configuration));
     }
 
     /// <summary>
@@ -67,17 +59,13 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         }
 
         using var usual = _operator.Find(parsed);
-        await ApiServerProbe.QueryAsync(usual.Client, TimeProvider.System, cancellationToken);
-        var owners = await ObjectOwners.FindAsync(usual.Client, OperatorOptions.Namespace, clusters, cancellationToken);
+        await ApiServerProbe.QueryAsync(usual.Named.Client, TimeProvider.System, cancellationToken);
+        var owners = await ObjectOwners.FindAsync(usual.Named.Client, OperatorOptions.Namespace, clusters, cancellationToken);
         var groups = clusters.GroupBy(cluster => owners.GetValueOrDefault(cluster)).ToList();
-        if (groups.Count(group => group.Key is not null) == 1)
-        {
-            // If all existing clusters belong to one operator, assign the new clusters to that operator too.
-            return [(Find(parsed, owners.Values.First()), clusters.ToHashSet())];
-        }
 
-        return groups.Count == 0
-            ? [(Find(parsed), clusters.ToHashSet())]
+        // If all existing clusters belong to one operator, assign the new clusters to that operator too.
+        return groups.Count(group => group.Key is not null) <= 1
+            ? [(Find(parsed, owners.Values.FirstOrDefault()), clusters.ToHashSet())]
             : [.. groups.Select(group => (Find(parsed, group.Key), (IReadOnlySet<ClusterKey>)group.ToHashSet()))];
     }
 

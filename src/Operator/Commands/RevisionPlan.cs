@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
@@ -22,56 +23,48 @@ namespace GitOpsOperator.Operator.Commands;
 /// Implements <c>plan --revision</c>, which shows the effect of merging a branch. The output matches the operator's comment on a pull
 /// request.
 /// </summary>
-internal static class RevisionPlan
+/// <param name="repository">The value of <c>--repository</c>.</param>
+internal sealed class RevisionPlan(OperatorConfiguration configuration, string? repository, CommandResult result)
 {
-    public static async Task AddAsync(
-        OperatorConfiguration configuration,
-        string revision,
-        string? repository,
-        bool documentsOnly,
-        CommandResult result,
-        Terminal terminal,
-        CancellationToken cancellationToken
-    )
+    /// <summary>The rollout derives failures and skipped resources from cluster reports, which only the running operator has.</summary>
+    private const string UnknownHolds =
+        "whether a cluster in an earlier wave holds the rollout. The operator's comment on the pull request includes this check";
+
+    private readonly RepositoryConfiguration _chosen = Choose(configuration, repository);
+
+    /// <param name="isLive">False to validate the manifests without reading the live state.</param>
+    public async Task AddAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
     {
         using var scratch = new ScratchFolder();
-        using var loggers = OperatorLogging.Create(LogLevel.Warning);
-        var chosen = Choose(configuration, repository);
-        using var network = new GitNetwork(TimeProvider.System);
         var time = TimeProvider.System;
-        using var mirror = configuration.OpenMirror(chosen, Path.Combine(scratch.Path, "proposal"), chosen.OpenRemote(time), network, time);
-        var head = await FetchAsync(mirror, revision, cancellationToken);
-        if (documentsOnly)
+        using var network = new GitNetwork(time);
+        using var mirror = configuration.OpenMirror(_chosen, scratch.Mirror, _chosen.OpenRemote(time), network, time);
+        if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
         {
-            await ReviewAsync(new NoClusters(), rollout: null, "--documents-only was specified");
-            return;
+            throw new IOException(failed.Error.Message);
         }
 
-        await using var look = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
-        var supervisor = look.Services.GetRequiredService<ClusterSupervisor>();
-        var reader = new DocumentReader(configuration.KindsOf(chosen), policy: configuration.PolicyOf(chosen));
-        var rendering = new RenderChoice(chosen.Name, mirror, reader, supervisor, look.Services.GetRequiredService<RepositoryRecords>());
-        await rendering.DecideAsync(mirror.Revision!, cancellationToken);
-        var live = new LiveClusters(look.Domains.Values, supervisor, look.Services.GetRequiredService<OperatorState>(), chosen.Name);
-        var stored = look.Services.GetRequiredKeyedService<RepositoryRollout>(chosen.Name);
-        await ReviewAsync(live, new(stored.CreateInputAsync, supervisor.IsChange), withoutLiveState: null);
+        var (head, error) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
+        var proposed = head ?? throw new IOException(error!.Message);
+        await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
+        var (clusters, rollout) = session is null ? (new NoClusters(), null) : await ObserveAsync(session, mirror, cancellationToken);
 
-        async Task ReviewAsync(ILiveClusters clusters, LiveRollout? rollout, string? withoutLiveState)
-        {
-            var proposals = new Proposals(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen));
-            var proposal = proposals.Compare(mirror.Revision!, head);
-            var reviewer = new Reviewer(
-                chosen.Url,
-                chosen.Mode,
-                new(chosen.Windows, TimeProvider.System),
-                new(configuration.Limits.ClustersChangedAtOnce),
-                new(chosen.InWaves, proposals.FindAt, rollout),
-                clusters,
-                loggers.CreateLogger<Reviewer>()
-            );
-            result.Add(await reviewer.ReviewAsync(proposal, withoutLiveState, cancellationToken));
-            result.Findings.AddRange(FindIgnored(mirror, proposal, configuration));
-        }
+        using var loggers = OperatorLogging.Create(LogLevel.Warning);
+        var proposals = new Proposals(mirror, configuration.KindsOf(_chosen), configuration.PolicyOf(_chosen));
+        var proposal = proposals.Compare(mirror.Revision!, proposed);
+        var reviewer = new Reviewer(
+            _chosen.Url,
+            _chosen.Mode,
+            new(_chosen.Windows, TimeProvider.System),
+            new(configuration.Limits.ClustersChangedAtOnce),
+            new(_chosen.InWaves, proposals.FindAt, rollout),
+            clusters,
+            loggers.CreateLogger<Reviewer>()
+        );
+        var review = await reviewer.ReviewAsync(proposal, isLive ? null : "--documents-only was specified", cancellationToken);
+        var hasWaves = isLive && !_chosen.InWaves.IsEmpty && !review.Clusters.IsEmpty;
+        result.Add(hasWaves ? review with { NotChecked = review.NotChecked.Add(UnknownHolds) } : review);
+        result.Findings.AddRange(FindIgnored(mirror, proposal));
     }
 
     /// <summary>Returns the repository that <c>--repository</c> names. Without that flag, returns the only configured repository.</summary>
@@ -89,22 +82,26 @@ internal static class RevisionPlan
                 ]),
         };
 
-    /// <summary>Fetches the tracked branch and the proposed revision, and returns the proposed commit.</summary>
-    private static async Task<string> FetchAsync(GitMirror mirror, string revision, CancellationToken cancellationToken)
+    /// <summary>Selects the render mode as the operator would, and returns the live state of the clusters and of the rollout.</summary>
+    private async Task<(ILiveClusters, LiveRollout?)> ObserveAsync(
+        LiveClusterSession session,
+        GitMirror mirror,
+        CancellationToken cancellationToken
+    )
     {
-        if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
-        {
-            throw new IOException(failed.Error.Message);
-        }
-
-        var (head, error) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
-        return head ?? throw new IOException(error!.Message);
+        var (services, name) = (session.Services, _chosen.Name);
+        var supervisor = services.GetRequiredService<ClusterSupervisor>();
+        var reader = new DocumentReader(configuration.KindsOf(_chosen), policy: configuration.PolicyOf(_chosen));
+        var rendering = new RenderChoice(name, mirror, reader, supervisor, services.GetRequiredService<RepositoryRecords>());
+        await rendering.DecideAsync(mirror.Revision!, cancellationToken);
+        var clusters = new LiveClusters(session.Domains.Values, supervisor, services.GetRequiredService<OperatorState>(), name);
+        return (clusters, new(services.GetRequiredKeyedService<RepositoryRollout>(name).CreateInputAsync, supervisor.IsChange));
     }
 
     /// <summary>
     /// Returns warnings for changed manifests that the operator ignores because their workload type, such as Prometheus, is disabled.
     /// </summary>
-    private static ImmutableArray<Finding> FindIgnored(GitMirror mirror, Proposal proposal, OperatorConfiguration configuration)
+    private ImmutableArray<Finding> FindIgnored(GitMirror mirror, Proposal proposal)
     {
         if (mirror.ReadFiles(proposal.Head) is not RevisionFiles.Read head)
         {
@@ -113,7 +110,7 @@ internal static class RevisionPlan
 
         var before = (mirror.ReadFiles(proposal.Target) as RevisionFiles.Read)?.Files.Select(file => (file.Path, file.BlobId)).ToHashSet();
         var changed = head.Files.Where(file => before?.Contains((file.Path, file.BlobId)) != true);
-        return [.. DisabledDomains.Find([.. changed], configuration.Modules)];
+        return [.. IgnoredManifests.FindDisabled([.. changed], configuration.Modules)];
     }
 
     /// <summary>A stub for reviews that must not read any live cluster.</summary>

@@ -11,7 +11,6 @@ internal static class RunCommand
 {
     public static Command Create(ModuleFactory modules)
     {
-        var options = new ConfigurationOptions(modules);
         var command = new OperatorCommand(
             "run",
             """
@@ -21,23 +20,17 @@ internal static class RunCommand
             """,
             OperatorCommand.Exit(ExitCode.Success, "the operator shut down normally")
         );
-        options.AddTo(command);
-        command.SetAction((parsed, cancellationToken) => RunAsync(options.Read(parsed), cancellationToken));
-        return command;
-    }
-
-    private static async Task<ExitCode> RunAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
-    {
-        StringDeduplicator.Share();
-        configuration.PodNamespace = LeaderElectionConfiguration.FindPodNamespace(configuration.Kubeconfig);
-        using var host = Build(configuration);
-        await host.RunAsync(cancellationToken);
-        return (ExitCode)Environment.ExitCode;
-    }
-
-    internal static IHost Build(OperatorConfiguration configuration) =>
-        OperatorHost.Build(
-            configuration,
-            logging => OperatorLogging.Configure(logging, LogLevel.Information, toStandardError: false, configuration.Logging.Format)
+        var options = new ConfigurationOptions(command, modules);
+        return command.WithAction(
+            async (parsed, _, cancellationToken) =>
+            {
+                var configuration = options.Read(parsed);
+                StringDeduplicator.Share();
+                configuration.PodNamespace = LeaderElectionConfiguration.FindPodNamespace(configuration.Kubeconfig);
+                using var host = OperatorHost.Build(configuration);
+                await host.RunAsync(cancellationToken);
+                return Environment.ExitCode == 0 ? Verdict.Done : Verdict.Unknown;
+            }
         );
+    }
 }

@@ -1,10 +1,7 @@
-using System.Collections.Immutable;
 using System.CommandLine;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -14,32 +11,8 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal static class ValidateCommand
 {
-    public static Command Create(ModuleFactory modules)
+    public static Command Create(ModuleFactory factory)
     {
-        var path = new Argument<string>("path") { Description = "Folder or file with the manifests to validate" };
-        var known = modules();
-        var groups = Modules.GroupsOfOthers(known);
-        var checks = known.Select(module => module.Check).OfType<IDocumentCheck>().ToImmutableArray();
-        var alsoRead = new Option<string[]>("--also-read")
-        {
-            Description = "Another operator's API group whose manifests should also be validated. Same as the alsoRead setting",
-            HelpName = "GROUP",
-        };
-        alsoRead.AcceptOnlyFromAmong([.. groups]);
-        var config = new Option<string?>("--config", "-c")
-        {
-            Description =
-                "Operator configuration file to validate against. Manifests that it forbids are errors, and manifests that it "
-                + "ignores are warnings. The token, key and kubeconfig files that it refers to do not have to exist",
-        };
-        var repository = new Option<string?>("--repository")
-        {
-            Description =
-                "Repository whose 'allow' and 'limits' settings to apply. Requires --config. Defaults to the repository that matches "
-                + "one of the folder's Git remotes. If none matches, the repository that produces the fewest errors is used",
-        };
-        var output = new OutputOption();
-        var render = new RenderOption();
         var command = new OperatorCommand(
             "validate",
             """
@@ -54,117 +27,101 @@ internal static class ValidateCommand
             """,
             OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
-        )
-        {
-            path,
-            alsoRead,
-            config,
-            repository,
-            output,
-            render,
-        };
-        ColorOption.AddTo(command);
-        command.Validators.Add(parsed =>
-        {
-            if (parsed.GetValue(repository) is not null && parsed.GetValue(config) is null)
-            {
-                parsed.AddError("--repository requires --config");
-            }
-        });
-        foreach (var option in checks.SelectMany(check => check.Options))
-        {
-            command.Options.Add(option);
-        }
-
-        command.SetAction(
-            (parsed, terminal, cancellationToken) =>
-                RunAsync(
-                    modules,
-                    new(parsed.GetRequiredValue(path), known, render.Read(parsed)),
-                    parsed.GetValue(alsoRead) ?? [],
-                    parsed.GetValue(config),
-                    parsed.GetValue(repository),
-                    state => Task.WhenAll(checks.Select(check => check.CheckAsync(state, parsed, cancellationToken))),
-                    output.IsJson(parsed),
-                    terminal
-                )
         );
-        return command;
-    }
+        var known = factory();
+        var checks = known.Select(module => module.Check).OfType<IDocumentCheck>().ToList();
+        var pathArgument = command.AddArgument<string>("path", "Folder or file with the manifests to validate");
+        var alsoRead = command.AddOption<string[]>(
+            "--also-read",
+            "Another operator's API group whose manifests should also be validated. Same as the alsoRead setting"
+        );
+        alsoRead.HelpName = "GROUP";
+        alsoRead.AcceptOnlyFromAmong([.. Modules.GroupsOfOthers(known)]);
+        var configOption = command.AddOption<string?>(
+            "--config",
+            "Operator configuration file to validate against. Manifests that it forbids are errors, and manifests that it "
+                + "ignores are warnings. The token, key and kubeconfig files that it refers to do not have to exist",
+            "-c"
+        );
+        var repositoryOption = command.AddOption<string?>(
+            "--repository",
+            "Repository whose 'allow' and 'limits' settings to apply. Requires --config. Defaults to the repository that matches "
+                + "one of the folder's Git remotes. If none matches, the repository that produces the fewest errors is used"
+        );
+        var output = command.AddOutput();
+        var render = command.AddOption(new RenderOption());
+        command.AddColor();
+        checks.SelectMany(check => check.Options).ToList().ForEach(command.Options.Add);
+        command.Reject(has => has(repositoryOption) && !has(configOption), "--repository requires --config");
+        return command.WithAction(RunAsync);
 
-    private static async Task<ExitCode> RunAsync(
-        ModuleFactory factory,
-        LocalFolder folder,
-        string[] alsoRead,
-        string? config,
-        string? repository,
-        Func<DesiredState, Task<DocumentCheckResult[]>> checkAsync,
-        bool isJson,
-        Terminal terminal
-    )
-    {
-        var path = folder.Path;
-        var configuration = config is null
-            ? new OperatorConfiguration(factory())
-            : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
-        var modules = configuration.Modules;
-        if (repository is not null)
+        async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
         {
-            configuration.Repositories = [RevisionPlan.Choose(configuration, repository)];
-        }
+            var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), known, render.Read(parsed));
+            var (path, config, repository) = (folder.Path, parsed.GetValue(configOption), parsed.GetValue(repositoryOption));
+            var configuration = config is null
+                ? new OperatorConfiguration(factory())
+                : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
+            var modules = configuration.Modules;
+            if (repository is not null)
+            {
+                configuration.Repositories = [RevisionPlan.Choose(configuration, repository)];
+            }
 
-        // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a type
-        // that the file does not mention.
-        var written = SettingsTree.Read(configuration.FileText);
-        var kinds = Modules.KindsOf([
-            .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
-        ]);
-        var place = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
-        var (read, outside) = FolderDocuments.Divide(folder.Read(configuration, place), place, [.. kinds]);
-        if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
-        {
-            throw new ConfigurationException([
-                $"--repository {repository}: {path} has no manifests under {place!.Followed}, the repository's configured path",
+            // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a
+            // type that the file does not mention.
+            var written = SettingsTree.Read(configuration.FileText);
+            var kinds = Modules.KindsOf([
+                .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
             ]);
-        }
+            var place = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
+            var (read, outside) = FolderDocuments.Divide(folder.Read(configuration, place), place, [.. kinds]);
+            if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
+            {
+                throw new ConfigurationException([
+                    $"--repository {repository}: {path} has no manifests under {place!.Followed}, the repository's configured path",
+                ]);
+            }
 
-        // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
-        outside = repository is null ? outside : [];
-        var judged = read.Validate([.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
-        var state = judged.State;
-        var checks = await checkAsync(state);
-        var findings = state.Findings.AddRange(checks.SelectMany(check => check.Findings));
-        findings = config is null ? findings : [.. findings, .. outside, .. DisabledDomains.Find(read.Files, modules)];
-        var summary = new ValidationSummary(state, read.Files, findings, kinds);
-        var notChecked = checks.Select(check => check.Unread).OfType<string>();
-        if (isJson)
-        {
-            terminal.PrintJson(
-                ResultJson.Write(
-                    findings,
-                    ("clusters", ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()))),
-                    ("counts", summary.ToJson()),
-                    ("notChecked", ResultJson.Texts(notChecked)),
-                    ("repositories", ResultJson.Texts(judged.Repositories)),
-                    ("repositoryGuessed", judged.IsGuessed)
-                )
-            );
-        }
-        else
-        {
-            terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
-            terminal.Print([.. notChecked, judged.Describe(), summary.ToText()]);
-        }
+            // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
+            outside = repository is null ? outside : [];
+            var foreign = Modules.KindsOfOthers(modules, parsed.GetValue(alsoRead) ?? []);
+            var judged = read.Validate([.. kinds, .. foreign], configuration, place);
+            var state = judged.State;
+            var results = await Task.WhenAll(checks.Select(check => check.CheckAsync(state, parsed, cancellationToken)));
+            var findings = state.Findings.AddRange(results.SelectMany(result => result.Findings));
+            findings = config is null ? findings : [.. findings, .. outside, .. IgnoredManifests.FindDisabled(read.Files, modules)];
+            var summary = new ValidationSummary(state, read.Files, findings, kinds);
+            var notChecked = results.Select(result => result.Unread).OfType<string>();
+            if (parsed.GetValue(output) == "json")
+            {
+                terminal.PrintJson(
+                    ResultJson.Write(
+                        findings,
+                        ("clusters", ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()))),
+                        ("counts", summary.ToJson()),
+                        ("notChecked", ResultJson.Texts(notChecked)),
+                        ("repositories", ResultJson.Texts(judged.Repositories)),
+                        ("repositoryGuessed", judged.IsGuessed)
+                    )
+                );
+            }
+            else
+            {
+                terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
+                terminal.Print([.. notChecked, judged.Describe(), summary.ToText()]);
+            }
 
-        // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit hook
-        // passes every changed file.
-        if (Directory.Exists(path) && findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
-        {
-            throw new CommandException($"cannot validate {path}: the folder contains no supported manifests. Check the path");
-        }
+            // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
+            // hook passes every changed file.
+            if (Directory.Exists(path) && findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
+            {
+                throw new CommandException($"cannot validate {path}: the folder contains no supported manifests. Check the path");
+            }
 
-        return read.Files.IsEmpty && !outside.IsEmpty
-            ? throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads")
-            : ExitCodes.From(findings.Select(Verdicts.Of));
+            return read.Files.IsEmpty && !outside.IsEmpty
+                ? throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads")
+                : Verdicts.Combine(findings.Select(Verdicts.Of));
+        }
     }
 }

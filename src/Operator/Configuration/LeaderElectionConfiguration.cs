@@ -57,13 +57,14 @@ public sealed class LeaderElectionConfiguration
         );
 
     /// <returns>The Lease settings, or null if leader election is disabled.</returns>
-    internal LeaseOptions? Terms(string operatorId, string kubeconfig, Shard? shard = null)
-    {
-        if (!(Enabled ?? IsInPod(kubeconfig)))
-        {
-            return null;
-        }
+    internal LeaseOptions? Terms(string operatorId, string kubeconfig, Shard? shard = null) =>
+        IsEnabled(kubeconfig) ? CreateTerms(operatorId, kubeconfig, shard) : null;
 
+    internal bool IsEnabled(string kubeconfig) => Enabled ?? IsInPod(kubeconfig);
+
+    /// <summary>Returns the Lease settings with a new identity, even if leader election is disabled.</summary>
+    internal LeaseOptions CreateTerms(string operatorId, string kubeconfig, Shard? shard = null)
+    {
         var (@namespace, name) = SharedObject(operatorId, kubeconfig, shard);
         return new(
             @namespace,

@@ -17,6 +17,13 @@ internal static class OperatorHost
     /// </summary>
     public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(40);
 
+    /// <summary>Builds the operator with the system clock. The operator writes its log to standard output.</summary>
+    public static IHost Build(OperatorConfiguration configuration) =>
+        Build(
+            configuration,
+            logging => OperatorLogging.Configure(logging, LogLevel.Information, toStandardError: false, configuration.Logging.Format)
+        );
+
     /// <param name="clock">The clock to use, or null for the system clock.</param>
     public static IHost Build(OperatorConfiguration configuration, Action<ILoggingBuilder> logging, TimeProvider? clock = null)
     {
@@ -31,6 +38,7 @@ internal static class OperatorHost
             .AddPodConnectionsFromOutside(configuration)
             .AddHttp(configuration)
             .AddWebhooks(configuration, time, clock)
+            .AddHeartbeat(configuration)
             .AddHostedService<OperatorService>()
             .AddQuartz(quartz => Schedule(quartz, configuration, time));
         var host = builder.Build();

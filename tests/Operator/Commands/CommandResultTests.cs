@@ -39,11 +39,11 @@ public sealed class CommandResultTests
         {
             var plan = CreatePlan(verdict, stop);
             CommandResult[] results = [new(), new(), new()];
-            results[0].Add(CommandResponse.FromPlan(plan));
+            results[0].Add(Orders, CommandResponse.FromPlan(plan));
             results[1].Add(plan);
             results[2].Add(CreateReview(new ClusterReview(Orders, DocumentChange.Changed, [], plan.Forecast)));
 
-            var code = Assert.Single(results.Select(result => result.Code).Distinct());
+            var code = Assert.Single(results.Select(result => ExitCodes.From(result.Verdict)).Distinct());
             Assert.Equal(stop is null || verdict == PlanVerdict.Unknown ? Codes[verdict] : ExitCode.Blocked, code);
         }
     }
@@ -59,10 +59,10 @@ public sealed class CommandResultTests
             var changed = plans.ConvertAll(plan => new ClusterReview(Orders, DocumentChange.Changed, [], plan.Forecast));
             var folder = new CommandResult();
             plans.ForEach(plan => folder.Add(plan));
-            Assert.Equal(folder.Code, CreateReview([.. changed]).ExitCode);
+            Assert.Equal(folder.Verdict, Judge(CreateReview([.. changed])));
 
             folder.AddUnmanaged(removed.Cluster);
-            Assert.Equal(folder.Code, CreateReview([.. changed, removed]).ExitCode);
+            Assert.Equal(folder.Verdict, Judge(CreateReview([.. changed, removed])));
         }
     }
 
@@ -141,6 +141,13 @@ public sealed class CommandResultTests
         var (output, error) = Print(new() { NotChecked = { Skipped } }, format);
 
         Assert.Equal((isInOutput, !isInOutput), (output.Contains(Skipped, StringComparison.Ordinal), error.Length > 0));
+    }
+
+    private static Verdict Judge(Review review)
+    {
+        var result = new CommandResult();
+        result.Add(review);
+        return result.Verdict;
     }
 
     private static PlanView CreatePlan(PlanVerdict verdict, Blocker? stop) =>

@@ -46,6 +46,6 @@ public sealed class LivePlansTests
 
         await new LiveResults(session, result, loss: null).AddRepositoriesAsync(operators, TestContext.Current.CancellationToken);
 
-        Assert.Equal((1, code), (result.Clusters.Count, result.Code));
+        Assert.Equal((1, code), (result.Clusters.Count, ExitCodes.From(result.Verdict)));
     }
 }

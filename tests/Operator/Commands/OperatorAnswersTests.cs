@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Outputs.Page;
 using GitOpsOperator.Operator.Tests.Repositories;
@@ -153,7 +154,7 @@ public sealed class OperatorAnswersTests
 
         Assert.StartsWith($"etcd/team-000: the change in Git was refused [{rule}]", Assert.Single(compared.ListProblems(Verdict.Blocked)));
         Assert.Contains($"[{rule}]", Print(compared, "json"), StringComparison.Ordinal);
-        Assert.Equal(ExitCode.Blocked, compared.Code);
+        Assert.Equal(ExitCode.Blocked, ExitCodes.From(compared.Verdict));
     }
 
     /// <summary>The cluster has no drift, but it does not match Git yet.</summary>
@@ -173,7 +174,7 @@ public sealed class OperatorAnswersTests
             Assert.Single(compared.Clusters).Text,
             StringComparison.Ordinal
         );
-        Assert.Equal(ExitCode.Progressing, compared.Code);
+        Assert.Equal(ExitCode.Progressing, ExitCodes.From(compared.Verdict));
         Assert.EndsWith(
             "No changes were made outside Git.\n\nProblems found: 1 item not yet in sync with Git.",
             Print(compared, "markdown"),
@@ -207,6 +208,37 @@ public sealed class OperatorAnswersTests
         Assert.Contains(Conclusion, answer.Text, StringComparison.Ordinal);
         Assert.DoesNotContain(Detail, answer.Text, StringComparison.Ordinal);
         Assert.Contains(Detail, Print(await QueryAsync(running, new() { IsVerbose = true }), "text"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Plan_that_cannot_be_computed_is_listed_as_not_checked()
+    {
+        var unknown = PlanView.Create(NothingToDo(First).Forecast with { Verdict = PlanVerdict.Unknown }, new("", Commit));
+        await using var page = await ServedPage.StartWithAsync(new RecordingDomain { Plans = _ => unknown }, _sample);
+        using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
+
+        var planned = await QueryAsync(running, new());
+
+        Assert.Equal(["etcd/team-000: cannot compute the plan"], planned.ListProblems(Verdict.Unknown));
+        Assert.EndsWith("Problems found: 1 item not checked.", Print(planned, "text"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("###[error] ##vso[task.complete]"), InlineData("a\u200db\u202e\U000e0041"), InlineData("\e[2J\"\\\n::error::x")]
+    public async Task Status_in_YAML_preserves_the_text_that_it_disarms(string text)
+    {
+        _sample.Add("platform", PageSample.Converged("team-000", 0) with { Summary = text });
+        await using var page = await ServedPage.StartAsync(_sample);
+        await using var output = new StringWriter();
+
+        await CommandLine.RunAsync(
+            ["status", $"{First}", "-o", "yaml", "--server", $"{page.Address}"],
+            Modules.Create,
+            new() { Output = output }
+        );
+
+        Assert.Equal(text, StatusFiles.Read(output.ToString())?.Summary);
+        Assert.DoesNotMatch(@"(?m)\e|\p{Cf}|##\w*\[|^\s*::", output.ToString());
     }
 
     private static async Task<CommandResult> QueryAsync(OperatorShards running, CommandResult result)
@@ -247,7 +279,7 @@ public sealed class OperatorAnswersTests
 
         Assert.Equal(named, ListUnsettled(planned));
         Assert.Equal(named, ListUnsettled(compared));
-        Assert.Equal((plan, diff), (planned.Code, compared.Code));
+        Assert.Equal((plan, diff), (ExitCodes.From(planned.Verdict), ExitCodes.From(compared.Verdict)));
 
         // A user who reads only standard output must not see "No changes" as the last line after a failure.
         var lastLine = Print(planned, "text").TrimEnd().Split('\n')[^1];

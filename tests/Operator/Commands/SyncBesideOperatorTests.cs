@@ -94,6 +94,64 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Sync_runs_if_the_operator_lists_its_cluster_only_as_an_orphan()
+    {
+        var installed = OperatorWorld.State((await InstallAsync())[0]);
+        installed.Clusters.Settle("platform", released: [], orphans: [new("toy", "default", "other")]);
+        await using var other = await OperatorWorld.StartAsync();
+        ToyCommands.Commit(other, nodes: 2, "other");
+
+        var (code, _, _) = await SyncAsync(_toys.Configure(url: other.RepositoryUrl));
+
+        Assert.Equal((ExitCode.Success, 2), (code, _toys.NodesOf("other")));
+    }
+
+    [Theory]
+    [InlineData("default"), InlineData("platform")]
+    public async Task Sync_refuses_only_while_an_operator_without_leader_election_is_running(string @namespace)
+    {
+        var host = (await InstallAsync(@namespace, isElected: false))[0];
+        ToyCommands.Commit(_world, nodes: 2, "a");
+
+        var (code, _, error) = await SyncAsync(_toys.Configure());
+
+        Assert.Equal((ExitCode.Error, 1), (code, _toys.NodesOf("a")));
+        Assert.Contains($"operator {@namespace}/default is running", error, StringComparison.Ordinal);
+
+        await _world.StopOperatorAsync(host);
+
+        Assert.Equal((ExitCode.Success, 2), ((await SyncAsync(_toys.Configure())).Code, _toys.NodesOf("a")));
+    }
+
+    [Fact]
+    public async Task Sync_does_not_mistake_the_Lease_of_an_earlier_local_run_for_a_second_operator()
+    {
+        foreach (var @namespace in (string[])[Installed, "default"])
+        {
+            var lease = new V1Lease { Metadata = new() { Name = Name } };
+            await _client.CoordinationV1.CreateNamespacedLeaseAsync(lease, @namespace, cancellationToken: Token);
+        }
+
+        Assert.Equal(ExitCode.Success, (await SyncAsync(_toys.Configure())).Code);
+    }
+
+    [Fact]
+    public async Task Operator_without_leader_election_works_without_taking_a_held_Lease()
+    {
+        var held = new V1Lease
+        {
+            Metadata = new() { Name = Name },
+            Spec = new() { HolderIdentity = "operator-0_0123abcd", LeaseDurationSeconds = 3600 },
+        };
+        await _client.CoordinationV1.CreateNamespacedLeaseAsync(held, Installed, cancellationToken: Token);
+
+        await _world.StopOperatorAsync((await InstallAsync(isElected: false))[0]);
+
+        var lease = await _client.CoordinationV1.ReadNamespacedLeaseAsync(Name, Installed, cancellationToken: Token);
+        Assert.Equal((1, held.Spec.HolderIdentity), (_toys.NodesOf("a"), lease.Spec.HolderIdentity));
+    }
+
+    [Fact]
     public async Task Sync_with_its_own_operator_ID_ignores_the_stop()
     {
         await new OperatorConfigMap(_client, Installed, Name).AnnotateAsync(StopSwitch.Annotation, "", Token);
@@ -174,7 +232,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
         _toys.RunAsync("sync", "--config", configuration, "--timeout", "30");
 
     /// <summary>Starts an operator that reads the repository only once, so that any later change must come from <c>sync</c>.</summary>
-    private async Task<List<IHost>> InstallAsync(string @namespace = Installed, int shards = 1)
+    private async Task<List<IHost>> InstallAsync(string @namespace = Installed, int shards = 1, bool isElected = true)
     {
         var hosts = new List<IHost>();
         for (var index = 0; index < shards; index++)
@@ -184,7 +242,11 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
                     $"operator-{index}",
                     leaseNamespace: @namespace,
                     configure: started =>
-                        (started.Shard, started.Repositories[0].Interval) = (new() { Index = index, Of = shards }, TimeSpan.FromHours(1)),
+                    {
+                        started.Shard = new() { Index = index, Of = shards };
+                        started.Repositories[0].Interval = TimeSpan.FromHours(1);
+                        started.LeaderElection.Enabled = isElected;
+                    },
                     modules: _toys.CreateModules
                 )
             );

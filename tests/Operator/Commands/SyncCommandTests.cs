@@ -37,6 +37,23 @@ public sealed class SyncCommandTests
         Assert.Equal(ExitCode.Blocked, await SyncAsync(world, seconds: 600));
     }
 
+    /// <summary>Git cannot create the branch <c>gitops-status/default</c> beside a branch named <c>gitops-status</c>.</summary>
+    [Fact]
+    [Tier(Tier.Long)]
+    public async Task Sync_fails_if_it_cannot_write_the_status()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var toys = new ToyCommands(world);
+        ToyCommands.Commit(world, nodes: 1, "a");
+        using var remote = new LibGit2Sharp.Repository(world.RepositoryUrl);
+        remote.Refs.Add("refs/heads/gitops-status", new LibGit2Sharp.ObjectId(world.Head));
+
+        var (code, _, error) = await toys.RunAsync("sync", "--config", toys.Configure(writeBack: true));
+
+        Assert.Equal((ExitCode.Error, 1), (code, toys.NodesOf("a")));
+        Assert.Contains("repository platform: cannot write the status", error, StringComparison.Ordinal);
+    }
+
     private static async Task<ExitCode> SyncAsync(OperatorWorld world, int seconds)
     {
         var configuration = world.Write(

@@ -40,6 +40,44 @@ public sealed class SyncWaveTests
         Assert.Equal((ExitCode.Blocked, 2, 2), (result.Code, toys.NodesOf("b"), toys.NodesOf("c")));
     }
 
+    [Fact]
+    public async Task Sync_continues_after_a_failed_poll_between_two_waves()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var toys = new ToyCommands(world);
+        var sync = await CreateClustersAsync(world, toys, nodes: 1, soak: "2s");
+        ToyCommands.Commit(world, nodes: 2, "a", "b", "c");
+
+        var running = toys.RunAsync(sync);
+        await OperatorWorld.UntilAsync(() => Task.FromResult(toys.NodesOf("a") == 2), "the canary has changed");
+        Directory.Move(world.RepositoryUrl, $"{world.RepositoryUrl}.away");
+        await OperatorWorld.UntilAsync(() => Task.FromResult(running.IsCompleted || toys.NodesOf("b") == 2), "the next wave has changed");
+        Directory.Move($"{world.RepositoryUrl}.away", world.RepositoryUrl);
+
+        Assert.Equal((ExitCode.Success, 2), ((await running).Code, toys.NodesOf("c")));
+    }
+
+    /// <summary>Only the running operator has the cluster reports from which the rollout derives failures and skipped resources.</summary>
+    [Theory]
+    [InlineData("text"), InlineData("markdown")]
+    public async Task Plan_for_a_revision_states_that_it_does_not_know_the_health_of_earlier_waves(string format)
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var toys = new ToyCommands(world);
+        var sync = await CreateClustersAsync(world, toys, nodes: 1, soak: "0s");
+        var merged = world.Head;
+        ToyCommands.Commit(world, nodes: 2, "a", "b", "c");
+        using var remote = new LibGit2Sharp.Repository(world.RepositoryUrl);
+        remote.Refs.Add("refs/heads/proposal", new LibGit2Sharp.ObjectId(world.Head));
+        remote.Refs.Add("refs/heads/main", new LibGit2Sharp.ObjectId(merged), allowOverwrite: true);
+
+        var (code, output, _) = await toys.RunAsync("plan", "--revision", "refs/heads/proposal", "--config", sync[2], "--output", format);
+
+        Assert.Equal(ExitCode.Changes, code);
+        Assert.Contains("wave 1 of 3", output, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("whether a cluster in an earlier wave holds", output, StringComparison.Ordinal);
+    }
+
     /// <returns>The arguments of the <c>sync</c> command that created the clusters.</returns>
     private static async Task<string[]> CreateClustersAsync(OperatorWorld world, ToyCommands toys, int nodes, string soak)
     {

@@ -31,11 +31,18 @@ internal sealed class ToyCommands(OperatorWorld world)
 
     /// <param name="repository">Additional options of the repository, each with a leading comma.</param>
     /// <param name="settings">Additional top-level settings.</param>
-    public string Configure(string repository = "", string settings = "", string? url = null, string? kubeconfig = null) =>
+    public string Configure(
+        string repository = "",
+        string settings = "",
+        string? url = null,
+        string? kubeconfig = null,
+        bool writeBack = false
+    ) =>
         world.Write(
             "config.yaml",
             $"kubeconfig: {kubeconfig ?? world.Kubeconfig}\nstateDirectory: {world.Folder}/commands\n{settings}\n"
-                + $"repositories: [{{name: platform, url: {url ?? world.RepositoryUrl}, writeBack: false{repository}}}]\n"
+                + $"repositories: [{{name: platform, url: {url ?? world.RepositoryUrl}, "
+                + $"writeBack: {(writeBack ? "true" : "false")}{repository}}}]\n"
         );
 
     public async Task<(ExitCode Code, string Output, string Error)> RunAsync(params string[] arguments)

@@ -47,7 +47,10 @@ public sealed class WaitProgressTests
 
         var progress = WaitProgress.FromStatus(status, Orders, "abcdef0");
 
-        Assert.Equal((isFinal, code, text, null), (progress.IsFinal, progress.Code, progress.Text, progress.Remediation));
+        Assert.Equal(
+            (isFinal, code, text, null),
+            (progress.IsFinal, ExitCodes.From(progress.Verdict), progress.Text, progress.Remediation)
+        );
     }
 
     [Theory]
@@ -66,7 +69,7 @@ public sealed class WaitProgressTests
             }
         );
 
-        Assert.Equal((isFinal, ExitCode.Blocked, "Do this"), (progress.IsFinal, progress.Code, progress.Remediation));
+        Assert.Equal((isFinal, ExitCode.Blocked, "Do this"), (progress.IsFinal, ExitCodes.From(progress.Verdict), progress.Remediation));
     }
 
     [Theory]
@@ -83,7 +86,7 @@ public sealed class WaitProgressTests
 
         var progress = Judge(JsonSerializer.Deserialize<ClusterReportDto>(sent, OperatorStatusDto.Json)!);
 
-        Assert.Equal((isFinal, ExitCode.Blocked, remediation), (progress.IsFinal, progress.Code, progress.Remediation));
+        Assert.Equal((isFinal, ExitCode.Blocked, remediation), (progress.IsFinal, ExitCodes.From(progress.Verdict), progress.Remediation));
     }
 
     [Fact]
@@ -105,7 +108,34 @@ public sealed class WaitProgressTests
             }
         );
 
-        Assert.Equal((true, ExitCode.Blocked, "Correct it"), (progress.IsFinal, progress.Code, progress.Remediation));
+        Assert.Equal((true, ExitCode.Blocked, "Correct it"), (progress.IsFinal, ExitCodes.From(progress.Verdict), progress.Remediation));
+    }
+
+    /// <summary>The operator never corrects drift in report mode, and a hibernating cluster converges with a rejected manifest.</summary>
+    [Theory]
+    [InlineData("report-only", true, true, true, ExitCode.Success)]
+    [InlineData("report-only", false, true, true, ExitCode.Blocked)]
+    [InlineData("report-only", true, false, false, ExitCode.Blocked)]
+    [InlineData(null, false, true, true, ExitCode.Blocked)]
+    public void Cluster_at_rest_is_done_only_if_its_manifest_was_accepted(
+        string? rule,
+        bool isAccepted,
+        bool isHealthy,
+        bool isFinal,
+        ExitCode code
+    )
+    {
+        var progress = Judge(
+            new()
+            {
+                Phase = rule is null ? "Converged" : "Blocked",
+                Blocked = rule is null ? null : new() { Rule = rule },
+                Conditions = [new() { Type = "Accepted", Status = $"{isAccepted}" }],
+                Members = [new() { Name = "orders-0", Healthy = isHealthy }],
+            }
+        );
+
+        Assert.Equal((isFinal, code), (progress.IsFinal, ExitCodes.From(progress.Verdict)));
     }
 
     /// <summary>Each repository entry is polled separately, even if several entries refer to folders of the same repository.</summary>
@@ -148,7 +178,7 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal(code, WaitProgress.FromStatus(status, Orders, "abcdef0").Code);
+        Assert.Equal(code, ExitCodes.From(WaitProgress.FromStatus(status, Orders, "abcdef0").Verdict));
     }
 
     /// <summary>If the repository is unreadable, the latest commit is unknown.</summary>
@@ -171,7 +201,7 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal(code, WaitProgress.FromStatus(status, Orders, revision: null).Code);
+        Assert.Equal(code, ExitCodes.From(WaitProgress.FromStatus(status, Orders, revision: null).Verdict));
     }
 
     [Theory]
@@ -202,7 +232,7 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal(code, WaitProgress.FromStatus(status, Orders, "abcdef0").Code);
+        Assert.Equal(code, ExitCodes.From(WaitProgress.FromStatus(status, Orders, "abcdef0").Verdict));
         Assert.Equal((true, false), (WaitProgress.IsPast(status, "abcdef0"), WaitProgress.IsPast(status, "1234567")));
     }
 

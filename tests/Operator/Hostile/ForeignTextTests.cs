@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Plans;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,4 @@
 using System.Net;
-using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Http;
@@ -168,7 +167,7 @@ internal sealed class OperatorWorld : IAsyncDisposable
             ],
         };
         configure?.Invoke(configuration);
-        var host = clock is null ? RunCommand.Build(configuration) : OperatorHost.Build(configuration, _ => { }, clock);
+        var host = clock is null ? OperatorHost.Build(configuration) : OperatorHost.Build(configuration, _ => { }, clock);
         _hosts.Add(host);
         await host.StartAsync(Token);
         return host;

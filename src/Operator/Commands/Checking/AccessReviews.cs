@@ -34,16 +34,35 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>
     public async Task<List<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> rights, CancellationToken cancellationToken)
     {
-        var asked = rights.Distinct().ToList();
-        var isAllowed = new bool[asked.Count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(
-            0,
-            asked.Count,
-            options,
-            async (index, token) => isAllowed[index] = await IsAllowedAsync(asked[index], token)
-        );
-        return [.. asked.Where((_, index) => !isAllowed[index])];
+        var denied = new List<RbacPermission>();
+        foreach (var batch in rights.Distinct().Chunk(AtOnce))
+        {
+            var isAllowed = await Task.WhenAll(batch.Select(right => IsAllowedAsync(right, cancellationToken)));
+            denied.AddRange(batch.Where((_, index) => !isAllowed[index]));
+        }
+
+        return denied;
+    }
+
+    /// <returns>
+    /// The reason why the user is not allowed to list Secrets. Null if the user can list Secrets in all watched namespaces, or if the API
+    /// server rejects the access review.
+    /// </returns>
+    public async Task<string?> FindDeniedSecretsAsync(IEnumerable<string> namespaces, CancellationToken cancellationToken)
+    {
+        var list = new RbacPermission("", "secrets", "list", Name: null);
+        var needed = namespaces.DefaultIfEmpty().Select(name => list with { Namespace = name });
+        try
+        {
+            return await FindDeniedAsync(needed, cancellationToken) is [var denied, ..]
+                ? $"the current user cannot list Secrets in {(denied.Namespace is { } name ? $"namespace {name}" : "all namespaces")}. "
+                    + "Grant the permissions listed in deploy/plan/secrets.yaml, or run the command inside the Kubernetes cluster"
+                : null;
+        }
+        catch (HttpOperationException e) when (IsUnanswered(e))
+        {
+            return null;
+        }
     }
 
     /// <summary>Formats the permissions for one resource, such as <c>create, get secrets</c>.</summary>
@@ -61,15 +80,15 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
             Name = right.Name,
             NamespaceProperty = right.Namespace,
         };
-        if (account?.Split('/') is not [var @namespace, var name])
+        var user = $"system:serviceaccount:{account?.Replace('/', ':')}";
+        if (account is null || isImpersonated)
         {
-            return await ReviewOwnAccessAsync(attributes, headers: null, cancellationToken);
-        }
-
-        var user = $"system:serviceaccount:{@namespace}:{name}";
-        if (isImpersonated)
-        {
-            return await ReviewOwnAccessAsync(attributes, new() { ["Impersonate-User"] = [user] }, cancellationToken);
+            using var answer = await client.AuthorizationV1.CreateSelfSubjectAccessReviewWithHttpMessagesAsync(
+                new V1SelfSubjectAccessReview { Spec = new() { ResourceAttributes = attributes } },
+                customHeaders: account is null ? null : new Dictionary<string, IReadOnlyList<string>> { ["Impersonate-User"] = [user] },
+                cancellationToken: cancellationToken
+            );
+            return answer.Body.Status.Allowed;
         }
 
         var review = new V1SubjectAccessReview
@@ -78,23 +97,9 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
             {
                 ResourceAttributes = attributes,
                 User = user,
-                Groups = ["system:serviceaccounts", $"system:serviceaccounts:{@namespace}", "system:authenticated"],
+                Groups = ["system:serviceaccounts", $"system:serviceaccounts:{account.Split('/')[0]}", "system:authenticated"],
             },
         };
         return (await client.AuthorizationV1.CreateSubjectAccessReviewAsync(review, cancellationToken: cancellationToken)).Status.Allowed;
-    }
-
-    private async Task<bool> ReviewOwnAccessAsync(
-        V1ResourceAttributes attributes,
-        Dictionary<string, IReadOnlyList<string>>? headers,
-        CancellationToken cancellationToken
-    )
-    {
-        using var answer = await client.AuthorizationV1.CreateSelfSubjectAccessReviewWithHttpMessagesAsync(
-            new V1SelfSubjectAccessReview { Spec = new() { ResourceAttributes = attributes } },
-            customHeaders: headers,
-            cancellationToken: cancellationToken
-        );
-        return answer.Body.Status.Allowed;
     }
 }

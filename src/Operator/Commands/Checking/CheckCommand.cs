@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
@@ -16,21 +15,6 @@ internal static class CheckCommand
 {
     public static Command Create(ModuleFactory modules)
     {
-        var options = new ConfigurationOptions(modules);
-        var output = new OutputOption();
-        var account = new Option<string?>("--service-account")
-        {
-            Description =
-                "Service account whose permissions to check, as NAMESPACE/NAME, such as gitops-operator-system/gitops-operator. "
-                + "Defaults to the current user",
-        };
-        account.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<string?>() is { } named && named.Split('/') is not [{ Length: > 0 }, { Length: > 0 }])
-            {
-                result.AddError($"--service-account: invalid value '{named}'. Use NAMESPACE/NAME");
-            }
-        });
         var command = new OperatorCommand(
             "check",
             """
@@ -42,56 +26,55 @@ internal static class CheckCommand
             """,
             OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
             OperatorCommand.Exit(ExitCode.Blocked, "a prerequisite is missing")
-        )
-        {
-            output,
-            account,
-        };
-        ColorOption.AddTo(command);
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var output = command.AddOutput();
+        var account = command.AddOption<string?>(
+            "--service-account",
+            "Service account whose permissions to check, as NAMESPACE/NAME, such as gitops-operator-system/gitops-operator. "
+                + "Defaults to the current user"
+        );
+        account.Require(
+            name => name?.Split('/') is [{ Length: > 0 }, { Length: > 0 }],
+            name => $"invalid value '{name}'. Use NAMESPACE/NAME"
+        );
+        command.AddColor();
+        var options = new ConfigurationOptions(command, modules);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
+                var isJson = parsed.GetValue(output) == "json";
                 var results = new List<CheckResult>();
-                await RunAsync(options, parsed, parsed.GetValue(account), Add, cancellationToken);
-                if (output.IsJson(parsed))
+                if (Read(options, parsed, Add) is { } configuration)
+                {
+                    await RunAsync(configuration, parsed.GetValue(account), Add, cancellationToken);
+                }
+
+                if (isJson)
                 {
                     terminal.PrintJson(ResultJson.Write([], ("checks", new JsonArray([.. results.Select(result => result.ToJson())]))));
                 }
 
-                return ExitCodes.From(results.Select(result => result.Severity == CheckSeverity.Error ? Verdict.Blocked : Verdict.Done));
+                return results.Exists(result => result.Severity == CheckSeverity.Error) ? Verdict.Blocked : Verdict.Done;
 
                 // Print each result immediately, because some checks are slow.
                 void Add(CheckResult result)
                 {
                     results.Add(result);
-                    terminal.Print(output.IsJson(parsed) ? null : result.ToText(terminal.Colors));
+                    terminal.Print(isJson ? null : result.ToText(terminal.Colors));
                 }
             }
         );
-        return command;
     }
 
     private static async Task RunAsync(
-        ConfigurationOptions options,
-        ParseResult parsed,
+        OperatorConfiguration configuration,
         string? account,
         Action<CheckResult> report,
         CancellationToken cancellationToken
     )
     {
-        var (configuration, read) = Read(options, parsed);
-        report(read);
-        if (configuration is null)
-        {
-            return;
-        }
-
-        using var connection = ApiConnection.Open(
-            KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context),
-            KubernetesAccess.Timeout,
-            TimeProvider.System
-        );
+        var access = KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context);
+        using var connection = ApiConnection.Open(access, KubernetesAccess.Timeout, TimeProvider.System);
         var cluster = new ClusterChecks(connection.Client, configuration, account);
         var server = await cluster.CheckServerAsync(cancellationToken);
         report(server);
@@ -101,33 +84,35 @@ internal static class CheckCommand
         }
 
         ToolCheck.Run(configuration).ToList().ForEach(report);
-        await RepositoryChecks.RunAsync(configuration, report, cancellationToken);
+        foreach (var repository in configuration.Repositories)
+        {
+            await new RepositoryChecks(configuration, repository).RunAsync(report, cancellationToken);
+        }
+
         if (server.Severity != CheckSeverity.Error)
         {
             report(await CheckOperatorAsync(configuration, cancellationToken));
         }
     }
 
-    private static (OperatorConfiguration?, CheckResult) Read(ConfigurationOptions options, ParseResult parsed)
+    /// <returns>The configuration, or null if it is invalid.</returns>
+    private static OperatorConfiguration? Read(ConfigurationOptions options, ParseResult parsed, Action<CheckResult> report)
     {
         const string Check = "configuration";
+        const string Fix = "To check repositories, specify a configuration file with --config";
         try
         {
-            var configuration = options.ReadIfThere(parsed, isOutside: !KubernetesClientConfiguration.IsInCluster());
-            return (
-                configuration,
-                configuration.File is { } file
-                    ? CheckResult.Ok(Check, $"{file} is valid")
-                    : CheckResult.Warning(
-                        Check,
-                        $"{options.PathIn(parsed)} does not exist",
-                        "To check repositories, specify a configuration file with --config"
-                    )
+            var read = options.ReadIfThere(parsed, isOutside: !KubernetesClientConfiguration.IsInCluster());
+            var path = options.PathIn(parsed);
+            report(
+                read.File is null ? CheckResult.Warning(Check, $"{path} does not exist", Fix) : CheckResult.Ok(Check, $"{path} is valid")
             );
+            return read;
         }
         catch (ConfigurationException e)
         {
-            return (null, CheckResult.Error(Check, string.Join("; ", e.Errors), "Correct the configuration. Other checks were skipped"));
+            report(CheckResult.Error(Check, string.Join("; ", e.Errors), "Correct the configuration. Other checks were skipped"));
+            return null;
         }
     }
 

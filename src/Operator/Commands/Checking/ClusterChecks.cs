@@ -37,9 +37,8 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         (await new PermissionsCheck(new(client, account), configuration, home).RunAsync(cancellationToken)).ForEach(report);
         foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
         {
-            (await new TeamAccountCheck(client, configuration, repository, account, home.Namespace).RunAsync(cancellationToken)).ForEach(
-                report
-            );
+            var team = new TeamAccountCheck(client, configuration, repository, account, home.Namespace);
+            (await team.RunAsync(cancellationToken)).ForEach(report);
         }
 
         foreach (var @namespace in configuration.Namespaces.Append(home.Namespace).Distinct())

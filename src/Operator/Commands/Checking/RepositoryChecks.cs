@@ -10,41 +10,40 @@ using GitOpsOperator.Sync.Git.Signatures;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>
-/// Checks each repository by fetching it into a temporary directory with the operator's settings. Also checks access to the Git provider's
+/// Checks a repository by fetching it into a temporary directory with the operator's settings. Also checks access to the Git provider's
 /// API.
 /// </summary>
-internal static class RepositoryChecks
+internal sealed class RepositoryChecks(OperatorConfiguration configuration, RepositoryConfiguration repository)
 {
     private const string CheckInPod =
         "After installation, run the check there: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
         + "/app/gitops-operator check --config /etc/gitops-operator/config.yaml";
 
-    public static async Task RunAsync(OperatorConfiguration configuration, Action<CheckResult> report, CancellationToken cancellationToken)
+    private readonly string _check = $"repository {repository.Name}";
+
+    public async Task RunAsync(Action<CheckResult> report, CancellationToken cancellationToken)
     {
-        using var network = new GitNetwork(TimeProvider.System);
-        foreach (var repository in configuration.Repositories)
+        if (Credentials.FirstOrDefault(file => file.Length > 0 && !File.Exists(file)) is { } file)
         {
-            if (CredentialsOf(repository).FirstOrDefault(file => file.Length > 0 && !File.Exists(file)) is { } file)
-            {
-                var reason = $"cannot check {repository.Url}, because {file} exists only in the operator's pod";
-                report(CheckResult.Warning($"repository {repository.Name}", reason, CheckInPod));
-                continue;
-            }
+            report(
+                CheckResult.Warning(_check, $"cannot check {repository.Url}, because {file} exists only in the operator's pod", CheckInPod)
+            );
+            return;
+        }
 
-            (await FetchAsync(configuration, repository, network, cancellationToken)).ForEach(report);
-            if (repository is { WriteBack: true, StatusAuthor.SigningKeyFile.Length: > 0 })
-            {
-                report(await SignAsync(repository, cancellationToken));
-            }
+        (await FetchAsync(cancellationToken)).ForEach(report);
+        if (repository is { WriteBack: true, StatusAuthor.SigningKeyFile.Length: > 0 })
+        {
+            report(await SignAsync(cancellationToken));
+        }
 
-            if (repository.PullRequests is { } pulls && PullRequestValidation.Options(repository, pulls) is { } forge)
-            {
-                report(await CheckForgeAsync(repository, forge, cancellationToken));
-            }
+        if (repository.PullRequests is { } pulls && PullRequestValidation.Options(repository, pulls) is { } forge)
+        {
+            report(await CheckForgeAsync(forge, cancellationToken));
         }
     }
 
-    private static IEnumerable<string> CredentialsOf(RepositoryConfiguration repository) =>
+    private IEnumerable<string> Credentials =>
         [
             repository.TokenFile,
             repository.SshKeyFile,
@@ -57,50 +56,31 @@ internal static class RepositoryChecks
             repository.PullRequests?.App?.PrivateKeyFile ?? "",
         ];
 
-    private static async Task<List<CheckResult>> FetchAsync(
-        OperatorConfiguration configuration,
-        RepositoryConfiguration repository,
-        GitNetwork network,
-        CancellationToken cancellationToken
-    )
+    private async Task<List<CheckResult>> FetchAsync(CancellationToken cancellationToken)
     {
-        var check = $"repository {repository.Name}";
         using var scratch = new ScratchFolder();
         var time = TimeProvider.System;
-        using var mirror = configuration.OpenMirror(
-            repository,
-            Path.Combine(scratch.Path, "mirror"),
-            repository.OpenRemote(time),
-            network,
-            time
-        );
+        using var network = new GitNetwork(time);
+        using var mirror = configuration.OpenMirror(repository, scratch.Mirror, repository.OpenRemote(time), network, time);
         const string UntilThen = "Until this error is fixed, the operator cannot apply changes from this repository";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
-            return [CheckResult.Error(check, error.Message, UntilThen)];
+            return [CheckResult.Error(_check, error.Message, UntilThen)];
         }
 
-        return mirror.ReadFiles(mirror.Revision!) switch
+        var files = mirror.ReadFiles(mirror.Revision!);
+        if (files is not RevisionFiles.Read read)
         {
-            RevisionFiles.Unusable unusable => [CheckResult.Error(check, $"{repository.Url}: {unusable.Message}", UntilThen)],
-            RevisionFiles.Read read =>
-            [
-                CheckResult.Ok(check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"),
-                .. FindUnusedPatterns(configuration, repository, read)
-                    .Select(finding =>
-                        CheckResult.Warning(check, $"{finding.Field}: {finding.Message}", "This setting currently has no effect")
-                    ),
-            ],
-            _ => throw new InvalidOperationException("Unknown result from reading the repository"),
-        };
+            return [CheckResult.Error(_check, $"{repository.Url}: {((RevisionFiles.Unusable)files).Message}", UntilThen)];
+        }
+
+        const string NoEffect = "This setting currently has no effect";
+        var unused = FindUnusedPatterns(read).Select(found => CheckResult.Warning(_check, $"{found.Field}: {found.Message}", NoEffect));
+        return [CheckResult.Ok(_check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"), .. unused];
     }
 
     /// <summary>Finds rollout waves and maintenance windows that match no cluster in the repository.</summary>
-    private static IEnumerable<Finding> FindUnusedPatterns(
-        OperatorConfiguration configuration,
-        RepositoryConfiguration repository,
-        RevisionFiles.Read read
-    )
+    private IEnumerable<Finding> FindUnusedPatterns(RevisionFiles.Read read)
     {
         var reader = new DocumentReader(configuration.KindsOf(repository), policy: configuration.PolicyOf(repository));
         var state = reader.Read(read.Files, read.Refused, read.Skipped);
@@ -118,7 +98,7 @@ internal static class RepositoryChecks
         );
     }
 
-    private static async Task<CheckResult> SignAsync(RepositoryConfiguration repository, CancellationToken cancellationToken)
+    private async Task<CheckResult> SignAsync(CancellationToken cancellationToken)
     {
         var check = $"status of {repository.Name}";
         var author = repository.StatusAuthor;
@@ -137,11 +117,7 @@ internal static class RepositoryChecks
     /// Checks that the API token can list pull requests. Permission to comment is not checked, because the only way to test that permission
     /// is to post a comment.
     /// </summary>
-    private static async Task<CheckResult> CheckForgeAsync(
-        RepositoryConfiguration repository,
-        ForgeOptions options,
-        CancellationToken cancellationToken
-    )
+    private async Task<CheckResult> CheckForgeAsync(ForgeOptions options, CancellationToken cancellationToken)
     {
         var check = $"forge of {repository.Name}";
         var branch = PullRequestValidation.BranchOf(repository)!;

@@ -48,12 +48,7 @@ internal sealed class TeamAccountCheck(
             }
 
             results.AddRange(await CheckPermissionsAsync(namespaces, cancellationToken));
-            if (results.Count == 0)
-            {
-                results.Add(AllIsGiven(namespaces));
-            }
-
-            return results;
+            return results.Count == 0 ? [AllIsGiven(namespaces)] : results;
         }
         catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
         {
@@ -131,18 +126,14 @@ internal sealed class TeamAccountCheck(
         }
     }
 
-    private CheckResult NoNamespace() =>
-        CheckResult.Warning(
-            _check,
-            $"cannot check the permissions of {_team.Who}, because no namespace was found for the team",
-            "Add the team's namespaces to allow.namespaces, or create the namespaces and rerun as a user who can list them"
-        );
-
-    private async Task<IReadOnlyList<CheckResult>> CheckPermissionsAsync(List<string> namespaces, CancellationToken cancellationToken)
+    private async Task<IEnumerable<CheckResult>> CheckPermissionsAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
         if (namespaces.Count == 0)
         {
-            return [NoNamespace()];
+            const string Fix =
+                "Add the team's namespaces to allow.namespaces, or create the namespaces and rerun as a user who can list them";
+            var reason = $"cannot check the permissions of {_team.Who}, because no namespace was found for the team";
+            return [CheckResult.Warning(_check, reason, Fix)];
         }
 
         var policy = configuration.PolicyOf(repository);
@@ -159,10 +150,7 @@ internal sealed class TeamAccountCheck(
                 Namespace = space,
             };
         var denied = await _team.FindDeniedAsync(asked, cancellationToken);
-        return
-        [
-            .. denied.GroupBy(right => (right.Namespace, right.File)).Select(group => Report(group.Key.Namespace!, group.Key.File, group)),
-        ];
+        return denied.GroupBy(right => (right.Namespace, right.File)).Select(group => Report(group.Key.Namespace!, group.Key.File, group));
     }
 
     /// <summary>

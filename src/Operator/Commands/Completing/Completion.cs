@@ -77,13 +77,12 @@ internal static class Completion
     /// </summary>
     private static async Task<IEnumerable<string>> QueryAsync(string[] given, bool withRepositories)
     {
-        var options = new OperatorOptions();
         var command = new Command("operator") { TreatUnmatchedTokensAsErrors = false };
-        options.AddTo(command);
+        var options = new OperatorOptions(command);
         using var limit = new CancellationTokenSource(ResponseTimeout);
         try
         {
-            using var running = options.FindAll(command.Parse(given));
+            using var running = options.Find(command.Parse(given));
             var status = await running.ReadAsync(limit.Token);
             var repositories = (status.Repositories ?? []).Where(_ => withRepositories).Select(repository => repository.Name);
             return repositories.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();

@@ -39,8 +39,6 @@ internal static class CompletionCommand
 
     public static Command Create()
     {
-        var shell = new Argument<string>("shell") { Description = "Shell to generate the script for: bash, zsh or fish" };
-        shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
         var command = new OperatorCommand(
             "completion",
             """
@@ -52,23 +50,15 @@ internal static class CompletionCommand
             - fish: run `gitops-operator completion fish > ~/.config/fish/completions/gitops-operator.fish`.
             """,
             OperatorCommand.Exit(ExitCode.Success, "the script was printed")
-        )
-        {
-            shell,
-        };
-        command.SetAction(
-            async (parsed, cancellationToken) =>
-            {
-                var script = parsed.GetRequiredValue(shell) switch
-                {
-                    "bash" => Bash,
-                    "zsh" => Zsh,
-                    _ => Fish,
-                };
-                await parsed.InvocationConfiguration.Output.WriteLineAsync(script.AsMemory(), cancellationToken);
-                return ExitCode.Success;
-            }
         );
-        return command;
+        var scripts = new Dictionary<string, string>
+        {
+            ["bash"] = Bash,
+            ["zsh"] = Zsh,
+            ["fish"] = Fish,
+        };
+        var shell = command.AddArgument<string>("shell", "Shell to generate the script for: bash, zsh or fish");
+        shell.AcceptOnlyFromAmong([.. scripts.Keys]);
+        return command.WithOutput(parsed => $"{scripts[parsed.GetRequiredValue(shell)]}\n");
     }
 }

@@ -18,11 +18,6 @@ internal sealed record FolderDocuments(
     ImmutableArray<ClusterKey> Gone
 )
 {
-    public static readonly Rule OutsideRule = new(
-        "outside-path",
-        "The operator ignores the manifest because it is outside the folder that repositories[].path specifies."
-    );
-
     /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
     public FolderLocation? Place { get; init; }
 
@@ -55,7 +50,7 @@ internal sealed record FolderDocuments(
         var source = new DocumentSource(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
         return new(
             [.. state.Documents.Select(document => new SourcedDocument(document, SourceOf(document)))],
-            [.. state.Findings, .. outside, .. DisabledDomains.Find(followed.Files, configuration.Modules)],
+            [.. state.Findings, .. outside, .. IgnoredManifests.FindDisabled(followed.Files, configuration.Modules)],
             place is null ? [] : [.. FindGone(place, state, known)]
         )
         {
@@ -86,25 +81,8 @@ internal sealed record FolderDocuments(
             return (read, []);
         }
 
-        var outside = new DocumentReader(kinds).Read([.. read.Files.Where(file => !place.IsFollowed(file.EntryPath))]);
-        return (
-            read with
-            {
-                Files = [.. read.Files.Where(file => place.IsFollowed(file.EntryPath))],
-            },
-            [
-                .. outside
-                    .Documents.Concat(outside.Parts)
-                    .Select(document => new Finding(
-                        FindingSeverity.Warning,
-                        document.Location,
-                        "",
-                        $"the operator ignores this manifest, because only {place.Followed} is read from this repository",
-                        OutsideRule.Id,
-                        document.Key
-                    )),
-            ]
-        );
+        var byPlace = read.Files.ToLookup(file => place.IsFollowed(file.EntryPath));
+        return (read with { Files = [.. byPlace[true]] }, [.. IgnoredManifests.FindOutside([.. byPlace[false]], kinds, place)]);
     }
 
     private static IEnumerable<ClusterKey> FindGone(FolderLocation place, DesiredState state, IEnumerable<ClusterReportDto> known) =>

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Implements <c>plan PATH</c>, which shows the effect of committing a local folder.</summary>
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
-internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? loss)
+internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? loss, Terminal terminal)
 {
     /// <summary>Plans each manifest in the folder, using the settings of the operator that manages its cluster.</summary>
     public async Task AddAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
@@ -32,7 +32,7 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
             if (!folder.Documents.IsEmpty || !folder.Gone.IsEmpty)
             {
                 isEmpty = false;
-                await AddAsync(folder, configuration, status, new(parsed.InvocationConfiguration), cancellationToken);
+                await AddAsync(folder, configuration, status, cancellationToken);
             }
 
             bool IsOwn(ClusterKey cluster) => operators.Count == 1 || clusters.Contains(cluster);
@@ -49,7 +49,6 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
         FolderDocuments folder,
         OperatorConfiguration configuration,
         OperatorStatusDto? status,
-        Terminal terminal,
         CancellationToken cancellationToken
     )
     {

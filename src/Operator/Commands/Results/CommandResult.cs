@@ -40,9 +40,9 @@ internal sealed class CommandResult
     /// <summary>The review of the merge for <c>plan --revision</c>. Null for all other results.</summary>
     public Review? Review { get; private set; }
 
-    public ExitCode Code =>
-        Review?.ExitCode
-        ?? ExitCodes.From([
+    public Verdict Verdict =>
+        Verdicts.Combine([
+            Review?.Verdict.ToCommandVerdict() ?? Verdict.Done,
             .. Clusters.Select(cluster => cluster.Verdict),
             .. Findings.Select(Verdicts.Of),
             .. Problems.Select(problem => problem.Verdict),
@@ -51,16 +51,20 @@ internal sealed class CommandResult
     public IEnumerable<string> ListProblems(Verdict verdict) =>
         Problems.Where(problem => problem.Verdict == verdict).Select(problem => problem.Text).Distinct();
 
-    public void Add(CommandResponse answer)
+    /// <param name="reviewed">The verdict of a review, which ignores errors that the proposed change did not cause.</param>
+    public void Add(ClusterKey cluster, CommandResponse answer, Verdict? reviewed = null)
     {
         var text = IsVerbose ? answer.VerboseText ?? answer.Text : answer.Text;
-        var verdict = Verdicts.Of(answer.ExactVerdict ?? answer.Verdict, answer.NeedsCommit);
+        var verdict = reviewed ?? Verdicts.Of(answer.ExactVerdict ?? answer.Verdict, answer.NeedsCommit);
         Clusters.Add(new(verdict, text, answer.Markdown, answer.Json, HasNoSteps: answer.Verdict == PlanVerdict.NothingToDo));
+        if (verdict == Verdict.Unknown)
+        {
+            Problems.Add(new(verdict, $"{cluster}: cannot compute the plan"));
+        }
     }
 
-    /// <param name="needsCommit">Overrides the plan's own value, which also counts errors that the proposed change did not cause.</param>
-    public void Add(PlanView plan, bool? needsCommit = null) =>
-        Add(CommandResponse.FromPlan(plan, IsVerbose) with { NeedsCommit = needsCommit ?? plan.Forecast.NeedsCommit });
+    public void Add(PlanView plan, Verdict? reviewed = null) =>
+        Add(plan.Forecast.Cluster, CommandResponse.FromPlan(plan, IsVerbose), reviewed);
 
     /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
     public void AddUnmanaged(ClusterKey cluster)
@@ -96,7 +100,7 @@ internal sealed class CommandResult
                     AddUnmanaged(cluster.Cluster);
                     break;
                 case { Plan: { } plan }:
-                    Add(PlanView.Create(plan, new("", plan.Commit)), cluster.NeedsApproval);
+                    Add(PlanView.Create(plan, new("", plan.Commit)), cluster.Verdict.ToCommandVerdict());
                     break;
                 default:
                     AddFields(cluster);

@@ -41,6 +41,6 @@ internal sealed record Problem(Verdict Verdict, string Text)
     public static Verdict Report(Terminal terminal, params IReadOnlyCollection<Problem> problems)
     {
         terminal.Warn(problems.Distinct().Select(problem => problem.Text));
-        return problems.Select(problem => problem.Verdict).DefaultIfEmpty().Max();
+        return Verdicts.Combine(problems.Select(problem => problem.Verdict));
     }
 }

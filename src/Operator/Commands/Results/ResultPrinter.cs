@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reviews;
@@ -12,7 +11,7 @@ internal static class ResultPrinter
     /// <summary>The maximum length of a review in Markdown. Text of this length fits in a comment on every major Git provider.</summary>
     private const int MaxReviewLength = 65_536 - PlanComment.MaxMarkerLength;
 
-    public static ExitCode Print(CommandResult result, string format, Terminal terminal)
+    public static Verdict Print(CommandResult result, string format, Terminal terminal)
     {
         if (format == "markdown" && result.Review is { } review)
         {
@@ -20,7 +19,7 @@ internal static class ResultPrinter
             var asOf = review.WithoutLiveState is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
             terminal.PrintText(ReviewMarkdown.Write(review with { AsOf = asOf }, MaxReviewLength));
             terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
-            return result.Code;
+            return result.Verdict;
         }
 
         terminal.Warn(result.Commits.Distinct());
@@ -30,7 +29,7 @@ internal static class ResultPrinter
         {
             terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.NotChecked).Distinct());
             terminal.PrintJson(format == "json" ? WriteJson(result) : $"[{string.Join(",\n", result.Clusters.Select(one => one.Json))}]");
-            return result.Code;
+            return result.Verdict;
         }
 
         // Warnings, skipped checks and the conclusion belong in standard output, because a CI job may omit standard error when it posts a
@@ -44,7 +43,7 @@ internal static class ResultPrinter
             Conclude(result),
         ];
         terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
-        return result.Code;
+        return result.Verdict;
     }
 
     private static string WriteJson(CommandResult result)

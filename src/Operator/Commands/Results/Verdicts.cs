@@ -13,6 +13,9 @@ internal static class Verdicts
     /// <summary>Blockers that only a new commit can resolve. Blockers that need an approval are checked separately.</summary>
     private static readonly BlockerRule[] EndedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
 
+    /// <summary>Returns the verdict that takes precedence, or <see cref="Verdict.Done"/> if there is none.</summary>
+    public static Verdict Combine(params IEnumerable<Verdict> verdicts) => verdicts.DefaultIfEmpty().Max();
+
     public static Verdict Of(Finding finding) => finding.Severity == FindingSeverity.Error ? Verdict.Blocked : Verdict.Done;
 
     /// <param name="needsCommit">True if an approval is missing or the cluster skips a selected resource.</param>
@@ -29,16 +32,22 @@ internal static class Verdicts
         };
 
     /// <summary>
-    /// Returns the verdict of a command that has stopped waiting for a cluster. If the operator is not allowed to change the cluster, the
-    /// cluster might not match Git and therefore counts as blocked.
+    /// Returns the verdict of a command that has stopped waiting for a cluster. Drift that remains in <c>report</c> mode is not a failure,
+    /// but a member that the operator does not replace in that mode is. Any other blocker means that the cluster might not match Git.
     /// </summary>
     public static Verdict AfterWaiting(ClusterReport report) =>
-        report.Phase switch
+        report switch
         {
-            ClusterPhase.Converged when report.LeftOut.IsEmpty => Verdict.Done,
-            ClusterPhase.Progressing => Verdict.Waiting,
+            _ when FindRejection(report) is not null => Verdict.Blocked,
+            { Phase: ClusterPhase.Progressing } => Verdict.Waiting,
+            { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: true } => Verdict.Done,
+            { IsAtRest: true, LeftOut.IsEmpty: true } when report.Members.All(member => member.Healthy) => Verdict.Done,
             _ => Verdict.Blocked,
         };
+
+    /// <summary>Returns the reason why the newest manifest was rejected. The cluster may be applying or running an older one.</summary>
+    public static string? FindRejection(ClusterReport report) =>
+        report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;
 
     /// <summary>Returns true if waiting cannot clear a blocker, because the blocker requires a new commit.</summary>
     public static bool NeedsCommit(Blocker? blocker) =>

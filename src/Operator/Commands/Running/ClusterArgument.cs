@@ -8,30 +8,21 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>
 /// The argument that selects a cluster, such as <c>etcd/orders</c>, <c>etcd/shop/orders</c> or <c>etcd/orders -n shop</c>.
 /// </summary>
-internal sealed class ClusterArgument
+/// <param name="otherwise">The help text that describes the default. Null makes the argument required.</param>
+internal sealed class ClusterArgument(Command command, string? otherwise = null)
 {
     /// <summary>The name of the argument. Shell completion suggests cluster names for any argument with this name.</summary>
     public const string Name = "cluster";
 
     public const string Syntax = "Cluster name as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders";
 
-    private readonly Argument<string?> _cluster;
+    private readonly Argument<string?> _cluster = command.AddArgument<string?>(
+        Name,
+        otherwise is null ? Syntax : $"{Syntax}. {otherwise}",
+        isOptional: otherwise is not null
+    );
 
-    private readonly Option<string?> _namespace = new("--namespace", "-n") { Description = "Namespace of the cluster" };
-
-    /// <param name="otherwise">The help text that describes the default. Null makes the argument required.</param>
-    public ClusterArgument(string? otherwise) =>
-        _cluster = new(Name)
-        {
-            Description = otherwise is null ? Syntax : $"{Syntax}. {otherwise}",
-            Arity = otherwise is null ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne,
-        };
-
-    public void AddTo(Command command)
-    {
-        command.Arguments.Add(_cluster);
-        command.Options.Add(_namespace);
-    }
+    private readonly Option<string?> _namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
 
     /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
     public ClusterSelection Read(ParseResult parsed) => ClusterSelection.Parse(parsed.GetValue(_cluster), parsed.GetValue(_namespace));

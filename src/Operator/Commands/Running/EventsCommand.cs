@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
@@ -13,10 +12,6 @@ internal static class EventsCommand
 {
     public static Command Create()
     {
-        var options = new OperatorOptions();
-        var cluster = new ClusterArgument("Defaults to all clusters");
-        var output = new OutputOption();
-        var timeout = TimeoutOption.CreateForQuery();
         var command = new OperatorCommand(
             "events",
             """
@@ -26,32 +21,28 @@ internal static class EventsCommand
             operator's last start are read from the status branch, so they are unavailable if writeBack is false.
             """,
             OperatorCommand.Exit(ExitCode.Success, "the events were printed")
-        )
-        {
-            output,
-            timeout,
-        };
-        ColorOption.AddTo(command);
-        cluster.AddTo(command);
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var output = command.AddOutput();
+        var timeout = command.AddQueryTimeout();
+        command.AddColor();
+        var cluster = new ClusterArgument(command, "Defaults to all clusters");
+        var options = new OperatorOptions(command);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed, parsed.GetValue(timeout));
+                using var running = options.Find(parsed, timeout: parsed.GetValue(timeout));
                 var status = await running.ReadAsync(cancellationToken);
-                var events = cluster
-                    .Read(parsed)
-                    .Select(status)
-                    .SelectMany(one => (one.History ?? []).Select(entry => (Cluster: one.Cluster!, Entry: entry)))
-                    .OrderBy(one => DriftTime.Read(one.Entry.Time))
-                    .ToList();
-                if (output.IsJson(parsed))
+                var events = cluster.Read(parsed).Select(status).SelectMany(ListEvents).OrderBy(one => DriftTime.Read(one.Time)).ToList();
+                if (parsed.GetValue(output) == "json")
                 {
-                    terminal.PrintJson(Json(events));
+                    var result = new { Version = OperatorStatusDto.CurrentVersion, Events = events };
+                    terminal.PrintJson(JsonSerializer.Serialize(result, StatusCommand.Indented));
                 }
                 else
                 {
-                    terminal.PrintText(events.Count == 0 ? "No events." : Text(events, status.At, terminal.Colors));
+                    TextCell[] header = ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"];
+                    var rows = events.Select(one => one.ToRow(status.At));
+                    terminal.PrintText(events.Count == 0 ? "No events." : TextTable.Format([header, .. rows], terminal.Colors));
                 }
 
                 if (DriftTime.Read(status.Operator?.Started) is { } started)
@@ -62,44 +53,21 @@ internal static class EventsCommand
                     );
                 }
 
-                return ExitCode.Success;
+                return Verdict.Done;
             }
         );
-        return command;
     }
 
-    private static string Json(List<(string Cluster, HistoryEntryDto Entry)> events) =>
-        JsonSerializer.Serialize(
-            new
-            {
-                Version = OperatorStatusDto.CurrentVersion,
-                Events = events.Select(one => new
-                {
-                    one.Cluster,
-                    one.Entry.Time,
-                    one.Entry.Type,
-                    one.Entry.Reason,
-                    one.Entry.Message,
-                }),
-            },
-            StatusCommand.Indented
-        );
+    private static IEnumerable<ClusterEvent> ListEvents(ClusterReportDto cluster) =>
+        (cluster.History ?? []).Select(entry => new ClusterEvent(cluster.Cluster!, entry.Time, entry.Type, entry.Reason, entry.Message));
 
-    private static string Text(List<(string Cluster, HistoryEntryDto Entry)> events, DateTimeOffset now, TerminalColors colors) =>
-        TextTable.Format(
-            [
-                ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"],
-                .. events.Select(one =>
-                    (TextCell[])
-                        [
-                            AgeText.Since(DriftTime.Read(one.Entry.Time), now),
-                            new(one.Entry.Type ?? "", one.Entry.Type == "Warning" ? TextColor.Yellow : TextColor.None),
-                            one.Entry.Reason ?? "",
-                            one.Cluster,
-                            one.Entry.Message ?? "",
-                        ]
-                ),
-            ],
-            colors
-        );
+    /// <summary>An event with the fields of the JSON output.</summary>
+    private sealed record ClusterEvent(string Cluster, string? Time, string? Type, string? Reason, string? Message)
+    {
+        public TextCell[] ToRow(DateTimeOffset now)
+        {
+            var type = new TextCell(Type ?? "", Type == "Warning" ? TextColor.Yellow : TextColor.None);
+            return [AgeText.Since(DriftTime.Read(Time), now), type, Reason ?? "", Cluster, Message ?? ""];
+        }
+    }
 }

@@ -14,31 +14,26 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>
 /// Prints the status that the operator last wrote to its custom resources. Commands use this status if the operator does not respond.
 /// </summary>
-internal static class LastStatus
+internal sealed class LastStatus(OperatorClient running, ClusterSelection selection)
 {
     /// <summary>Prints a line for each selected cluster that has a custom resource, with the age of its status.</summary>
-    public static async Task PrintAsync(
-        OperatorClient running,
-        ClusterSelection selection,
-        Terminal terminal,
-        CancellationToken cancellationToken
-    )
+    public async Task PrintAsync(Terminal terminal, CancellationToken cancellationToken)
     {
         var time = TimeProvider.System;
         using var limit = new CancellationTokenSource(running.AnswerTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        var rows = new List<TextCell[]>();
+        var rows = new List<Row>();
         var kinds = Modules.AllKinds.Select(kind => kind.Projected).OfType<ProjectedKind>();
         foreach (var kind in kinds.Where(kind => selection.Cluster is not { } one || one.Domain == kind.Domain))
         {
             try
             {
                 rows.AddRange(
-                    from item in await ListAsync(running, kind, selection.Cluster?.Namespace ?? selection.Namespace, either.Token)
+                    from item in await ListAsync(kind, either.Token)
                     let cluster = new ClusterKey(kind.Domain, item.Namespace(), item.Name())
                     where selection.Has(cluster) && item.Status is not null
                     orderby cluster
-                    select Cells(cluster, item, time.GetUtcNow())
+                    select Read(cluster, item, time.GetUtcNow())
                 );
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested && DescribeFailure(e) is { } failure)
@@ -59,43 +54,33 @@ internal static class LastStatus
         );
 
         // Print the blockers in full, because the table may truncate them.
-        foreach (var row in rows)
-        {
-            if (row is [var cluster, { Text: nameof(ClusterPhase.Blocked) or nameof(ClusterPhase.Refused) } phase, .., var activity])
-            {
-                terminal.Print($"{cluster.Text}: {phase.Text}: {activity.Text}", "");
-            }
-        }
+        var blocked = rows.Where(row => row.Phase is nameof(ClusterPhase.Blocked) or nameof(ClusterPhase.Refused));
+        terminal.Print(blocked.SelectMany(row => (string[])[$"{row.Cluster}: {row.Phase}: {row.Activity}", ""]));
 
         TextCell[] header = ["CLUSTER", "PHASE", "UPDATED", "CURRENT", "ACTIVITY"];
-        terminal.Print(TextTable.Format([header, .. rows], terminal.Colors, TextTable.TerminalWidth).Split('\n'));
+        var cells = rows.Select(row => (TextCell[])[$"{row.Cluster}", row.Phase, row.Age, row.Summary, row.Activity]);
+        terminal.Print(TextTable.Format([header, .. cells], terminal.Colors, TextTable.TerminalWidth).Split('\n'));
     }
 
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
-    /// <param name="namespace">The namespace to list, or null for all namespaces.</param>
-    private static async Task<IList<CustomObject>> ListAsync(
-        OperatorClient running,
-        ProjectedKind kind,
-        string? @namespace,
-        CancellationToken cancellationToken
-    )
+    private async Task<IList<CustomObject>> ListAsync(ProjectedKind kind, CancellationToken cancellationToken)
     {
         var objects = running.Client.CustomObjects;
         var owned = $"{ObjectLabels.Owner}={new OwnerId(running.Id).Label}";
-        var (group, version) = (ProjectedKind.Group, ProjectedKind.Version);
-        var listing = @namespace is null
-            ? objects.ListClusterCustomObjectAsync<CustomObjectList>(
+        var (group, version, plural) = (ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
+        var listing = (selection.Cluster?.Namespace ?? selection.Namespace) is { } space
+            ? objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
                 group,
                 version,
-                kind.Plural,
+                space,
+                plural,
                 labelSelector: owned,
                 cancellationToken: cancellationToken
             )
-            : objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
+            : objects.ListClusterCustomObjectAsync<CustomObjectList>(
                 group,
                 version,
-                @namespace,
-                kind.Plural,
+                plural,
                 labelSelector: owned,
                 cancellationToken: cancellationToken
             );
@@ -112,12 +97,14 @@ internal static class LastStatus
             _ => null,
         };
 
-    private static TextCell[] Cells(ClusterKey cluster, CustomObject item, DateTimeOffset now)
+    private static Row Read(ClusterKey cluster, CustomObject item, DateTimeOffset now)
     {
         var status = item.Status!;
         var written = item.Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Max(entry => entry.Time);
         var doing = status["blocked"] is JsonObject blocked ? $"{blocked["rule"]}: {blocked["reason"]}" : $"{status["currentStep"]}";
         var age = written is { } then ? $"{AgeText.Format(now.UtcDateTime - then)} ago" : "unknown";
-        return [$"{cluster}", $"{status["phase"]}", age, $"{status["summary"]}", doing];
+        return new(cluster, $"{status["phase"]}", age, $"{status["summary"]}", doing);
     }
+
+    private sealed record Row(ClusterKey Cluster, string Phase, string Age, string Summary, string Activity);
 }

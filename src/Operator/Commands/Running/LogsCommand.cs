@@ -13,26 +13,6 @@ internal static class LogsCommand
 {
     public static Command Create()
     {
-        var options = new OperatorOptions();
-        var cluster = new Argument<string?>("cluster")
-        {
-            Description =
-                "Cluster (KIND/NAME, such as etcd/orders) or single member (KIND/NAME/MEMBER, such as etcd/orders/orders-0). "
-                + "Defaults to the operator's pods",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster" };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Stream new log lines" };
-        var previous = new Option<bool>("--previous", "-p") { Description = "Print the logs of the previous container instance" };
-        var tail = new Option<int?>("--tail") { Description = "Number of recent lines to print per pod. Defaults to all lines" };
-        var container = new Option<string?>("--container", "-c") { Description = "Container name. Defaults to the main container" };
-        tail.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int?>() is < 0)
-            {
-                result.AddError("--tail: the number of lines must be 0 or greater");
-            }
-        });
         var command = new OperatorCommand(
             "logs",
             """
@@ -42,20 +22,24 @@ internal static class LogsCommand
             Like kubectl logs, this command reads from the API server, so it works even if the operator is unresponsive.
             """,
             OperatorCommand.Exit(ExitCode.Success, "the logs were printed")
-        )
-        {
-            cluster,
-            @namespace,
-            follow,
-            previous,
-            tail,
-            container,
-        };
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var cluster = command.AddArgument<string?>(
+            ClusterArgument.Name,
+            "Cluster (KIND/NAME, such as etcd/orders) or single member (KIND/NAME/MEMBER, such as etcd/orders/orders-0). "
+                + "Defaults to the operator's pods",
+            isOptional: true
+        );
+        var @namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+        var follow = command.AddOption<bool>("--follow", "Stream new log lines", "-f");
+        var previous = command.AddOption<bool>("--previous", "Print the logs of the previous container instance", "-p");
+        var tail = command.AddOption<int?>("--tail", "Number of recent lines to print per pod. Defaults to all lines");
+        tail.Require(lines => lines >= 0, _ => "the number of lines must be 0 or greater");
+        var container = command.AddOption<string?>("--container", "Container name. Defaults to the main container", "-c");
+        var options = new OperatorOptions(command);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed);
+                using var running = options.Find(parsed);
                 var pods = parsed.GetValue(cluster) is { } named
                     ? await PodsOfAsync(running.Named.Client, Readings(named, parsed.GetValue(@namespace)), cancellationToken)
                     : await PodsOfOperatorAsync(running, cancellationToken);
@@ -69,10 +53,9 @@ internal static class LogsCommand
                     parsed.GetValue(container)
                 );
                 await logs.WriteAsync(pods, cancellationToken);
-                return ExitCode.Success;
+                return Verdict.Done;
             }
         );
-        return command;
     }
 
     /// <summary>Returns the pods of all replicas of all shards of an operator.</summary>
@@ -84,10 +67,8 @@ internal static class LogsCommand
         {
             var (lease, holder) = await shard.Lease.ReadLeaseAndHolderAsync(cancellationToken);
             var @namespace = LeaseCalls.GetPodNamespace(lease);
-            var all = await RequestErrors.ExplainAsync(
-                $"list the pods for operator {shard.Name}",
-                () => shard.Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken)
-            );
+            var listing = shard.Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken);
+            var all = await listing.ExplainRefusalAsync($"list the pods for operator {shard.Name}");
             var active =
                 all.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder))
                 ?? throw new CommandException(
@@ -130,7 +111,14 @@ internal static class LogsCommand
         var seen = new List<string>();
         foreach (var (cluster, member) in readings)
         {
-            var all = await PodsOfAsync(client, cluster, cancellationToken);
+            var selector = $"{ObjectLabels.Instance}={cluster.Name}";
+            var named = await client
+                .CoreV1.ListNamespacedPodAsync(cluster.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
+                .ExplainRefusalAsync($"list the pods for {cluster}");
+            var all = named
+                .Items.Where(pod => ObjectOwners.IsOf(pod, cluster.Domain))
+                .OrderBy(pod => pod.Name(), StringComparer.Ordinal)
+                .ToList();
             var pods = all.Where(pod => member is null || pod.Metadata.Name == member || pod.GetLabel(ObjectLabels.Member) == member);
             if (pods.ToList() is { Count: > 0 } found)
             {
@@ -145,23 +133,5 @@ internal static class LogsCommand
         }
 
         throw new CommandException(string.Join(". ", seen));
-    }
-
-    private static async Task<IReadOnlyList<V1Pod>> PodsOfAsync(IKubernetes client, ClusterKey cluster, CancellationToken cancellationToken)
-    {
-        var named = await RequestErrors.ExplainAsync(
-            $"list the pods for {cluster}",
-            () =>
-                client.CoreV1.ListNamespacedPodAsync(
-                    cluster.Namespace,
-                    labelSelector: $"{ObjectLabels.Instance}={cluster.Name}",
-                    cancellationToken: cancellationToken
-                )
-        );
-
-        return
-        [
-            .. named.Items.Where(pod => ObjectOwners.IsOf(pod, cluster.Domain)).OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal),
-        ];
     }
 }

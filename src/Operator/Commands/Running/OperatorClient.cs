@@ -60,8 +60,8 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// </summary>
     public OperatorLease Lease =>
         field ??= LeaseAt is var (@namespace, name)
-            ? new(named, @namespace, [name], () => Client, time)
-            : new(named, Parts.Namespace, [$"gitops-operator-{Parts.Id}", Parts.Id], () => Client, time);
+            ? new(this, @namespace, [name], time)
+            : new(this, Parts.Namespace, [$"gitops-operator-{Parts.Id}", Parts.Id], time);
 
     private (string Namespace, string Id) Parts =>
         named.Split('/') is [{ Length: > 0 } @namespace, { Length: > 0 } id]
@@ -88,14 +88,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     public Kubernetes Client => _client ??= new(KubernetesAccess.Configuration(kubeconfig, context));
 
     private OperatorConnection Connection =>
-        _connection ??= new(
-            named,
-            server,
-            () => Lease,
-            () => KubernetesAccess.PodsOf(Client, kubeconfig, context, time),
-            AnswerTimeout,
-            time
-        );
+        _connection ??= new(this, server, () => KubernetesAccess.PodsOf(Client, kubeconfig, context, time), time);
 
     /// <summary>
     /// Returns the ConfigMap through which the operator receives requests. The ConfigMap's name is taken from the operator's status. If the
@@ -137,33 +130,24 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
         CancellationToken cancellationToken
     )
     {
-        using var limit = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var began = time.GetTimestamp();
         using var timer = new PeriodicTimer(Interval, time);
         while (true)
         {
-            OperatorUnresponsiveException? unanswered = null;
             try
             {
-                if (await ask())
+                var isMet = await ask();
+                if (isMet || time.GetElapsedTime(began) >= timeout)
                 {
-                    return true;
+                    return isMet;
                 }
             }
-            catch (OperatorUnresponsiveException e)
+            catch (OperatorUnresponsiveException) when (time.GetElapsedTime(began) < timeout)
             {
-                unanswered = e;
                 whenUnanswered?.Invoke();
             }
 
-            try
-            {
-                await timer.WaitForNextTickAsync(either.Token);
-            }
-            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-            {
-                return unanswered is null ? false : throw unanswered;
-            }
+            await timer.WaitForNextTickAsync(cancellationToken);
         }
     }
 
@@ -175,16 +159,16 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
         var path = revision is null
             ? ReportRoutes.Status
             : $"{ReportRoutes.Status}?{ReportRoutes.Revision}={Uri.EscapeDataString(revision)}";
+        var answer =
+            await QueryAsync(path, cancellationToken)
+            ?? throw new CommandException(
+                $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
+                    + "http.page is false in its configuration"
+            );
         try
         {
-            return JsonSerializer.Deserialize<OperatorStatusDto>(
-                    await QueryAsync(path, cancellationToken)
-                        ?? throw new CommandException(
-                            $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
-                                + "http.page is false in its configuration"
-                        ),
-                    OperatorStatusDto.Json
-                ) ?? throw new JsonException("the response is empty");
+            return JsonSerializer.Deserialize<OperatorStatusDto>(answer, OperatorStatusDto.Json)
+                ?? throw new JsonException("the response is empty");
         }
         catch (JsonException e)
         {
@@ -272,25 +256,15 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     }
 
     /// <param name="waited">The time that has elapsed since the command first requested the poll.</param>
-    private Task<HttpStatusCode> RequestPollAsync(TimeSpan waited, CancellationToken cancellationToken) =>
-        Connection.SendAsync(
-            HttpMethod.Post,
-            string.Create(CultureInfo.InvariantCulture, $"{PollRoutes.Poll}?{PollRoutes.Waited}={(long)waited.TotalMilliseconds}"),
-            (answer, _) => Task.FromResult(answer.StatusCode),
-            cancellationToken
-        );
+    private async Task<HttpStatusCode> RequestPollAsync(TimeSpan waited, CancellationToken cancellationToken)
+    {
+        var path = string.Create(CultureInfo.InvariantCulture, $"{PollRoutes.Poll}?{PollRoutes.Waited}={(long)waited.TotalMilliseconds}");
+        return (await Connection.SendAsync(HttpMethod.Post, path, cancellationToken)).Code;
+    }
 
     /// <returns>The response body, or null if the operator returns 404.</returns>
-    private Task<string?> QueryAsync(string path, CancellationToken cancellationToken) =>
-        Connection.SendAsync(
-            HttpMethod.Get,
-            path,
-            async (answer, token) =>
-                answer.StatusCode == HttpStatusCode.NotFound
-                    ? null
-                    : await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(token),
-            cancellationToken
-        );
+    private async Task<string?> QueryAsync(string path, CancellationToken cancellationToken) =>
+        await Connection.SendAsync(HttpMethod.Get, path, cancellationToken) is (not HttpStatusCode.NotFound, var body) ? body : null;
 
     public void Dispose()
     {

@@ -24,27 +24,14 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
 
     private async Task WriteAsync(string annotation, Func<string?, string?> change, bool readsFirst, CancellationToken cancellationToken)
     {
-        var isWritten = false;
-        while (!isWritten)
+        // A conflict means that another client modified or created the ConfigMap in the meantime.
+        V1ConfigMap? written = null;
+        while (written is null)
         {
-            isWritten = await RequestErrors.ExplainAsync($"annotate the ConfigMap {this}", TryWriteAsync);
+            written = await PatchOrCreateAsync().NullIfAsync(HttpStatusCode.Conflict).ExplainRefusalAsync($"annotate the ConfigMap {this}");
         }
 
-        // Returns false if another client modified or created the ConfigMap in the meantime.
-        async Task<bool> TryWriteAsync()
-        {
-            try
-            {
-                await PatchOrCreateAsync();
-                return true;
-            }
-            catch (HttpOperationException conflict) when (conflict.Response.StatusCode == HttpStatusCode.Conflict)
-            {
-                return false;
-            }
-        }
-
-        async Task PatchOrCreateAsync()
+        async Task<V1ConfigMap> PatchOrCreateAsync()
         {
             var maps = client.CoreV1;
             try
@@ -55,16 +42,16 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
                 var annotations = new Dictionary<string, string?> { [annotation] = change(map?.GetAnnotation(annotation)) };
                 object metadata = map is null ? new { annotations } : new { annotations, resourceVersion = map.ResourceVersion() };
                 var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
-                await maps.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
+                return await maps.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
             }
             catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
             {
-                if (change(null) is { } value)
-                {
-                    var map = new V1ConfigMap { Metadata = new() { Name = name } };
-                    map.SetAnnotation(annotation, value);
-                    await maps.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken);
-                }
+                var map = new V1ConfigMap { Metadata = new() { Name = name } };
+                var value = change(null);
+                map.SetAnnotation(annotation, value);
+                return value is null
+                    ? map
+                    : await maps.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken);
             }
         }
     }

@@ -8,18 +8,9 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Connects to the active replica of an operator, directly or through the API server.</summary>
-/// <param name="named">The name of the operator in messages.</param>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
 /// <param name="connect">Creates the connector for reaching pods.</param>
-/// <param name="timeout">The timeout for each request.</param>
-internal sealed class OperatorConnection(
-    string named,
-    Uri? server,
-    Func<OperatorLease> lease,
-    Func<PodConnections> connect,
-    TimeSpan timeout,
-    TimeProvider time
-) : IDisposable
+internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func<PodConnections> connect, TimeProvider time) : IDisposable
 {
     /// <summary>The environment variable with the viewer token, which is required if the operator sets <c>http.viewers</c>.</summary>
     private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
@@ -37,14 +28,9 @@ internal sealed class OperatorConnection(
     /// The operator does not respond. The message includes the operator's last known state.
     /// </exception>
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
-    public async Task<T> SendAsync<T>(
-        HttpMethod method,
-        string path,
-        Func<HttpResponseMessage, CancellationToken, Task<T>> readAsync,
-        CancellationToken cancellationToken
-    )
+    public async Task<(HttpStatusCode Code, string Body)> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(timeout, time);
+        using var limit = new CancellationTokenSource(owner.AnswerTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
@@ -53,20 +39,26 @@ internal sealed class OperatorConnection(
             using var request = new HttpRequestMessage(method, new Uri(Address, path));
             request.Headers.Authorization = Token is { } token ? new("Bearer", token) : null;
             using var answer = await _http.SendAsync(request, either.Token);
-            return answer.StatusCode == HttpStatusCode.Unauthorized
-                ? throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token")
-                : await readAsync(answer, either.Token);
+            if (answer.StatusCode == HttpStatusCode.Unauthorized)
+            {
+                throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token");
+            }
+
+            // An older operator lacks some routes, and rejects a request to poll in several ways. The caller handles these responses.
+            var isExpected = method == HttpMethod.Post || answer.StatusCode == HttpStatusCode.NotFound;
+            return (
+                answer.StatusCode,
+                await (isExpected ? answer : answer.EnsureSuccessStatusCode()).Content.ReadAsStringAsync(either.Token)
+            );
         }
         catch (Exception e)
             when (!cancellationToken.IsCancellationRequested && e is HttpRequestException or IOException or OperationCanceledException)
         {
-            var why = e is OperationCanceledException ? $"timed out after {timeout.TotalSeconds:0} s" : e.Message;
+            var why = e is OperationCanceledException ? $"timed out after {owner.AnswerTimeout.TotalSeconds:0} s" : e.Message;
             var at = Address is null ? "" : $" at {Address}";
-            var renewal = server is null ? lease().LastRenewal : "";
+            var renewal = server is null ? owner.Lease.LastRenewal : "";
             Forget();
-            throw new OperatorUnresponsiveException(
-                $"The operator{at} does not respond: {why}{(renewal.Length == 0 ? "" : $".{renewal}")}"
-            );
+            throw new OperatorUnresponsiveException($"The operator{at} does not respond: {why}{renewal}");
         }
     }
 
@@ -90,11 +82,11 @@ internal sealed class OperatorConnection(
 
     private async Task<Uri> FindAsync(CancellationToken cancellationToken)
     {
-        var (held, holder) = await lease().ReadLeaseAndHolderAsync(cancellationToken);
+        var (held, holder) = await owner.Lease.ReadLeaseAndHolderAsync(cancellationToken);
         if (held.GetAnnotation(LeaseCalls.PageAnnotation) is not { } page)
         {
             throw new CommandException(
-                $"Cannot query operator {named} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
+                $"Cannot query operator {owner.Name} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
             );
         }
 

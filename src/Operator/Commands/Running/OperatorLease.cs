@@ -12,15 +12,8 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// Reads an operator's leader election Lease, which commands use to find the active replica. The ConfigMap for stop and reconcile requests
 /// has the same name as the Lease.
 /// </summary>
-/// <param name="named">The name of the operator in messages.</param>
 /// <param name="names">The possible names of the Lease, most likely first.</param>
-internal sealed class OperatorLease(
-    string named,
-    string @namespace,
-    ImmutableArray<string> names,
-    Func<IKubernetes> client,
-    TimeProvider time
-)
+internal sealed class OperatorLease(OperatorClient owner, string @namespace, ImmutableArray<string> names, TimeProvider time)
 {
     private string? _found;
 
@@ -28,9 +21,7 @@ internal sealed class OperatorLease(
 
     public string Name => _found ?? names[0];
 
-    /// <summary>
-    /// A sentence that describes the Lease's last renewal. The text starts with a space, and it is empty until the Lease has been read.
-    /// </summary>
+    /// <summary>A suffix for error messages that describes the Lease's last renewal. It is empty until the Lease has been read.</summary>
     public string LastRenewal { get; private set; } = "";
 
     /// <exception cref="NoOperatorException">The Lease does not exist.</exception>
@@ -39,9 +30,9 @@ internal sealed class OperatorLease(
     {
         foreach (var name in _found is { } known ? [known] : names)
         {
-            var reading = client().CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
+            var reading = owner.Client.CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
             var what = $"read the operator's Lease {@namespace}/{name}";
-            if (await RequestErrors.ExplainAsync(what, () => reading.NullIfAsync(HttpStatusCode.NotFound)) is { } lease)
+            if (await reading.NullIfAsync(HttpStatusCode.NotFound).ExplainRefusalAsync(what) is { } lease)
             {
                 (_found, LastRenewal) = (name, DescribeRenewal(lease.Spec));
                 return lease;
@@ -49,13 +40,13 @@ internal sealed class OperatorLease(
         }
 
         // The list of other operators is only a hint, so the message omits it if the user is not allowed to list Leases.
-        var listing = client().CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
+        var listing = owner.Client.CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
         var found = ((await listing.NullIfAsync(HttpStatusCode.Forbidden))?.Items ?? [])
             .Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
             .Select(lease => $"{@namespace}/{lease.Metadata.Name}");
         var others = string.Join(", ", found) is { Length: > 0 } list ? $". Other operators found: {list}" : "";
         throw new NoOperatorException(
-            $"Cannot find operator {named} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{others}. "
+            $"Cannot find operator {owner.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{others}. "
                 + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes"
         );
     }
@@ -69,7 +60,7 @@ internal sealed class OperatorLease(
         return lease.Spec?.HolderIdentity is { Length: > 0 } holder
             ? (lease, holder)
             : throw new OperatorUnresponsiveException(
-                $"The operator {named} is not running: Lease {@namespace}/{Name} has no holder.{LastRenewal}"
+                $"The operator {owner.Name} is not running: Lease {@namespace}/{Name} has no holder{LastRenewal}"
             );
     }
 
@@ -82,7 +73,7 @@ internal sealed class OperatorLease(
 
         var age = AgeText.Format(time.GetUtcNow() - renewed);
         return string.IsNullOrEmpty(lease.HolderIdentity)
-            ? $" The Lease was released {age} ago"
-            : $" The Lease was last renewed {age} ago by {lease.HolderIdentity}";
+            ? $". The Lease was released {age} ago"
+            : $". The Lease was last renewed {age} ago by {lease.HolderIdentity}";
     }
 }

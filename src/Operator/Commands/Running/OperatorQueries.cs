@@ -56,7 +56,7 @@ internal static class OperatorQueries
             }
         }
 
-        answers.Values.ToList().ForEach(result.Add);
+        answers.ToList().ForEach(answer => result.Add(answer.Key, answer.Value));
         if (answers.Count + result.Problems.Count + result.Findings.Count == 0)
         {
             result.Problems.Add(Problem.NothingDefined);
@@ -81,7 +81,7 @@ internal static class OperatorQueries
     /// <summary>Adds the commit that the operator has read, and states whether a newer commit may exist.</summary>
     private static void AddRepository(CommandResult result, RepositoryStatusDto repository, DateTimeOffset now, bool isFresh)
     {
-        result.Findings.AddRange((repository.Findings ?? []).Select(StatusFindings.Parse));
+        result.Findings.AddRange((repository.Findings ?? []).Select(FindingLine.Parse));
         if (repository.Revision is { } revision)
         {
             var age = DriftTime.Read(repository.Polled) is { } polled ? $", last polled {AgeText.Format(now - polled)} ago" : "";

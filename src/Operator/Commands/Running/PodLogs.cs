@@ -29,19 +29,16 @@ internal sealed record PodLogs(IKubernetes Client, Terminal Terminal, bool Follo
 
     private async Task WriteAsync(V1Pod pod, bool isOnly, CancellationToken cancellationToken)
     {
-        await using var stream = await RequestErrors.ExplainAsync(
-            $"read logs from pod {pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}",
-            () =>
-                Client.CoreV1.ReadNamespacedPodLogAsync(
-                    pod.Metadata.Name,
-                    pod.Metadata.NamespaceProperty,
-                    container: Container ?? pod.GetAnnotation(DefaultContainer) ?? pod.Spec.Containers[0].Name,
-                    follow: Follow,
-                    previous: Previous,
-                    tailLines: Tail,
-                    cancellationToken: cancellationToken
-                )
+        var reading = Client.CoreV1.ReadNamespacedPodLogAsync(
+            pod.Name(),
+            pod.Namespace(),
+            container: Container ?? pod.GetAnnotation(DefaultContainer) ?? pod.Spec.Containers[0].Name,
+            follow: Follow,
+            previous: Previous,
+            tailLines: Tail,
+            cancellationToken: cancellationToken
         );
+        await using var stream = await reading.ExplainRefusalAsync($"read logs from pod {pod.Namespace()}/{pod.Name()}");
         using var lines = new StreamReader(stream);
         while (await lines.ReadLineAsync(cancellationToken) is { } line)
         {

@@ -11,7 +11,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Implements <c>reconcile</c>, which makes the running operator poll its repositories and reconcile immediately.</summary>
-internal static class ReconcileCommand
+/// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
+/// <param name="failedPass">The verdict if the operator handles the request, but a reconcile pass fails.</param>
+internal sealed class ReconcileCommand(string? target, Verdict failedPass, Terminal terminal)
 {
     /// <summary>The name of the argument. Shell completion suggests repository and cluster names for any argument with this name.</summary>
     public const string Target = "target";
@@ -24,12 +26,6 @@ internal static class ReconcileCommand
 
     public static Command Create()
     {
-        var options = new OperatorOptions();
-        var target = new Argument<string?>(Target)
-        {
-            Description = "Repository or cluster to reconcile, such as etcd/orders. Defaults to all repositories",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
         var command = new OperatorCommand(
             "reconcile",
             """
@@ -41,15 +37,17 @@ internal static class ReconcileCommand
             OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
             OperatorCommand.Exit(ExitCode.Progressing, "the request is still pending"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
-        )
-        {
-            target,
-        };
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var target = command.AddArgument<string?>(
+            Target,
+            "Repository or cluster to reconcile, such as etcd/orders. Defaults to all repositories",
+            isOptional: true
+        );
+        var options = new OperatorOptions(command);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed);
+                using var running = options.Find(parsed);
                 var named = parsed.GetValue(target);
                 var shards = ClusterKey.TryParse(named, out var cluster)
                     ? [await running.FindAsync(cluster, cancellationToken)]
@@ -57,24 +55,17 @@ internal static class ReconcileCommand
                 var verdicts = new List<Verdict>();
                 foreach (var shard in shards)
                 {
-                    verdicts.Add(await RunAsync(shard, named, failedPass: Verdict.Waiting, terminal, cancellationToken));
+                    verdicts.Add(
+                        await new ReconcileCommand(named, failedPass: Verdict.Waiting, terminal).RunAsync(shard, cancellationToken)
+                    );
                 }
 
-                return ExitCodes.From(verdicts);
+                return Verdicts.Combine(verdicts);
             }
         );
-        return command;
     }
 
-    /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
-    /// <param name="failedPass">The verdict if the operator handles the request, but a reconcile pass fails.</param>
-    public static async Task<Verdict> RunAsync(
-        OperatorClient running,
-        string? target,
-        Verdict failedPass,
-        Terminal terminal,
-        CancellationToken cancellationToken
-    )
+    public async Task<Verdict> RunAsync(OperatorClient running, CancellationToken cancellationToken)
     {
         var map = running.ConfigMapOf(await running.ReadAsync(cancellationToken));
         ApiServerProbe.PrintAddress(running.Client, terminal);
@@ -105,21 +96,15 @@ internal static class ReconcileCommand
             ObservationTimeout,
             cancellationToken
         );
-        return Print(status, outcome, ClusterKey.TryParse(target, out var key) ? $"{key}" : null, failedPass, terminal);
+        return Print(status, outcome);
     }
 
     /// <summary>
     /// Prints the result of the request, including the revisions that were read and any errors that prevent manifests from being applied.
     /// </summary>
-    /// <param name="cluster">The requested cluster, or null if the request is for whole repositories.</param>
-    private static Verdict Print(
-        OperatorStatusDto status,
-        ReconcileRequestDto outcome,
-        string? cluster,
-        Verdict failedPass,
-        Terminal terminal
-    )
+    private Verdict Print(OperatorStatusDto status, ReconcileRequestDto outcome)
     {
+        var cluster = ClusterKey.TryParse(target, out var key) ? $"{key}" : null;
         var asked = (status.Repositories ?? []).FindAll(one => outcome.Repositories?.Contains(one.Name!) == true);
         var clusters = ClustersOf(status, outcome).FindAll(one => cluster is null || one.Cluster == cluster);
         var problems = new List<Problem>();

@@ -11,11 +11,11 @@ internal static class RequestErrors
 {
     /// <param name="what">A verb phrase that completes the message "Kubernetes refused to ...".</param>
     /// <exception cref="CommandException">The API server rejected the request. The message includes the API server's reason.</exception>
-    public static async Task<T> ExplainAsync<T>(string what, Func<Task<T>> ask)
+    public static async Task<T> ExplainRefusalAsync<T>(this Task<T> request, string what)
     {
         try
         {
-            return await ask();
+            return await request;
         }
         catch (HttpOperationException refused)
         {

@@ -11,8 +11,6 @@ internal static class RestartCommand
 {
     public static Command Create()
     {
-        var options = new OperatorOptions();
-        var cluster = new ClusterArgument(otherwise: null);
         var command = new OperatorCommand(
             "restart",
             $"""
@@ -26,17 +24,16 @@ internal static class RestartCommand
             OperatorCommand.Exit(ExitCode.Progressing, "the operator has not acknowledged the request yet"),
             OperatorCommand.Exit(ExitCode.Blocked, "the cluster is suspended or orphaned")
         );
-        cluster.AddTo(command);
-        options.AddTo(command);
-        command.SetAction(
+        var cluster = new ClusterArgument(command);
+        var options = new OperatorOptions(command);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
                 var key = cluster.Read(parsed).Cluster!.Value;
-                using var running = options.FindAll(parsed);
-                return ExitCodes.From(await RunAsync(await running.FindAsync(key, cancellationToken), key, terminal, cancellationToken));
+                using var running = options.Find(parsed);
+                return await RunAsync(await running.FindAsync(key, cancellationToken), key, terminal, cancellationToken);
             }
         );
-        return command;
     }
 
     private static async Task<Verdict> RunAsync(
@@ -65,7 +62,7 @@ internal static class RestartCommand
             .ConfigMapOf(status)
             .ChangeAsync(ClusterDocument.RestartAnnotation, requests => RestartRequests.Add(requests, cluster, now), cancellationToken);
         terminal.Print($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
-        var verdict = await ReconcileCommand.RunAsync(running, $"{cluster}", failedPass: Verdict.Done, terminal, cancellationToken);
+        var verdict = await new ReconcileCommand($"{cluster}", failedPass: Verdict.Done, terminal).RunAsync(running, cancellationToken);
 
         // Manifest errors and failed passes are printed but do not cancel the restart, so report success. After a failure, a CI job might
         // retry the command and restart the pods twice.

@@ -1,15 +1,13 @@
 using System.CommandLine;
 using System.Text.Json;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Implements <c>status</c>, which prints the status of the clusters as the running operator reports it.</summary>
-internal static class StatusCommand
+internal sealed class StatusCommand(ClusterSelection named, Terminal terminal)
 {
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
 
@@ -17,12 +15,6 @@ internal static class StatusCommand
 
     public static Command Create()
     {
-        var options = new OperatorOptions();
-        var cluster = new ClusterArgument("If omitted, all clusters are listed in a table");
-        var output = new OutputOption("yaml");
-        var watch = new Option<bool>("--watch", "-w") { Description = "Keep watching and print a line for each change" };
-        var warnings = new Option<bool>("--warnings") { Description = "Print each warning in full instead of a count" };
-        var timeout = TimeoutOption.CreateForQuery();
         var command = new OperatorCommand(
             "status",
             """
@@ -38,20 +30,18 @@ internal static class StatusCommand
             """,
             OperatorCommand.Exit(ExitCode.Success, "the status was printed"),
             OperatorCommand.Exit(ExitCode.Progressing, "the operator has not finished reading all repositories")
-        )
-        {
-            output,
-            watch,
-            warnings,
-            timeout,
-        };
-        ColorOption.AddTo(command);
-        cluster.AddTo(command);
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var output = command.AddOutput("yaml");
+        var watch = command.AddOption<bool>("--watch", "Keep watching and print a line for each change", "-w");
+        var warnings = command.AddOption<bool>("--warnings", "Print each warning in full instead of a count");
+        var timeout = command.AddQueryTimeout();
+        command.AddColor();
+        var cluster = new ClusterArgument(command, "If omitted, all clusters are listed in a table");
+        var options = new OperatorOptions(command);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed, parsed.GetValue(timeout));
+                using var running = options.Find(parsed, timeout: parsed.GetValue(timeout));
                 var named = cluster.Read(parsed);
                 OperatorStatusDto status;
                 try
@@ -61,20 +51,20 @@ internal static class StatusCommand
                 catch (OperatorUnresponsiveException e)
                     when (e is not NoOperatorException && running.Named.IsFoundByLease && parsed.GetValue(output) == "text")
                 {
-                    await LastStatus.PrintAsync(running.Named, named, terminal, cancellationToken);
+                    await new LastStatus(running.Named, named).PrintAsync(terminal, cancellationToken);
                     throw;
                 }
 
-                Print(status, named, parsed.GetRequiredValue(output), parsed.GetValue(warnings), terminal);
+                var run = new StatusCommand(named, terminal);
+                run.Print(status, parsed.GetRequiredValue(output), parsed.GetValue(warnings));
                 if (parsed.GetValue(watch))
                 {
-                    await WatchAsync(running, status, named, terminal, cancellationToken);
+                    await run.WatchAsync(running, status, cancellationToken);
                 }
 
-                return ExitCodes.From(Problem.Report(terminal, named.Cluster is null ? FindUnread(status) : []));
+                return Problem.Report(terminal, named.Cluster is null ? FindUnread(status) : []);
             }
         );
-        return command;
     }
 
     /// <summary>Returns a problem for each repository that the operator has not read yet.</summary>
@@ -86,7 +76,7 @@ internal static class StatusCommand
             select new Problem(Verdict.Waiting, $"repository {repository.Name} {why}, so its clusters may be missing from the output"),
         ];
 
-    private static void Print(OperatorStatusDto status, ClusterSelection named, string output, bool showWarnings, Terminal terminal)
+    private void Print(OperatorStatusDto status, string output, bool showWarnings)
     {
         status.Clusters = [.. named.Select(status)];
         var one = named.Cluster is null ? null : status.Clusters.Single();
@@ -99,20 +89,14 @@ internal static class StatusCommand
         terminal.PrintText(
             (output, one) switch
             {
-                ("yaml", _) => StatusFiles.Yaml.Serialize((object?)one ?? status),
+                ("yaml", _) => StatusYaml.Write((object?)one ?? status),
                 (_, null) => StatusText.Format(status, terminal.Colors, TextTable.TerminalWidth, showWarnings),
                 _ => StatusText.Format(status, one, terminal.Colors, TextTable.TerminalWidth, showWarnings),
             }
         );
     }
 
-    private static async Task WatchAsync(
-        OperatorShards running,
-        OperatorStatusDto status,
-        ClusterSelection named,
-        Terminal terminal,
-        CancellationToken cancellationToken
-    )
+    private async Task WatchAsync(OperatorShards running, OperatorStatusDto status, CancellationToken cancellationToken)
     {
         var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
         var isAnswered = true;

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
@@ -12,7 +10,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// Formats manifest errors and warnings for command output. Each line starts with the repository's name if the operator has several
 /// repositories.
 /// </summary>
-internal static partial class StatusFindings
+internal static class StatusFindings
 {
     private const int MaxNotes = 5;
 
@@ -20,7 +18,9 @@ internal static partial class StatusFindings
 
     /// <summary>Returns the validation errors or the validation warnings for a repository's manifests.</summary>
     public static IEnumerable<string> List(OperatorStatusDto status, RepositoryStatusDto repository, FindingSeverity severity) =>
-        (repository.Findings ?? []).Where(line => Parse(line).Severity == severity).Select(line => Prefix(status, repository) + line);
+        (repository.Findings ?? [])
+            .Where(line => FindingLine.Parse(line).Severity == severity)
+            .Select(line => Prefix(status, repository) + line);
 
     /// <summary>
     /// Returns an error for each monitor, rule or other selected resource that the repository's clusters skipped. Duplicates are removed.
@@ -41,23 +41,6 @@ internal static partial class StatusFindings
                 .Select(fault => Prefix(status, repository) + fault),
         ];
 
-    /// <summary>
-    /// Reads a finding from the status, which uses the documented line format of <c>validate</c>. Only the fields around the message are
-    /// interpreted. A line in any other format is a note, which becomes a warning without a location.
-    /// </summary>
-    public static Finding Parse(string line)
-    {
-        if (FindingLine().Match(line) is not { Success: true, Groups: var parts })
-        {
-            return new(FindingSeverity.Warning, default, "", line, "");
-        }
-
-        var severity = Enum.Parse<FindingSeverity>(parts["severity"].Value, ignoreCase: true);
-        return new(severity, new(parts["path"].Value, Number("line"), Number("column")), "", parts["message"].Value, parts["rule"].Value);
-
-        int Number(string part) => int.Parse(parts[part].ValueSpan, CultureInfo.InvariantCulture);
-    }
-
     /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
     /// <returns>
     /// The errors, the first few notes, and all remaining warnings. A note has no severity and may mean that alerts are not delivered, so
@@ -65,10 +48,10 @@ internal static partial class StatusFindings
     /// </returns>
     public static (List<string> Errors, List<string> Notes, List<string> Warnings) SplitBySeverity(ClusterReport report)
     {
-        var invalid = report.Findings.Where(finding => Parse(finding).Severity == FindingSeverity.Error);
+        var invalid = report.Findings.Where(finding => FindingLine.Parse(finding).Severity == FindingSeverity.Error);
         var errors = invalid.Concat(report.LeftOut.Select(resource => resource.Message)).Distinct().ToList();
         var others = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
-        var notes = others.Where(finding => !FindingLine().IsMatch(finding)).Take(MaxNotes).ToList();
+        var notes = others.Where(finding => FindingLine.IsNote(finding)).Take(MaxNotes).ToList();
         return (errors, notes, [.. others.Except(notes)]);
     }
 
@@ -82,11 +65,4 @@ internal static partial class StatusFindings
 
     private static string Prefix(OperatorStatusDto status, RepositoryStatusDto repository) =>
         HasSeveralRepositories(status) ? $"{repository.Name}: " : "";
-
-    [GeneratedRegex(
-        @"^(?<path>.*?):(?<line>[0-9]{1,9}):(?<column>[0-9]{1,9}): (?<severity>error|warning): "
-            + @"(?<message>.*?)( \[(?<rule>[^\] ]*)\])?$",
-        RegexOptions.Singleline
-    )]
-    private static partial Regex FindingLine();
 }

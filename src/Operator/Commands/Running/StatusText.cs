@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;

@@ -9,7 +9,8 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>
 /// Implements <c>suspend</c> and <c>resume</c>, which set and remove the annotation that stops the operator from changing any cluster.
 /// </summary>
-internal static class SuspendCommands
+/// <param name="reason">The value of the annotation, or null to remove the annotation.</param>
+internal sealed class SuspendCommands(string? reason, Terminal terminal)
 {
     /// <summary>
     /// How long to wait for the operator to acknowledge the request. The operator watches the ConfigMap and normally sees the annotation in
@@ -17,14 +18,8 @@ internal static class SuspendCommands
     /// </summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
-    public static Command Suspend()
-    {
-        var reason = new Option<string>("--reason")
-        {
-            Description = "Reason for the suspension, shown in the operator's status",
-            DefaultValueFactory = _ => "",
-        };
-        return Create(
+    public static Command Suspend() =>
+        Create(
             "suspend",
             """
             Stop the running operator from making changes until you run the resume command. The operator finishes the
@@ -33,48 +28,37 @@ internal static class SuspendCommands
 
             To suspend a single cluster, edit its manifest instead. See docs/git/drift.md#suspend-one-cluster.
             """,
-            reason
+            hasReason: true
         );
-    }
 
     public static Command Resume() =>
-        Create("resume", "Let the operator make changes again after it was suspended or stopped manually.", reason: null);
+        Create("resume", "Let the operator make changes again after it was suspended or stopped manually.", hasReason: false);
 
-    /// <param name="reason">The option with the value of the annotation, or null to remove the annotation.</param>
-    private static OperatorCommand Create(string name, string description, Option<string>? reason)
+    private static Command Create(string name, string description, bool hasReason)
     {
-        var options = new OperatorOptions();
         var command = new OperatorCommand(
             name,
             description,
             OperatorCommand.Exit(ExitCode.Success, "the operator acknowledged the request"),
             OperatorCommand.Exit(ExitCode.Progressing, "the operator has not acknowledged the request yet")
         );
-        if (reason is not null)
-        {
-            command.Options.Add(reason);
-        }
-
-        options.AddTo(command);
-        command.SetAction(
+        const string Help = "Reason for the suspension, shown in the operator's status";
+        var option = hasReason ? command.AddOption<string>("--reason", Help).WithDefault(() => "") : null;
+        var options = new OperatorOptions(command);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed);
-                return await SetAsync(running, reason is null ? null : parsed.GetRequiredValue(reason), terminal, cancellationToken);
+                using var running = options.Find(parsed);
+                var run = new SuspendCommands(option is null ? null : parsed.GetRequiredValue(option), terminal);
+                return await run.SetAsync(running, cancellationToken);
             }
         );
-        return command;
     }
 
     /// <summary>
     /// Sets or removes the stop annotation for every shard. A failure for one shard does not affect the remaining shards.
     /// </summary>
-    private static async Task<ExitCode> SetAsync(
-        OperatorShards running,
-        string? reason,
-        Terminal terminal,
-        CancellationToken cancellationToken
-    )
+    private async Task<Verdict> SetAsync(OperatorShards running, CancellationToken cancellationToken)
     {
         var shards = await running.FindAllAsync(cancellationToken);
         ApiServerProbe.PrintAddress(running.Named.Client, terminal);
@@ -94,7 +78,7 @@ internal static class SuspendCommands
 
         results.AddRange(await Task.WhenAll(shards.Zip(before, SetOneAsync)));
         terminal.Print(results.Where(result => result.Verdict == Verdict.Done).Select(result => result.Text).Distinct());
-        return ExitCodes.From(Problem.Report(terminal, results.FindAll(result => result.Verdict != Verdict.Done)));
+        return Problem.Report(terminal, results.FindAll(result => result.Verdict != Verdict.Done));
 
         async Task<Problem> SetOneAsync(OperatorClient shard, OperatorStatusDto? status)
         {
@@ -104,7 +88,7 @@ internal static class SuspendCommands
                 return refusal;
             }
 
-            if (await WaitAsync(shard, isStopped: reason is not null, cancellationToken) is { } unanswered)
+            if (await WaitAsync(shard, cancellationToken) is { } unanswered)
             {
                 var request = reason is null ? "resume" : "suspend";
                 return new(Verdict.Waiting, $"The {request} request was saved in ConfigMap {map}. {unanswered}");
@@ -131,20 +115,18 @@ internal static class SuspendCommands
     /// <summary>
     /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
     /// </summary>
-    private static async Task<string?> WaitAsync(OperatorClient shard, bool isStopped, CancellationToken cancellationToken)
+    private async Task<string?> WaitAsync(OperatorClient shard, CancellationToken cancellationToken)
     {
         try
         {
-            var (isMet, _) = await shard.WaitAsync(
-                status => (status.Operator?.Stopped is not null) == isStopped,
-                ResponseTimeout,
-                cancellationToken
-            );
+            var (isMet, _) = await shard.WaitAsync(IsAcknowledged, ResponseTimeout, cancellationToken);
             return isMet ? null : $"The operator did not acknowledge the request within {ResponseTimeout.TotalSeconds:0} s";
         }
         catch (CommandException silent)
         {
             return silent.Message;
         }
+
+        bool IsAcknowledged(OperatorStatusDto status) => (status.Operator?.Stopped is null) == (reason is null);
     }
 }

@@ -1,33 +1,24 @@
 using System.CommandLine;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Implements <c>wait</c>, which blocks until a cluster matches its manifest in Git.</summary>
-internal static class WaitCommand
+internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, string? revision, TimeSpan timeout)
 {
+    private const string Unanswered = "waiting for the operator to respond";
+
     /// <summary>How long to wait for the first response from an operator that may still be starting.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
 
+    private readonly ProgressLine _line = ProgressLine.OnConsole();
+    private (WaitProgress Progress, long At)? _lastAnswer;
+
     public static Command Create()
     {
-        var options = new OperatorOptions();
-        var cluster = new ClusterArgument(otherwise: null);
-        var revision = new Option<string?>("--revision")
-        {
-            Description = "Also wait until the operator has synced this commit or a descendant. Specify at least 7 characters of the hash",
-        };
-        revision.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<string?>() is { } commit && (commit.Length is < 7 or > 64 || !commit.All(char.IsAsciiHexDigit)))
-            {
-                result.AddError($"--revision: invalid commit hash '{commit}'. Use at least 7 hex digits from git rev-parse HEAD");
-            }
-        });
-        var timeout = TimeoutOption.Create(TimeSpan.FromMinutes(10));
         var command = new OperatorCommand(
             "wait",
             """
@@ -36,117 +27,114 @@ internal static class WaitCommand
             If the cluster is blocked, the command keeps waiting, because most blockers are temporary. The command exits
             immediately if a new commit is required. A commit is required if a manifest or rule has an error, an
             approval is missing, or the cluster is suspended.
+
+            In report mode, drift that the operator does not correct counts as success if all members are healthy.
             """,
             OperatorCommand.Exit(ExitCode.Success, "the cluster has converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "the cluster was still progressing at the timeout"),
             OperatorCommand.Exit(ExitCode.Blocked, "the cluster needs a new commit or was still blocked at the timeout")
-        )
-        {
-            revision,
-            timeout,
-        };
-        ColorOption.AddTo(command);
-        cluster.AddTo(command);
-        options.AddTo(command);
-        command.SetAction(
+        );
+        var revision = command.AddOption<string?>(
+            "--revision",
+            "Also wait until the operator has synced this commit or a descendant. Specify at least 7 characters of the hash"
+        );
+        revision.Require(
+            commit => commit is { Length: >= 7 and <= 64 } && commit.All(char.IsAsciiHexDigit),
+            commit => $"invalid commit hash '{commit}'. Use at least 7 hex digits from git rev-parse HEAD"
+        );
+        var timeout = command.AddTimeout(TimeSpan.FromMinutes(10), "How long to wait");
+        command.AddColor();
+        var cluster = new ClusterArgument(command);
+        var options = new OperatorOptions(command);
+        return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed);
-                var named = cluster.Read(parsed);
-                var shard = await running.FindAsync(named.Cluster!.Value, cancellationToken);
-                return await RunAsync(shard, named, parsed.GetValue(revision), parsed.GetValue(timeout), terminal, cancellationToken);
+                using var running = options.Find(parsed);
+                var key = cluster.Read(parsed).Cluster!.Value;
+                var shard = await running.FindAsync(key, cancellationToken);
+                var run = new WaitCommand(shard, key, parsed.GetValue(revision), parsed.GetValue(timeout));
+                return await run.RunAsync(terminal, cancellationToken);
             }
         );
-        return command;
     }
 
-    private static async Task<ExitCode> RunAsync(
-        OperatorClient running,
-        ClusterSelection cluster,
-        string? revision,
-        TimeSpan timeout,
-        Terminal terminal,
-        CancellationToken cancellationToken
-    )
+    private async Task<Verdict> RunAsync(Terminal terminal, CancellationToken cancellationToken)
     {
-        var line = ProgressLine.OnConsole();
-        var progress = WaitProgress.Unanswered;
-        (string Text, long At)? lastAnswer = null;
+        WaitProgress progress;
         try
         {
-            // Do not fail immediately if the cluster is unknown or the operator does not respond. The cluster may be in a commit that was
-            // just pushed, and the operator may still be starting.
-            var first = await ReadCertainAsync();
-            var began = TimeProvider.System.GetTimestamp();
-            var needsPoll = revision is null || WaitProgress.IsPast(first, revision);
-            if (!needsPoll || await PollAsync())
-            {
-                var left = timeout - TimeProvider.System.GetElapsedTime(began);
-                await running.WaitAsync(Judge, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken, revision);
-            }
+            progress = await WaitAsync(cancellationToken);
         }
-        catch (OperatorUnresponsiveException silent) when (lastAnswer is { } last)
+        catch (OperatorUnresponsiveException silent) when (_lastAnswer is var (last, at))
         {
-            var age = AgeText.Format(TimeProvider.System.GetElapsedTime(last.At));
+            var age = AgeText.Format(TimeProvider.System.GetElapsedTime(at));
             throw new OperatorUnresponsiveException($"{silent.Message.TrimEnd('.')}. Last reported status ({age} ago): {last.Text}");
         }
         finally
         {
-            line.End();
+            _line.End();
         }
 
         var text = terminal.Colors.Write(progress.Text, ColoredText.ColorOf(progress.Verdict));
-        terminal.Print($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {line.Elapsed})");
+        terminal.Print($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {_line.Elapsed})");
         terminal.Print([.. progress.LeftOut.Select(fault => $"  {fault}"), progress.Remediation]);
-        return progress.Code;
+        return progress.Verdict;
+    }
+
+    private async Task<WaitProgress> WaitAsync(CancellationToken cancellationToken)
+    {
+        var first = await ReadCertainAsync(cancellationToken);
+        var began = TimeProvider.System.GetTimestamp();
 
         // Force a poll, because the user may have pushed just after the operator last read the repository.
-        async Task<bool> PollAsync()
+        var polling = WaitProgress.Polling(cluster);
+        var needsPoll = revision is null || WaitProgress.IsPast(first, revision);
+        if (needsPoll && !await running.WaitForPollAsync(timeout, () => _line.Show(polling.Text), cancellationToken))
         {
-            progress = WaitProgress.Polling(cluster.Cluster!.Value);
-            if (!await running.WaitForPollAsync(timeout, () => line.Show(progress.Text), cancellationToken))
-            {
-                return false;
-            }
-
-            if (revision is null)
-            {
-                _ = cluster.Select(await ReadCertainAsync());
-            }
-
-            return true;
+            return polling;
         }
 
-        WaitProgress Note(OperatorStatusDto status)
+        if (revision is null)
         {
-            var answer = WaitProgress.FromStatus(status, cluster.Cluster!.Value, revision);
-            lastAnswer = (answer.Text, TimeProvider.System.GetTimestamp());
-            return answer;
+            _ = new ClusterSelection(cluster, Namespace: null).Select(await ReadCertainAsync(cancellationToken));
         }
 
-        bool Judge(OperatorStatusDto status)
-        {
-            progress = Note(status);
-            if (!progress.IsFinal)
-            {
-                line.Show(progress.Text);
-            }
+        await running.WaitAsync(IsFinal, timeout - TimeProvider.System.GetElapsedTime(began), cancellationToken, revision);
+        return _lastAnswer!.Value.Progress;
+    }
 
-            return progress.IsFinal;
+    /// <summary>
+    /// Does not fail immediately if the cluster is unknown or the operator does not respond. The cluster may be in a commit that was just
+    /// pushed, and the operator may still be starting.
+    /// </summary>
+    private async Task<OperatorStatusDto> ReadCertainAsync(CancellationToken cancellationToken)
+    {
+        var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
+        var (_, status) = await running.WaitAsync(IsCertain, limit, cancellationToken, revision, () => _line.Show(Unanswered));
+        return status;
+    }
+
+    private WaitProgress Record(OperatorStatusDto status)
+    {
+        var progress = WaitProgress.FromStatus(status, cluster, revision);
+        _lastAnswer = (progress, TimeProvider.System.GetTimestamp());
+        return progress;
+    }
+
+    private bool IsFinal(OperatorStatusDto status)
+    {
+        var progress = Record(status);
+        if (!progress.IsFinal)
+        {
+            _line.Show(progress.Text);
         }
 
-        async Task<OperatorStatusDto> ReadCertainAsync()
-        {
-            var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
-            return (
-                await running.WaitAsync(IsCertain, limit, cancellationToken, revision, () => line.Show(WaitProgress.Unanswered.Text))
-            ).Status;
-        }
+        return progress.IsFinal;
+    }
 
-        bool IsCertain(OperatorStatusDto status)
-        {
-            Note(status);
-            return revision is not null || WaitProgress.IsCertain(status, cluster.Cluster!.Value);
-        }
+    private bool IsCertain(OperatorStatusDto status)
+    {
+        Record(status);
+        return revision is not null || WaitProgress.IsCertain(status, cluster);
     }
 }

@@ -13,17 +13,11 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <param name="Remediation">The action that the user can take, or null if no action is needed.</param>
 internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, string? Remediation = null)
 {
-    public ExitCode Code => ExitCodes.From(Verdict);
-
     /// <summary>The error of each monitor, rule or other selected resource that the cluster skipped.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>The progress to show until the operator responds for the first time.</summary>
-    public static WaitProgress Unanswered { get; } = new(false, Verdict.Waiting, "waiting for the operator to respond");
-
     /// <summary>Returns the progress to show while the operator is polling its repositories.</summary>
-    public static WaitProgress Polling(ClusterKey cluster) =>
-        new(false, Verdict.Waiting, $"{cluster}: the operator is still polling its repositories");
+    public static WaitProgress Polling(ClusterKey cluster) => Waiting(cluster, "the operator is still polling its repositories");
 
     /// <summary>
     /// Returns true if the status proves that the cluster exists or does not exist. The cluster exists if the status lists it. An unlisted
@@ -50,18 +44,14 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
         if (revision is not null && FindBehind(status.Repositories ?? [], written) is { Count: > 0 } behind)
         {
             var error = behind.Select(repository => repository.Error).FirstOrDefault(error => error is not null);
-            return new(
-                false,
-                Verdict.Waiting,
-                $"{cluster}: the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}"
-            );
+            return Waiting(cluster, $"the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}");
         }
 
         // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The requested commit is
         // still an ancestor of the applied commit, so the check above misses this case.
-        if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || IsRewritten(unread)))
+        if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || unread.IsRewritten))
         {
-            return new(false, Verdict.Waiting, $"{cluster}: cannot read repository {unread.Name}: {unread.Error}");
+            return Waiting(cluster, $"cannot read repository {unread.Name}: {unread.Error}");
         }
 
         if (written is null && revision is not null && IsCertain(status, cluster))
@@ -69,13 +59,10 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
             return new(true, Verdict.Unknown, $"{cluster}: no manifest in commit {revision} defines this cluster");
         }
 
-        if (written?.Read() is not { } report || written.Pending == true)
-        {
-            return new(false, Verdict.Waiting, $"{cluster}: not reconciled yet");
-        }
-
-        return FromReport(report);
+        return written?.Read() is { } report && written.Pending != true ? FromReport(report) : Waiting(cluster, "not reconciled yet");
     }
+
+    private static WaitProgress Waiting(ClusterKey cluster, string reason) => new(false, Verdict.Waiting, $"{cluster}: {reason}");
 
     /// <summary>
     /// Returns the repositories that have not applied the requested commit yet. Normally, only the cluster's own repository is checked. If
@@ -101,16 +88,13 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     private static RepositoryStatusDto? FindUnread(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster) =>
         repositories.Find(repository => repository.Name == cluster?.Repository && repository.Error is not null);
 
-    private static bool IsRewritten(RepositoryStatusDto repository) =>
-        repository.Error?.StartsWith($"{SyncErrorKind.Rewritten}:", StringComparison.Ordinal) == true;
-
     private static string IdentityOf(RepositoryStatusDto repository) => RepositoryUrl.IdentityOf(repository.Url ?? "");
 
     private static WaitProgress FromReport(ClusterReport report)
     {
         var doing = report.Doing;
         var text = $"{report.Cluster}: {report.Phase}: {(doing.Length > 0 ? doing : report.Summary)}";
-        if (report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: false })
+        if (report is { IsAtRest: true, LeftOut.IsEmpty: false })
         {
             var without = $"{report.Cluster}: {ClusterReport.DescribeLeftOut(report.LeftOut.Length)}, {report.Summary}";
             return new(true, Verdict.Blocked, without, "Correct the manifests in Git")
@@ -119,19 +103,17 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
             };
         }
 
-        if (report.Phase == ClusterPhase.Converged)
+        var verdict = Verdicts.AfterWaiting(report);
+        if (verdict == Verdict.Done)
         {
-            return new(true, Verdict.Done, text + DescribeDegradation(report));
+            return new(true, verdict, text + DescribeDegradation(report));
         }
 
+        // If the newest manifest was rejected, waiting cannot help, even if the cluster is still applying an older manifest.
+        var rejection = Verdicts.FindRejection(report);
         var isPassing = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !Verdicts.NeedsCommit(report.Blocker);
-        if (isPassing && report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false }) is { } refusal)
-        {
-            // The cluster is still applying an older manifest. The newest manifest was rejected, so waiting cannot help.
-            return new(true, Verdict.Blocked, text, refusal.Message);
-        }
-
-        return new(!isPassing, Verdicts.AfterWaiting(report), text, report.Blocker?.Remediation);
+        var remediation = isPassing || report.IsAtRest ? rejection : null;
+        return new(!isPassing || rejection is not null, verdict, text, remediation ?? report.Blocker?.Remediation);
     }
 
     /// <summary>Returns a message suffix if a converged cluster is degraded, for example because a replica is unavailable.</summary>

@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sync.Git;
 using k8s;
@@ -32,16 +33,13 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
     private V1Lease? _lease;
 
-    /// <summary>True if the Lease had a holder and had not expired when the command read it.</summary>
-    private bool _isHeld;
-
     /// <summary>The status of the installed operator, or null if it does not respond.</summary>
     private OperatorStatusDto? _status;
 
     private bool IsNamespaceSet => configuration.LeaderElection.Namespace.Length > 0;
 
     /// <summary>True if the command must acquire its own Lease before it changes anything.</summary>
-    private bool UsesElection => configuration.LeaderElection.Enabled ?? LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig);
+    private bool UsesElection => configuration.LeaderElection.IsEnabled(configuration.Kubeconfig);
 
     private string Namespace => _lease?.Namespace() ?? (IsNamespaceSet ? _own.Namespace : OperatorOptions.Namespace);
 
@@ -54,9 +52,6 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         try
         {
             _lease = await FindLeaseAsync(cancellationToken);
-            _isHeld =
-                _lease?.Spec is { HolderIdentity.Length: > 0, RenewTime: { } renewed, LeaseDurationSeconds: { } seconds }
-                && TimeProvider.System.GetUtcNow() - renewed < TimeSpan.FromSeconds(seconds);
             var names = Shard.HoldingLease(_lease?.Spec?.HolderIdentity).Select(shard => shard.InstanceOf(_own.Name)).Prepend(_own.Name);
             foreach (var (@namespace, name) in names.Select(name => (Namespace, name)).Append(_own).Distinct())
             {
@@ -101,7 +96,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         );
         _status = OperatorConnection.Token is null ? await running.ReadAsync(cancellationToken).NullIfUnansweredAsync() : null;
         var waitsForLease = UsesElection && Namespace == _own.Namespace;
-        if (_status is null && _isHeld && !waitsForLease)
+        if (_status is null && IsHeld(_lease) && !waitsForLease)
         {
             var fix = OperatorConnection.Token is null
                 ? $"Check that the operator sets http.listen, and grant get and create on pods/portforward in namespace {Namespace}"
@@ -141,7 +136,10 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         {
             var (documents, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
             var defined = documents.Select(entry => $"{entry.Cluster}").Concat(findings.Select(found => $"{found.Subject}")).ToHashSet();
-            if (status.Clusters?.Find(cluster => defined.Contains($"{cluster.Cluster}")) is { } managed)
+            if (
+                status.Reports.FirstOrDefault(one => one.Phase != ClusterPhase.Orphaned && defined.Contains($"{one.Cluster}")) is
+                { } managed
+            )
             {
                 throw Refuse($"manages {managed.Cluster}. {Fix}");
             }
@@ -149,6 +147,10 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
         CommandException Refuse(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
     }
+
+    private static bool IsHeld(V1Lease? lease) =>
+        lease?.Spec is { HolderIdentity.Length: > 0, RenewTime: { } renewed, LeaseDurationSeconds: { } seconds }
+        && TimeProvider.System.GetUtcNow() - renewed < TimeSpan.FromSeconds(seconds);
 
     /// <summary>
     /// Searches all namespaces for the Lease if that is permitted. Otherwise, checks only the expected namespace. The user can skip the
@@ -170,6 +172,12 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
         // The command's own Lease can remain from an earlier run. If an operator holds that Lease, the election stops the command.
         var others = all?.Items.Where(lease => !UsesElection || lease.Namespace() != _own.Namespace).ToList();
+        if (others is { Count: > 1 })
+        {
+            // An operator that once ran outside a pod leaves a Lease in the command's default namespace.
+            others.RemoveAll(lease => lease.Namespace() == _own.Namespace && !IsHeld(lease));
+        }
+
         return others switch
         {
             null => await leases

@@ -9,16 +9,10 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Implements <c>sync</c>, which applies the newest commit of each repository and exits.</summary>
-internal static class SyncCommand
+internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal terminal)
 {
     public static Command Create(ModuleFactory modules)
     {
-        var options = new ConfigurationOptions(modules);
-        var timeout = new Option<int>("--timeout")
-        {
-            Description = "Seconds to wait for the clusters to converge",
-            DefaultValueFactory = _ => 600,
-        };
         var command = new OperatorCommand(
             "sync",
             """
@@ -27,29 +21,21 @@ internal static class SyncCommand
 
             The command obeys the emergency stop of an installed operator with the same ID. It refuses to run while
             that operator is running and manages one of the same repositories or clusters. The command finds the
-            operator through its Lease, so it cannot detect an operator that runs without leader election.
+            operator through its Lease, so both must use the same leaderElection.name.
             """,
             OperatorCommand.Exit(ExitCode.Success, "all clusters have converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing or waiting for its wave"),
             OperatorCommand.Exit(ExitCode.Blocked, "a cluster is blocked, a manifest is invalid or an emergency stop is active")
-        )
-        {
-            timeout,
-        };
-        options.AddTo(command);
-        command.SetAction(
-            async (parsed, terminal, cancellationToken) =>
-                ExitCodes.From(await RunAsync(options.Read(parsed), parsed.GetValue(timeout), terminal, cancellationToken))
         );
-        return command;
+        var timeout = command.AddOption<int>("--timeout", "Seconds to wait for the clusters to converge").WithDefault(() => 600);
+        var options = new ConfigurationOptions(command, modules);
+        return command.WithAction(
+            (parsed, terminal, cancellationToken) =>
+                new SyncCommand(options.Read(parsed), terminal).RunAsync(TimeSpan.FromSeconds(parsed.GetValue(timeout)), cancellationToken)
+        );
     }
 
-    private static async Task<Verdict> RunAsync(
-        OperatorConfiguration configuration,
-        int seconds,
-        Terminal terminal,
-        CancellationToken cancellationToken
-    )
+    private async Task<Verdict> RunAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
         var installed = new InstalledOperator(client, configuration);
@@ -63,21 +49,17 @@ internal static class SyncCommand
         await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
         await services.GetRequiredService<BackgroundWork>().StartWithinAsync(KubernetesAccess.Timeout, cancellationToken);
         await installed.EnsureUnrelatedAsync(services.GetRequiredService<RepositoryRegistry>().All, cancellationToken);
-        await using var leadership = await AcquireAsync(services.GetRequiredService<LeaseElections>(), configuration, cancellationToken);
+        await using var leadership = await AcquireAsync(services.GetRequiredService<LeaseElections>(), cancellationToken);
 
         // The supervisor is disposed first, so the reconcile loops stop before the Lease is released.
         await using var clusters = services.GetRequiredService<ClusterSupervisor>();
         var run = new SyncRun(services, clusters);
-        await run.ReconcileAsync(TimeSpan.FromSeconds(seconds), leadership.Lost, cancellationToken);
+        await run.ReconcileAsync(timeout, leadership.Lost, cancellationToken);
         return run.Print(terminal);
     }
 
     /// <exception cref="CommandException">Another operator is active.</exception>
-    private static async Task<LeadershipSession> AcquireAsync(
-        LeaseElections elections,
-        OperatorConfiguration configuration,
-        CancellationToken cancellationToken
-    )
+    private async Task<LeadershipSession> AcquireAsync(LeaseElections elections, CancellationToken cancellationToken)
     {
         // If the last holder was killed, the Lease must expire first.
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

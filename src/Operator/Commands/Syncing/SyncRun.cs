@@ -17,18 +17,18 @@ namespace GitOpsOperator.Operator.Commands;
 internal sealed class SyncRun(IServiceProvider services, ClusterSupervisor clusters)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PauseAfterFailedPoll = TimeSpan.FromSeconds(2);
 
     private readonly List<RepositoryFollower> _repositories = [.. services.GetRequiredService<RepositoryRegistry>().All];
-    private readonly ClusterReportStore _reports = services.GetRequiredService<OperatorState>().Clusters;
+    private readonly OperatorState _state = services.GetRequiredService<OperatorState>();
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    private IEnumerable<ClusterKey> Managed => _repositories.SelectMany(repository => clusters.ListByRepository(repository.Name).Keys);
+    private IEnumerable<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> Snapshot =>
+        _repositories.SelectMany(repository => _state.Clusters.TakeSnapshot(repository.Name));
 
     /// <summary>A cluster whose wave has just started still has its old report, so the supervisor alone would consider it idle.</summary>
-    private bool IsIdle =>
-        !Managed.Any(cluster => _reports.IsPending(cluster) || _reports.Find(cluster) is (_, { Phase: ClusterPhase.Progressing }))
-        && clusters.IsIdle;
+    private bool IsIdle => !Snapshot.Any(one => one.IsPending || one.Report?.Phase == ClusterPhase.Progressing) && clusters.IsIdle;
 
     /// <summary>Reconciles and then writes the status to Git. After a timeout, the reports show which clusters are still busy.</summary>
     /// <param name="leaseLost">Completes if another process takes the Lease.</param>
@@ -63,30 +63,32 @@ internal sealed class SyncRun(IServiceProvider services, ClusterSupervisor clust
         {
             problems.AddRange(report.Findings.Select(finding => new Problem(Verdicts.Of(finding), finding.ToString())));
             problems.AddRange(report.Error is null ? [] : [new(Verdict.Unknown, $"repository {name}: {report.Error}")]);
+            problems.AddRange(
+                _state.NotWritten.TryGetValue(name, out var error)
+                    ? [new(Verdict.Unknown, $"repository {name}: cannot write the status: {error}")]
+                    : []
+            );
             problems.AddRange(Problem.OfRollout(name, RolloutReportDto.FromReport(report.Rollout)));
         }
 
-        // An outdated report describes an older commit. The report of a failed pass is shown anyway, because it contains the error.
-        var current = _repositories
-            .SelectMany(repository => _reports.ListByRepository(repository.Name))
-            .Where(report => !_reports.IsPending(report.Cluster) || report.Blocker?.Kind == ReconcileBlockers.PassFailed)
-            .ToList();
-        foreach (var report in current)
+        foreach (var (cluster, report, isPending) in Snapshot)
         {
+            // An outdated report describes an older commit. The report of a failed pass is shown anyway, because it contains the error.
+            if (report is null || (isPending && report.Blocker?.Kind != ReconcileBlockers.PassFailed))
+            {
+                terminal.Print($"{cluster}: not reconciled yet");
+                verdicts.Add(Verdict.Waiting);
+                continue;
+            }
+
             terminal.Print(StatusText.Summarize(report), report.Blocker is { } blocker ? $"  {blocker.Remediation}" : null);
             problems.AddRange(report.LeftOut.Select(Problem.Skipped));
             verdicts.Add(VerdictOf(report));
         }
 
-        foreach (var cluster in Managed.Except(current.Select(report => report.Cluster)).Order())
-        {
-            terminal.Print($"{cluster}: not reconciled yet");
-            verdicts.Add(Verdict.Waiting);
-        }
-
         return verdicts.Count + problems.Count == 0
             ? Problem.Report(terminal, Problem.NothingDefined)
-            : verdicts.Append(Problem.Report(terminal, problems)).Max();
+            : Verdicts.Combine([.. verdicts, Problem.Report(terminal, problems)]);
     }
 
     /// <summary>Starts the waves that are ready, and returns whether more progress is possible before the deadline.</summary>
@@ -94,11 +96,12 @@ internal sealed class SyncRun(IServiceProvider services, ClusterSupervisor clust
     {
         // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
         var isBusy = !IsIdle;
-        foreach (var repository in _repositories.Where(one => one.Report is { Error: null, Rollout: not null }))
+        foreach (var repository in _repositories.Where(one => one.Report.Rollout is not null))
         {
             var rollout = services.GetRequiredKeyedService<RepositoryRollout>(repository.Name);
             if (rollout.IsNews || rollout.Due <= Now)
             {
+                await Task.Delay(repository.Report.Error is null ? TimeSpan.Zero : PauseAfterFailedPoll, cancellationToken);
                 await repository.PassAsync(cancellationToken);
                 isBusy = true;
             }

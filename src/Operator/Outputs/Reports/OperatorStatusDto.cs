@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Sync.Git;
 using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Operator.Outputs.Reports;
@@ -101,6 +102,10 @@ internal sealed class RepositoryStatusDto
 
     /// <summary>The current sync error, or null if the repository is in sync.</summary>
     public string? Error { get; set; }
+
+    /// <summary>True if the operator rejects the branch's rewritten history. <see cref="Error"/> starts with the kind of error.</summary>
+    [JsonIgnore, YamlIgnore]
+    public bool IsRewritten => Error?.StartsWith($"{SyncErrorKind.Rewritten}:", StringComparison.Ordinal) == true;
 
     /// <summary>True if the YAML files are read as plain manifests. Null if the folder is rendered with Kustomize.</summary>
     public bool? ReadPlain { get; set; }

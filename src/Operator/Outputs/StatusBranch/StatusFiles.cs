@@ -26,13 +26,7 @@ public static class StatusFiles
     /// </summary>
     private const int MaxLeftOut = 1000;
 
-    internal static readonly ISerializer Yaml = new SerializerBuilder()
-        .WithNamingConvention(CamelCaseNamingConvention.Instance)
-        .WithQuotingNecessaryStrings()
-        .WithIndentedSequences()
-        .DisableAliases()
-        .ConfigureDefaultValuesHandling(DefaultValuesHandling.OmitNull | DefaultValuesHandling.OmitEmptyCollections)
-        .Build();
+    internal static readonly ISerializer Yaml = StatusYaml.CreateBuilder().Build();
 
     private static readonly IDeserializer Reader = new DeserializerBuilder()
         .WithNamingConvention(CamelCaseNamingConvention.Instance)

@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Operator.Commands.Coloring;
+namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Adds colors to the parts of a command's output that indicate a status.</summary>
 internal static class ColoredText

@@ -1,7 +1,7 @@
 using GitOpsOperator.Operator.Configuration;
 using Microsoft.Extensions.Logging.Console;
 
-namespace GitOpsOperator.Operator.Commands;
+namespace GitOpsOperator.Operator.Hosting;
 
 internal static class OperatorLogging
 {

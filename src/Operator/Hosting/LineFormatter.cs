@@ -3,7 +3,7 @@ using GitOpsOperator.Reconcile.Plans;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 
-namespace GitOpsOperator.Operator.Commands;
+namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>Formats each log event as one line with the time, level, category and message.</summary>
 internal sealed class LineFormatter(TimeProvider time) : ConsoleFormatter(FormatterName)

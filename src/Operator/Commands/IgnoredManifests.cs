@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>Returns a warning for each manifest that the operator ignores because of its configuration.</summary>
+internal static class IgnoredManifests
+{
+    public static readonly Rule DisabledRule = new(
+        "domain-disabled",
+        "The operator ignores the manifest because its workload type is not enabled in the configuration."
+    );
+
+    public static readonly Rule OutsideRule = new(
+        "outside-path",
+        "The operator ignores the manifest because it is outside the folder that repositories[].path specifies."
+    );
+
+    /// <summary>Finds the manifests whose workload type (etcd, Prometheus or Alertmanager) is disabled.</summary>
+    public static IEnumerable<Finding> FindDisabled(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules) =>
+        from module in modules
+        where !module.IsEnabled
+        let reason = $"{module.Options?.Section}.enabled is false or missing in the configuration. "
+            + "This warning may not apply if a Kustomize component adds the missing setting during installation"
+        from warning in Find(files, module.Kinds, DisabledRule, reason)
+        select warning;
+
+    /// <param name="files">The files that are outside the folders that the operator reads.</param>
+    public static IEnumerable<Finding> FindOutside(
+        ImmutableArray<SourceFile> files,
+        IEnumerable<DocumentKind> kinds,
+        FolderLocation place
+    ) => Find(files, kinds, OutsideRule, $"only {place.Followed} is read from this repository");
+
+    private static IEnumerable<Finding> Find(ImmutableArray<SourceFile> files, IEnumerable<DocumentKind> kinds, Rule rule, string reason)
+    {
+        var state = new DocumentReader(kinds).Read(files);
+        var message = $"the operator ignores this manifest, because {reason}";
+        return from document in state.Documents.Concat(state.Parts)
+            select new Finding(FindingSeverity.Warning, document.Location, "", message, rule.Id, document.Key);
+    }
+}
