@@ -53,8 +53,8 @@ public sealed class VerdictAgreementTests
             var direct = new CommandResult();
             direct.Add(PlanView.Create(plan, new("", plan.Commit)));
 
-            Assert.Equal((plan.Verdict, plan.Stop, ExitCodes.From(reviewed)), (plan.Verdict, plan.Stop, direct.Code));
-            Assert.True(plan.Verdict != PlanVerdict.Suspended || direct.Code == ExitCode.Success);
+            Assert.Equal((plan.Verdict, plan.Stop, ExitCodes.From(reviewed)), (plan.Verdict, plan.Stop, ExitCodes.From(direct.Verdict)));
+            Assert.True(plan.Verdict != PlanVerdict.Suspended || direct.Verdict == Verdict.Done);
         }
     }
 

@@ -45,6 +45,9 @@ internal static class Verdicts
             _ => Verdict.Blocked,
         };
 
+    /// <summary>Checks the plan of a cluster that keeps its drift. The <c>report-only</c> blocker hides a change that is on hold.</summary>
+    public static bool IsOnlyDrift(PlanVerdict? plan) => plan is PlanVerdict.ReportOnly or PlanVerdict.NothingToDo;
+
     /// <summary>Returns the reason why the newest manifest was rejected. The cluster may be applying or running an older one.</summary>
     public static string? FindRejection(ClusterReport report) =>
         report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;

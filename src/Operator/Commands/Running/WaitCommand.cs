@@ -1,4 +1,5 @@
 using System.CommandLine;
+using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
@@ -99,8 +100,17 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
             _ = new ClusterSelection(cluster, Namespace: null).Select(await ReadCertainAsync(cancellationToken));
         }
 
-        await running.WaitAsync(IsFinal, timeout - TimeProvider.System.GetElapsedTime(began), cancellationToken, revision);
-        return _lastAnswer!.Value.Progress;
+        var left = timeout - TimeProvider.System.GetElapsedTime(began);
+        var (_, status) = await running.WaitAsync(IsFinal, left, cancellationToken, revision);
+        var progress = _lastAnswer!.Value.Progress;
+        if (progress.Verdict != Verdict.Done || status.Reports.First(report => report.Cluster == cluster).Blocker is null)
+        {
+            return progress;
+        }
+
+        var plan = await running.QueryAsync(cluster, CommandRoutes.Plan, isVerbose: false, cancellationToken);
+        const string Fix = "The newest manifest might not be applied. To see the reason, run gitops-operator plan";
+        return Verdicts.IsOnlyDrift(plan?.ExactVerdict) ? progress : progress with { Verdict = Verdict.Blocked, Remediation = Fix };
     }
 
     /// <summary>

@@ -8,6 +8,7 @@ using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 
@@ -113,11 +114,14 @@ internal sealed class SyncRun(IServiceProvider services, ClusterSupervisor clust
     }
 
     /// <summary>Suspended and orphaned clusters count as done, because the user excluded them from reconciliation in Git.</summary>
-    private static Verdict VerdictOf(ClusterReport report) =>
+    private Verdict VerdictOf(ClusterReport report) =>
         report switch
         {
             { Phase: ClusterPhase.Suspended or ClusterPhase.Orphaned } => Verdict.Done,
             _ when report.Blocker?.Kind == AdmissionBlockers.WaveNotBegun => Verdict.Waiting,
+            { IsAtRest: true, Blocker: not null } when !Verdicts.IsOnlyDrift(FindPlan(report.Cluster)?.Verdict) => Verdict.Blocked,
             _ => Verdicts.AfterWaiting(report),
         };
+
+    private PlanView? FindPlan(ClusterKey key) => services.GetServices<IClusterDomain>().First(one => one.Domain == key.Domain).Plan(key);
 }
