@@ -104,8 +104,11 @@ public abstract record ClusterDocument(
     /// <summary>Returns true if the only effect of a field is to suspend or resume the cluster.</summary>
     public static bool IsSwitch(string path) => Switches.Contains(path);
 
-    /// <summary>True if the manifest suspends all changes to the cluster. YAML also allows <c>True</c> and <c>TRUE</c>.</summary>
-    public bool IsSwitchedOff => Switches.Any(path => bool.TryParse(Fields.GetValueOrDefault(path), out var isSet) && isSet);
+    /// <summary>
+    /// True if the manifest suspends all changes to the cluster. Each kind reads the same field as its planner, because a kind may ignore
+    /// the switch of another kind.
+    /// </summary>
+    public virtual bool IsSwitchedOff => false;
 
     /// <summary>
     /// Returns the manifest to apply when this manifest replaces the previous version, <c>before</c>. A selected resource may have become

@@ -21,9 +21,17 @@ public sealed class SuspendedManifestTests
     {
         foreach (var start in (string[])[Etcd, Prometheus, Alertmanager])
         {
-            var read = new DocumentReader(Modules.AllKinds).Read([new("a.yaml", "blob", Encoding.UTF8.GetBytes($"{start}{value}}}\n"))]);
-
-            Assert.Equal(isSuspended, Assert.Single(read.Documents).IsSwitchedOff);
+            Assert.Equal(isSuspended, Read($"{start}{value}}}\n").IsSwitchedOff);
         }
     }
+
+    /// <summary>These kinds only warn about an unknown field, and the cluster is still reconciled.</summary>
+    [Theory]
+    [InlineData(Prometheus)]
+    [InlineData(Alertmanager)]
+    public void Switch_of_another_kind_does_not_suspend_a_cluster(string start) =>
+        Assert.False(Read($"{start}false, suspend: true}}\n").IsSwitchedOff);
+
+    private static ClusterDocument Read(string text) =>
+        Assert.Single(new DocumentReader(Modules.AllKinds).Read([new("a.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Documents);
 }

@@ -47,7 +47,10 @@ public sealed record ToyDocument(
     ImmutableSortedDictionary<string, string> Labels,
     ImmutableSortedDictionary<string, string> Annotations,
     int Nodes
-) : ClusterDocument(Key, Location, BlobId, Labels, Annotations);
+) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
+{
+    public override bool IsSwitchedOff => Fields.GetValueOrDefault("spec.suspend") == "true";
+}
 
 public sealed record ToyDesired(ToyDocument Document, string Commit) : IDesired
 {

@@ -22,6 +22,8 @@ public sealed record AlertmanagerDocument(
 
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
 
+    public override bool IsSwitchedOff => Spec["paused"].Boolean == true;
+
     public AlertmanagerVersion Version =>
         AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : Running ?? AlertmanagerVersion.Default;
 

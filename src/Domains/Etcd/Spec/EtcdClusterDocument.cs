@@ -26,6 +26,8 @@ public sealed record EtcdClusterDocument(
     /// </summary>
     public string? Tombstone => Spec.MayBeDeleted ? Annotations.GetValueOrDefault(TombstoneAnnotation) : null;
 
+    public override bool IsSwitchedOff => Spec.Suspend;
+
     public override bool DeletesVolumes => Spec.DeleteVolumes;
 
     /// <summary>

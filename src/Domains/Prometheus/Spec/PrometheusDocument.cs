@@ -35,6 +35,8 @@ public sealed record PrometheusDocument(
     /// </summary>
     public bool? TakesFromCluster => Annotations.TryGetValue(ObjectsFromAnnotation, out var from) ? from == "GitAndCluster" : null;
 
+    public override bool IsSwitchedOff => Prometheus.Spec["paused"].Boolean == true;
+
     private Lazy<ImmutableSortedDictionary<string, string>>? _fields;
 
     /// <summary>
