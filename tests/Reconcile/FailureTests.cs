@@ -121,7 +121,11 @@ public sealed class FailureTests : IAsyncDisposable
         // No computable plan is worse than this plan.
         var reviewed = new ReviewedPlan("pull request 7", Completes: false, Tolerates: null, LosesData: true, 99, 99, 99, 99);
 
-        Assert.NotNull(PlanReview.WorseThan(reviewed, () => throw new InvalidOperationException("a bug")));
+        Assert.EndsWith(
+            "internal error (InvalidOperationException)",
+            PlanReview.WorseThan(reviewed, () => throw new InvalidOperationException("a secret value")),
+            StringComparison.Ordinal
+        );
         Assert.NotNull(PlanReview.WorseThan(reviewed, PlanGuard.Unknown(new NumberDesired("3", "c0ffee"), "a bug")));
     }
 

@@ -44,7 +44,10 @@ internal static class AdviceMessages
             ReviewVerdict.ReportOnly => "The cluster is in report mode, so the operator does not correct its drift.",
             ReviewVerdict.Unplanned =>
                 "A plan is shown only if the branch is pushed to this repository by a user who may view the live state.",
-            ReviewVerdict.Unknown => $"Cannot compute the plan: {Escape(cluster.Error ?? cluster.Plan?.Stop?.Reason ?? "", 500)}. "
+            ReviewVerdict.Unknown when cluster.Plan?.Stop is { } failure => $"Cannot compute the plan: {Escape(failure.Reason, 500)}. "
+                + $"{Escape(failure.Remediation)}. If an administrator merges without a plan, the change is applied like a direct push, "
+                + "unless an earlier review showed a plan for the same manifest.",
+            ReviewVerdict.Unknown => $"Cannot compute the plan: {Escape(cluster.Error ?? "", 500)}. "
                 + "The operator retries automatically.",
             ReviewVerdict.Refused when !cluster.IsForbidden => "Correct the skipped manifests that are listed under Warnings.",
             ReviewVerdict.Refused or ReviewVerdict.NeedsApproval or ReviewVerdict.Waits when cluster.Plan?.Stop is { } stop =>

@@ -38,8 +38,8 @@ public static class PlanReview
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            // Planners cannot log. The reconcile loop logs this text as part of the decision.
-            return $"the current plan is unknown because of an internal error ({error.GetType().Name}: {error.Message})";
+            // This text reaches the status branch and pull requests, so it omits the exception's message, which may be sensitive.
+            return $"the current plan is unknown because of an internal error ({error.GetType().Name})";
         }
     }
 
