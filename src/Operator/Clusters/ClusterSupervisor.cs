@@ -3,7 +3,6 @@ using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
@@ -25,7 +24,7 @@ internal sealed class ClusterSupervisor(
 {
     private readonly Shard _shard = shard ?? Shard.Whole;
     private readonly Dictionary<string, IClusterDomain> _domains = domains.ToDictionary(domain => domain.Domain);
-    private readonly Dictionary<ClusterKey, Managed> _clusters = [];
+    private readonly Dictionary<ClusterKey, ManagedCluster> _clusters = [];
     private readonly Lock _lock = new();
     private bool _ended;
 
@@ -65,7 +64,7 @@ internal sealed class ClusterSupervisor(
             if (origin is not null && origin != managed.Origin)
             {
                 managed.Origin = origin;
-                Start(managed, token => _domains[document.Key.Domain].TakeOverAsync(document.Key, origin, token));
+                managed.Start(token => _domains[document.Key.Domain].TakeOverAsync(document.Key, origin, token));
             }
 
             if (managed.Control.Desire(document, source))
@@ -234,7 +233,7 @@ internal sealed class ClusterSupervisor(
     /// </summary>
     public async Task ReleaseOthersAsync(string repository, IReadOnlySet<ClusterKey> named)
     {
-        List<Managed> released;
+        List<ManagedCluster> released;
         lock (_lock)
         {
             released = [.. _clusters.Values.Where(cluster => cluster.Repository == repository && !named.Contains(cluster.Key))];
@@ -246,7 +245,7 @@ internal sealed class ClusterSupervisor(
             Settle(repository, released);
         }
 
-        await EndAsync(released);
+        await ManagedCluster.EndAsync(released);
         RefreshOrphans(repository);
         var running = RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
         foreach (var orphan in released.Select(cluster => cluster.Key).Where(running.Contains))
@@ -316,7 +315,7 @@ internal sealed class ClusterSupervisor(
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        List<Managed> all;
+        List<ManagedCluster> all;
         lock (_lock)
         {
             _ended = true;
@@ -324,52 +323,37 @@ internal sealed class ClusterSupervisor(
             _clusters.Clear();
         }
 
-        await EndAsync(all);
+        await ManagedCluster.EndAsync(all);
     }
 
-    private void Settle(string repository, IEnumerable<Managed> released) =>
+    private void Settle(string repository, IEnumerable<ManagedCluster> released) =>
         known.Settle(
             repository,
             [.. released.Select(cluster => cluster.Key)],
             [.. RunningFrom(repository).Select(running => running.Key).Where(cluster => !_clusters.ContainsKey(cluster))]
         );
 
-    private Managed? Take(ClusterKey key, string repository)
+    private ManagedCluster? Take(ClusterKey key, string repository)
     {
         if (_clusters.TryGetValue(key, out var taken))
         {
             return taken.Repository == repository ? taken : null;
         }
 
-        var stop = new CancellationTokenSource();
-        Managed? managed = null;
+        ManagedCluster? managed = null;
         var control = _domains[key.Domain].Control(key, () => Report(key, managed));
-        managed = new(key, repository, control, stop);
+        managed = new(key, repository, control, scopes.ServiceAccountOf(repository), new());
         _clusters[key] = managed;
         known.Manage(repository, key);
-        Start(managed, control.RunAsync);
+        managed.Start(control.RunAsync);
         return managed;
-    }
-
-    /// <summary>
-    /// Starts a task for a cluster, impersonating the service account of the cluster's repository. The task is canceled when the cluster's
-    /// reconcile loop stops.
-    /// </summary>
-    private void Start(Managed managed, Func<CancellationToken, Task> work)
-    {
-        var account = scopes.ServiceAccountOf(managed.Repository);
-        var token = managed.Stop.Token;
-        managed.Loop = Task.WhenAll(
-            managed.Loop,
-            Task.Run(() => Impersonation.RunAsync(account, () => work(token)), CancellationToken.None)
-        );
     }
 
     /// <summary>
     /// Stores a cluster's report only if the cluster is still managed. Without this check, a reconcile loop that is shutting down could
     /// store a report after the operator has stopped managing the cluster.
     /// </summary>
-    private void Report(ClusterKey key, Managed? managed)
+    private void Report(ClusterKey key, ManagedCluster? managed)
     {
         lock (_lock)
         {
@@ -378,44 +362,5 @@ internal sealed class ClusterSupervisor(
                 known.Report(managed.Repository, report, managed.Control.IsCurrent);
             }
         }
-    }
-
-    private static async Task EndAsync(IReadOnlyCollection<Managed> clusters)
-    {
-        foreach (var cluster in clusters)
-        {
-            await cluster.Stop.CancelAsync();
-        }
-
-        foreach (var cluster in clusters)
-        {
-            await cluster.Loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cluster.Stop.Dispose();
-        }
-    }
-
-    private sealed class Managed(ClusterKey key, string repository, IClusterControl control, CancellationTokenSource stop)
-    {
-        public ClusterKey Key => key;
-
-        public string Repository => repository;
-
-        public IClusterControl Control => control;
-
-        public CancellationTokenSource Stop => stop;
-
-        public Task Loop { get; set; } = Task.CompletedTask;
-
-        /// <summary>
-        /// The repository URL and file path that this process last recorded on the cluster's objects. Null if this process has not recorded
-        /// them.
-        /// </summary>
-        public ClusterOrigin? Origin { get; set; }
-
-        /// <summary>True if the cluster's desired state is known.</summary>
-        public bool IsAsked { get; set; }
-
-        /// <summary>The last accepted manifest, or null if no manifest has been accepted yet.</summary>
-        public ClusterDocument? Last { get; set; }
     }
 }

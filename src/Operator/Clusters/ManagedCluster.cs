@@ -1,0 +1,58 @@
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Clusters;
+
+/// <summary>A cluster that <see cref="ClusterSupervisor"/> manages, and the tasks that run for it.</summary>
+/// <param name="account">The service account of the cluster's repository, or null to use the operator's own account.</param>
+internal sealed class ManagedCluster(
+    ClusterKey key,
+    string repository,
+    IClusterControl control,
+    string? account,
+    CancellationTokenSource stop
+)
+{
+    private readonly CancellationTokenSource _stop = stop;
+    private Task _loop = Task.CompletedTask;
+
+    public ClusterKey Key => key;
+
+    public string Repository => repository;
+
+    public IClusterControl Control => control;
+
+    /// <summary>
+    /// The repository URL and file path that this process last recorded on the cluster's objects. Null if this process has not recorded
+    /// them.
+    /// </summary>
+    public ClusterOrigin? Origin { get; set; }
+
+    /// <summary>True if the cluster's desired state is known.</summary>
+    public bool IsAsked { get; set; }
+
+    /// <summary>The last accepted manifest, or null if no manifest has been accepted yet.</summary>
+    public ClusterDocument? Last { get; set; }
+
+    /// <summary>Starts a task that impersonates the repository's service account. The task is canceled by <see cref="EndAsync"/>.</summary>
+    public void Start(Func<CancellationToken, Task> work)
+    {
+        var token = _stop.Token;
+        _loop = Task.WhenAll(_loop, Task.Run(() => Impersonation.RunAsync(account, () => work(token)), CancellationToken.None));
+    }
+
+    public static async Task EndAsync(IReadOnlyCollection<ManagedCluster> clusters)
+    {
+        foreach (var cluster in clusters)
+        {
+            await cluster._stop.CancelAsync();
+        }
+
+        foreach (var cluster in clusters)
+        {
+            await cluster._loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cluster._stop.Dispose();
+        }
+    }
+}
