@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.GitHub;
 
@@ -75,6 +76,34 @@ public sealed class InactiveClusterTests
         Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
     }
 
+    /// <summary>The cluster reports only its drift, although the operator has not accepted the manifest.</summary>
+    [GitHubFact]
+    public async Task Change_that_is_held_in_report_mode_is_not_done()
+    {
+        await using var repository = await StartAsync(Report);
+        var manifest = ReviewedRepository.Document(3, more: Report).Replace("512Mi", "1Gi", StringComparison.Ordinal);
+        repository.Propose(7, files: (File, manifest));
+        await repository.PassAsync();
+
+        await MergeAsync(repository, manifest, AddDrift, new("pull request 7", true, null, false, 0, 0, 0, Restart: 0));
+
+        Assert.Equal("report-only", repository.Clusters.Reports[Scene.Orders].Blocker?.Rule);
+        Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
+    public async Task Change_to_a_hibernating_cluster_is_not_reported_as_applied_after_a_restart()
+    {
+        await using var repository = await StartAsync(Hibernate);
+        var manifest = ReviewedRepository.Document(5, more: Hibernate);
+        repository.Propose(7, files: (File, manifest));
+        await repository.PassAsync();
+
+        await MergeAsync(repository, manifest, restarted => restarted.Forget());
+
+        Assert.StartsWith("**Done: 0 of 1 cluster updated, 1 suspended**", repository.Comment(7), StringComparison.Ordinal);
+    }
+
     private static async Task AssertPassesAsync(
         ReviewedRepository repository,
         string manifest,
@@ -96,11 +125,17 @@ public sealed class InactiveClusterTests
     }
 
     /// <summary>Merges the pull request, runs the planner until it stops, and updates the comment.</summary>
-    private static async Task MergeAsync(ReviewedRepository repository, string manifest, Action<ReviewedRepository>? afterwards)
+    private static async Task MergeAsync(
+        ReviewedRepository repository,
+        string manifest,
+        Action<ReviewedRepository>? afterwards,
+        ReviewedPlan? reviewed = null
+    )
     {
         var merge = repository.Clusters.Followed = await repository.MergeAsync(7);
-        var desired = RunPlanner(repository, manifest, repository.Mirror.LastCommitsThatChanged(merge, [new(File)])[new(File)]);
+        var desired = RunPlanner(repository, manifest, repository.Mirror.LastCommitsThatChanged(merge, [new(File)])[new(File)], reviewed);
         afterwards?.Invoke(repository);
+        repository.Clusters.Desired[Scene.Orders] = desired;
         var live = repository.Clusters.Live[Scene.Orders];
         repository.Clusters.Reports[Scene.Orders] = EtcdReport.Create(desired, live, Scene.Next(desired, live), null);
         await repository.PassAsync();
@@ -120,10 +155,14 @@ public sealed class InactiveClusterTests
         return repository;
     }
 
-    private static EtcdDesired RunPlanner(ReviewedRepository repository, string manifest, string commit)
+    private static EtcdDesired RunPlanner(ReviewedRepository repository, string manifest, string commit, ReviewedPlan? reviewed = null)
     {
         var read = new DocumentReader(new EtcdModule().Kinds).Read([new(File, commit, System.Text.Encoding.UTF8.GetBytes(manifest))]);
-        var desired = EtcdDomain.DesiredOf(new OwnerId("default"), (EtcdClusterDocument)Assert.Single(read.Documents), new("", commit));
+        var desired = EtcdDomain.DesiredOf(
+            new OwnerId("default"),
+            (EtcdClusterDocument)Assert.Single(read.Documents),
+            new("", commit) { Reviewed = reviewed }
+        );
         repository.Clusters.Live[Scene.Orders] = Scene.AtRest(desired, repository.Clusters.Live[Scene.Orders]);
         return desired;
     }

@@ -76,4 +76,10 @@ internal sealed class SceneClusters : ILiveClusters
     public Func<ClusterDocument, ImmutableArray<SkippedResource>> LeftOut { get; set; } = _ => [];
 
     public ClusterReport? Report(ClusterKey cluster) => Reports.GetValueOrDefault(cluster);
+
+    /// <summary>The desired state that each cluster currently uses.</summary>
+    public Dictionary<ClusterKey, EtcdDesired> Desired { get; } = [];
+
+    public PlanForecast? FindCurrentPlan(ClusterKey cluster) =>
+        Desired.TryGetValue(cluster, out var desired) ? EtcdForecast.Unfold(desired, Live[cluster], Scene.Hashes) : null;
 }

@@ -42,4 +42,7 @@ internal interface ILiveClusters
 
     /// <summary>Returns the cluster's report for its current manifest, or null if that manifest has not been reconciled yet.</summary>
     ClusterReport? Report(ClusterKey cluster);
+
+    /// <summary>Returns the plan for the manifest that the cluster currently uses, or null if the cluster has not been observed.</summary>
+    PlanForecast? FindCurrentPlan(ClusterKey cluster) => null;
 }

@@ -40,7 +40,7 @@ internal sealed class LiveClusters(
     }
 
     public async Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        (await Impersonation.RunAsync(account, () => DomainOf(document).PlanAsync(document, source, cancellationToken))).Forecast;
+        (await Impersonation.RunAsync(account, () => DomainOf(document.Key).PlanAsync(document, source, cancellationToken))).Forecast;
 
     public async Task<ImmutableArray<DriftFact>> DriftAsync(
         ClusterDocument document,
@@ -48,12 +48,14 @@ internal sealed class LiveClusters(
         CancellationToken cancellationToken
     ) =>
         [
-            .. (await Impersonation.RunAsync(account, () => DomainOf(document).DriftsAsync(document, source, cancellationToken)))
+            .. (await Impersonation.RunAsync(account, () => DomainOf(document.Key).DriftsAsync(document, source, cancellationToken)))
                 .Select(entry => entry.Fact)
                 .Where(fact => fact.Differs && fact.Class != DriftClass.Intent),
         ];
 
     public ClusterReport? Report(ClusterKey cluster) => state.Clusters.IsPending(cluster) ? null : state.Clusters.Find(repository, cluster);
 
-    private IClusterDomain DomainOf(ClusterDocument document) => domains.Single(domain => domain.Domain == document.Key.Domain);
+    public PlanForecast? FindCurrentPlan(ClusterKey cluster) => DomainOf(cluster).Plan(cluster)?.Forecast;
+
+    private IClusterDomain DomainOf(ClusterKey cluster) => domains.Single(domain => domain.Domain == cluster.Domain);
 }

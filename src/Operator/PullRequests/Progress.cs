@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
@@ -121,23 +122,25 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
     private ClusterProgress Evaluate(ProposedChange change, ClusterReport report)
     {
-        var reviewed = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
         var obstacle = SkippedByChange.FindEdited(change.Fields, report.LeftOut).FirstOrDefault()?.Message;
-        if (report.IsAtRest)
-        {
-            // A cluster that is hibernating or in report mode is at rest even if its manifest was rejected.
-            obstacle ??= report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;
-        }
 
-        // A hibernating cluster reports that it has converged, although the operator defers all changes until the cluster wakes up.
-        var isDeferred = report.IsAtRest && reviewed == ReviewVerdict.Suspended && !report.Members.Any(member => member.Healthy);
-        var isSuspended = report.Phase == ClusterPhase.Suspended || isDeferred;
+        // A cluster that is hibernating or in report mode is at rest even if it has not accepted its manifest. Only its plan shows that.
+        var isInactive = report.IsAtRest && (report.Blocker is not null || !report.Members.Any(member => member.Healthy));
+        var plan = isInactive ? clusters.FindCurrentPlan(change.Cluster) : null;
+        obstacle ??= plan?.Verdict switch
+        {
+            PlanVerdict.Refused or PlanVerdict.Unknown => plan.Stop?.Reason,
+            PlanVerdict.Waits => "the change is on hold, and report mode prevents the repairs that would let it continue",
+            _ => null,
+        };
+        var isSuspended = report.Phase == ClusterPhase.Suspended || plan?.Verdict == PlanVerdict.Suspended;
         if (report.IsAtRest || isSuspended)
         {
             var finished = isSuspended ? ProgressStage.Suspended : ProgressStage.Done;
             return new(change.Cluster, obstacle is null ? finished : ProgressStage.Stopped, report.Summary, obstacle);
         }
 
+        var reviewed = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
         var stage = report.Phase == ClusterPhase.Progressing ? ProgressStage.Underway : ProgressStage.Stopped;
         var isUnexpected = stage == ProgressStage.Stopped && reviewed?.AllowsMerge() == true;
         return new(
