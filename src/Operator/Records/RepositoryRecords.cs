@@ -8,6 +8,18 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Records;
 
+/// <summary>The result of writing a record.</summary>
+internal enum RecordWrite
+{
+    Stored,
+
+    /// <summary>A user has stopped the operator, or this replica is not active.</summary>
+    Stopped,
+
+    /// <summary>The API server rejected the request because of a missing permission, a ResourceQuota or a missing namespace.</summary>
+    Denied,
+}
+
 /// <summary>Persists repository state across pod restarts, as key-value pairs in one ConfigMap.</summary>
 /// <param name="namespace">The operator's namespace.</param>
 /// <param name="name">The name of the ConfigMap.</param>
@@ -34,6 +46,9 @@ internal sealed partial class RepositoryRecords(
     /// </summary>
     private bool IsRefused => _refusedAt is { } refused && time.GetElapsedTime(refused) < Freshness;
 
+    /// <summary>The ConfigMap's <c>NAMESPACE/NAME</c>.</summary>
+    public string Location => $"{@namespace}/{name}";
+
     /// <returns>The value, or null if it is missing or unreadable.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<string?> ReadAsync(string key, CancellationToken cancellationToken)
@@ -45,22 +60,25 @@ internal sealed partial class RepositoryRecords(
         return found?.Data is { } data && data.TryGetValue(key, out var text) ? CompactText.Read(text) : null;
     }
 
-    /// <returns>
-    /// False if the operator is stopped or this replica is not active. If the operator lacks permission, the write is skipped and the
-    /// result is true.
-    /// </returns>
+    /// <summary>Writes a record that the operator can work without. If the operator lacks permission, the write is skipped.</summary>
+    /// <returns>False if the operator is stopped or this replica is not active.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken)
+    public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken) =>
+        await StoreAsync(key, text, cancellationToken) != RecordWrite.Stopped;
+
+    /// <summary>Writes a record. A write that follows a denied read is denied too, so that it cannot replace an unread record.</summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
+    public async Task<RecordWrite> StoreAsync(string key, string text, CancellationToken cancellationToken)
     {
         if (isStopped() || !leadership.IsLeader)
         {
-            return false;
+            return RecordWrite.Stopped;
         }
 
         var isWritten = _written.TryGetValue(key, out var written) && written.Text == text && time.GetElapsedTime(written.At) < Freshness;
         if (IsRefused || isWritten)
         {
-            return true;
+            return isWritten ? RecordWrite.Stored : RecordWrite.Denied;
         }
 
         var map = new V1ConfigMap
@@ -73,9 +91,10 @@ internal sealed partial class RepositoryRecords(
         if (await CallAsync(() => PatchAsync(map, cancellationToken)) || await CallAsync(() => CreateAsync(map, cancellationToken)))
         {
             _written[key] = (text, time.GetTimestamp());
+            return RecordWrite.Stored;
         }
 
-        return true;
+        return RecordWrite.Denied;
     }
 
     private async Task PatchAsync(V1ConfigMap map, CancellationToken cancellationToken) =>
@@ -130,8 +149,8 @@ internal sealed partial class RepositoryRecords(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "missing permission to access ConfigMap {Namespace}/{Name}. Without this ConfigMap, a restarted operator "
-            + "cannot detect rewritten Git history and starts rollouts again from the first wave"
+        Message = "missing permission to access ConfigMap {Namespace}/{Name}. Without this ConfigMap, rollouts in waves stop, "
+            + "and a restarted operator cannot detect rewritten Git history"
     )]
     private partial void LogRefused(string @namespace, string name);
 }

@@ -28,7 +28,8 @@ internal sealed class RevisionHandover(
     RepositoryRecords? records = null
 )
 {
-    private readonly RepositoryScope _scope = new(repository, mirror.Options.Url, mirror.Options.Path, []);
+    private readonly MissingManifestCheck _missing = new(repository, mirror, clusters);
+    private readonly BulkChangeCheck _bulk = new(limit, clusters);
     private readonly AdmittedDocuments _admitted = new(repository, records);
 
     /// <summary>
@@ -69,7 +70,7 @@ internal sealed class RevisionHandover(
             .ToDictionary(entry => entry.Cluster, entry => entry.Why!);
         var (desired, findings) = said.Without(notTaken);
         var managed = clusters.ListByRepository(repository);
-        findings = findings.AddRange(Lost(revision, read, said, managed, documents, findings));
+        findings = findings.AddRange(_missing.FindLost(revision, read, said, managed, documents, findings));
 
         // An unreadable file may contain the manifest of any cluster, so the operator keeps managing all clusters while such a file exists.
         // A symlink or submodule has this effect only on clusters that were defined at or below its path. Errors have already been reported
@@ -100,15 +101,31 @@ internal sealed class RevisionHandover(
                     : documents.At(commit, previousMode),
             cancellationToken
         );
-        var left = isWhole ? FindLeft(admitted, managed, [.. named, .. kept.Keys, .. notTaken.Keys]) : [];
-        var tooMany = TooMany(desired, admitted, left, said, usesWaves: previousMode is null && rollout is { Waves.IsEmpty: false });
-        findings = findings.AddRange(tooMany).AddRange(Renamed(desired, [.. named, .. kept.Keys]));
+        var left = isWhole ? BulkChangeCheck.FindLeft(admitted, managed, [.. named, .. kept.Keys, .. notTaken.Keys]) : [];
+        var tooMany = _bulk.FindErrors(
+            desired,
+            admitted,
+            left,
+            said,
+            usesWaves: previousMode is null && rollout is { Waves.IsEmpty: false }
+        );
+        findings = findings.AddRange(tooMany).AddRange(_missing.FindRenamed(desired, [.. named, .. kept.Keys]));
         foreach (var (cluster, why) in KeptClusters.By(tooMany, WasAccepted))
         {
             kept[cluster] = why;
         }
 
         var usable = desired.RemoveAll(document => kept.ContainsKey(document.Cluster));
+        if (tooMany.IsEmpty)
+        {
+            await _admitted.AdmitAsync(revision, usable.Select(document => document.Document), left.Keys, cancellationToken);
+        }
+        else
+        {
+            _admitted.DropUnwritten();
+        }
+
+        // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
         var held = rollout is null
             ? ImmutableDictionary<ClusterKey, HeldCluster>.Empty
             : await rollout.DecideAsync(
@@ -123,18 +140,11 @@ internal sealed class RevisionHandover(
                 ),
                 cancellationToken
             );
-        if (tooMany.IsEmpty)
-        {
-            await _admitted.AdmitAsync(revision, usable.Select(document => document.Document), left.Keys, cancellationToken);
-        }
-        else
-        {
-            _admitted.DropUnwritten();
-        }
-
         foreach (var newest in usable)
         {
-            var inForce = held.TryGetValue(newest.Cluster, out var waiting) ? InForce(newest, waiting) : newest;
+            var inForce = held.TryGetValue(newest.Cluster, out var waiting)
+                ? InForce(newest, waiting)
+                : rollout?.RestoreReview(newest) ?? newest;
             if (inForce is null)
             {
                 kept[newest.Cluster] = waiting!.Why;
@@ -189,131 +199,6 @@ internal sealed class RevisionHandover(
             ? $"cannot create {cluster} until repository '{first.Name}' has synced, because that repository might define the same cluster"
             : owners.FindOwnershipConflict(cluster, repository);
 
-    /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
-    private IEnumerable<Finding> Renamed(ImmutableArray<SourcedDocument> desired, HashSet<ClusterKey> defined)
-    {
-        var running = clusters.RunningFrom(repository).ToDictionary();
-        return from document in desired
-            let former = RenamedClusters.FormerOf(document.Document, defined, running)
-            where former is not null
-            select RenamedClusters.Warn(document.Document, former.Value);
-    }
-
-    /// <param name="managed">The repository's clusters, each with its file, or null if the file is unknown.</param>
-    private IEnumerable<Finding> Lost(
-        string revision,
-        RevisionFiles.Read read,
-        RevisionDocuments said,
-        IReadOnlyDictionary<ClusterKey, string?> managed,
-        RepositoryDocuments documents,
-        ImmutableArray<Finding> findings
-    )
-    {
-        // An orphan has no manifest that could be lost, regardless of what its former file contains now.
-        ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
-        var places = clusters
-            .RunningFrom(repository)
-            .ExceptBy(defined.Select(document => document.Key), running => running.Key)
-            .Where(running => !IsOrphan(running.Key))
-            .ToDictionary(running => running.Key, running => running.Value.Path);
-        foreach (var (cluster, file) in managed)
-        {
-            places[cluster] = file ?? places.GetValueOrDefault(cluster, "");
-        }
-
-        ImmutableArray<Finding> lost =
-        [
-            .. LostManifests.Find(
-                places,
-                _scope,
-                new(read),
-                defined,
-                findings,
-                file => mirror.Has(revision, file),
-                IsLetGo,
-                documents.FindTruncatedFiles(revision),
-                clusters.FindManifestOrigin
-            ),
-        ];
-
-        // Check only the clusters whose manifests this process has never read. The other clusters need no check, because the operator keeps
-        // managing them while any file is unreadable.
-        var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
-        return lost.Concat(LostManifests.FindMoved(unseen, defined, findings.AddRange(lost)));
-
-        bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
-
-        // Unlike IsLetGo, this requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.
-        bool IsOrphan(ClusterKey cluster) =>
-            !managed.ContainsKey(cluster) && (clusters.IsOrphaned(repository, cluster) || documents.WasOrphaned(cluster));
-    }
-
-    /// <summary>Returns the clusters that the revision no longer defines, each with the file that contained its manifest.</summary>
-    /// <param name="admitted">The manifests that last passed the bulk change limit.</param>
-    /// <param name="managed">This shard's clusters, each with its file, or null if the file is unknown.</param>
-    /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
-    private static Dictionary<ClusterKey, string?> FindLeft(
-        IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
-        IReadOnlyDictionary<ClusterKey, string?> managed,
-        HashSet<ClusterKey> defined
-    ) =>
-        admitted
-            .Select(entry => KeyValuePair.Create(entry.Key, (string?)entry.Value.Location.Path))
-            .UnionBy(managed, entry => entry.Key)
-            .Where(entry => !defined.Contains(entry.Key))
-            .ToDictionary();
-
-    /// <summary>
-    /// If the revision changes or removes more clusters than the bulk change limit allows, returns an error for each of those clusters.
-    /// </summary>
-    /// <param name="admitted">The manifests that last passed the limit.</param>
-    /// <param name="left">The clusters that the revision no longer defines, each with its former file.</param>
-    private ImmutableArray<Finding> TooMany(
-        ImmutableArray<SourcedDocument> desired,
-        IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
-        Dictionary<ClusterKey, string?> left,
-        RevisionDocuments said,
-        bool usesWaves
-    )
-    {
-        // With rollout waves, changed clusters do not count toward the limit, because waves already prevent a mistake from reaching all
-        // clusters. A change of render mode still counts, because waves detect only differences between commits.
-        var changed = !usesWaves
-            ? desired.Where(document => IsChange(document, admitted)).Select(document => document.Document).ToList()
-            : [];
-        var approvals = said.Documents.SelectMany(document => document.Document.Approvals);
-        return limit.Check(changed, left.Keys, [.. approvals]) is { } denied
-            ?
-            [
-                .. changed.Select(document => Held(document.Location, document.Key)),
-                .. left.Select(entry => Held(new(entry.Value ?? ".", 1, 1), entry.Key)),
-            ]
-            : [];
-
-        Finding Held(SourceLocation location, ClusterKey cluster) =>
-            new(FindingSeverity.Error, location, "", $"{denied}", BulkChangeLimit.Rule.Id, cluster);
-    }
-
-    private bool IsChange(SourcedDocument document, IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted)
-    {
-        if (document.Document.IsSwitchedOff)
-        {
-            // Do not count a manifest that disables reconciliation. It does not modify the cluster, and in an emergency a user may need to
-            // disable reconciliation for all clusters.
-            return false;
-        }
-
-        if (admitted.GetValueOrDefault(document.Cluster) is { } last)
-        {
-            return document.Document.DiffersFrom(last);
-        }
-
-        // The status branch shows whether the cluster already received this manifest before the restart. Such a manifest is not a new
-        // change. If a safety rule refused the manifest, the cluster's last accepted manifest may still be an older one.
-        var isFollowed = document.Source.Known?.Revision == document.Source.Commit;
-        return !isFollowed && clusters.IsChange(document.Document);
-    }
-
     /// <summary>
     /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that
     /// manifest. Approval and tombstone annotations wait too, because their effect depends on the spec in the same commit.
@@ -325,7 +210,16 @@ internal sealed class RevisionHandover(
             return null;
         }
 
-        return new(document, newest.Source with { Commit = source.Commit, PartCommits = source.PartCommits, Held = waiting.Why });
+        return new(
+            document,
+            newest.Source with
+            {
+                Commit = source.Commit,
+                PartCommits = source.PartCommits,
+                Reviewed = source.Reviewed,
+                Held = waiting.Why,
+            }
+        );
     }
 
     private bool IsTaken(SourcedDocument followed, ClusterOwners owners)

@@ -11,7 +11,12 @@ internal static class ChangeLedger
     public static ImmutableArray<RolloutChange> Update(RolloutInput input, IReadOnlyDictionary<ClusterKey, RolloutMember> members)
     {
         var changes = input.Rollout.Changes;
-        if (input.Rollout.Seen != input.Target.Revision)
+
+        // A manifest can become valid without a commit, for example after an upgrade of the operator or a change to its policy.
+        if (
+            input.Rollout.Seen != input.Target.Revision
+            || members.Values.Any(member => !member.Edits.IsEmpty || IsCorrected(changes, member))
+        )
         {
             changes = AddRevision(changes, input.Rollout.Seen ?? input.Rollout.Base ?? "", members);
         }
@@ -50,9 +55,7 @@ internal static class ChangeLedger
             member => member.Key,
             member => member.IsReturning ? ListUnrecorded(changes, member) : member.Edits
         );
-        var corrected = members
-            .Values.Where(member => !member.IsUnreadable && changes.Any(change => AwaitsCorrection(change, member.Key)))
-            .ToList();
+        var corrected = members.Values.Where(member => IsCorrected(changes, member)).ToList();
         var others = edited.ExceptBy(corrected.Select(member => member.Key), member => member.Key);
         var newestFields = others.SelectMany(member => member.Edits).Select(edit => edit.Field).ToHashSet();
         var joining = edited.ConvertAll(member => member with { Commits = FindOriginalCommits(changes, member) });
@@ -85,7 +88,8 @@ internal static class ChangeLedger
         var content = parts
             .Where(part => !part.Value.IsUnreadable)
             .SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
-        return [.. open, new(ContentDigest.Compute(content.Prepend(previous)), parts.ToImmutable())];
+        var added = new RolloutChange(ContentDigest.Compute(content.Prepend(previous)), parts.ToImmutable());
+        return [.. open, InheritedTests.AddTo(added, open, members)];
     }
 
     private static ImmutableArray<FieldEdit> ListUnrecorded(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
@@ -94,6 +98,9 @@ internal static class ChangeLedger
     /// <summary>Reverting a correction would make the manifest invalid again, so messages name the commit that preceded it.</summary>
     private static ImmutableArray<string> FindOriginalCommits(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
         changes.FirstOrDefault(change => AwaitsCorrection(change, member.Key))?.Parts[member.Key].Commits ?? member.Commits;
+
+    private static bool IsCorrected(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
+        !member.IsUnreadable && changes.Any(change => AwaitsCorrection(change, member.Key));
 
     private static bool AwaitsCorrection(RolloutChange change, ClusterKey cluster) =>
         change.Parts.GetValueOrDefault(cluster) is { IsUnreadable: true };

@@ -48,12 +48,20 @@ internal sealed class ManifestDigest
             .GroupBy(entry => FieldOf(entry.Key))
             .ToDictionary(group => ContentDigest.Compute([group.Key]), group => Compute(group)[..8]);
 
+    private HashSet<string> Lists =>
+        field ??= [
+            .. from entry in DesiredFields let name = FieldOf(entry.Key) where name != entry.Key select ContentDigest.Compute([name]),
+        ];
+
     public static ManifestDigest For(ClusterDocument document) => Computed.GetValue(document, static one => new(one));
 
     public bool Has(FieldEdit edit) => edit.Value == (edit.IsWholeSpec ? Spec : Values.GetValueOrDefault(edit.Field, Absent));
 
     /// <summary>Returns whether running the manifest tests an edit. A cluster without members can test only its hibernation.</summary>
     public bool Tests(FieldEdit edit) => Has(edit) && (!StopsMembers || edit.Field == HibernateField);
+
+    /// <summary>Returns whether a field is a list or a selected resource, and has another value than in another manifest.</summary>
+    public bool HasDifferentList(string name, ManifestDigest? other) => Lists.Contains(name) && other?.Has(new(name, Values[name])) != true;
 
     public bool HasSameAuthorizations(ManifestDigest other) =>
         Tombstone == other.Tombstone && _document.Approvals.SequenceEqual(other._document.Approvals);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.State;
@@ -23,13 +22,10 @@ internal sealed class RepositoryRollout(
     TimeProvider time
 )
 {
-    private static readonly Blocker Stopped = new(
-        AdmissionBlockers.WaveNotBegun,
-        "the rollout is paused because the operator is not currently allowed to make changes",
-        "The rollout resumes automatically when changes are allowed again"
-    );
-
     private readonly string _key = $"{repository}.rollout";
+    private readonly WaitingReviews _reviews = new(repository, records);
+
+    /// <summary>The stored rollout. Null until this process has stored one, because an earlier read may have been denied.</summary>
     private volatile Rollout? _rollout;
     private volatile Decision _last = new(null, null, ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty, [], []);
     private bool _isForgotten;
@@ -69,23 +65,27 @@ internal sealed class RepositoryRollout(
 
         var input = await CreateInputAsync(target, cancellationToken);
         var plan = RolloutPlanner.Decide(input);
-        var isStored = await records.WriteAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
-        var held = plan.Held.ToDictionary(hold => hold.Key, hold => hold.Value.Blocker);
+        var active = plan.Members.Select(member => member.Key).ToHashSet();
+        await _reviews.KeepAsync(target.Documents.Where(document => active.Contains(document.Cluster)), cancellationToken);
+        var write = await records.StoreAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
+        if (write == RecordWrite.Stored)
+        {
+            _rollout = plan.Rollout;
+        }
+        else
+        {
+            // A restarted operator would not know about a cluster that starts now.
+            var pause = write == RecordWrite.Denied ? RolloutHold.ForUnwritableRecord(records.Location) : RolloutHold.ForStoppedOperator();
+            plan = RolloutPlanner.Decide(input, pause);
+        }
+
         var outcomes = plan.Members.Where(member => member.HasStarted).ToDictionary(member => member.Key, member => member.Outcome);
         foreach (var cluster in plan.Begins)
         {
-            if (isStored)
-            {
-                // The cluster's previous outcome refers to the old spec.
-                outcomes[cluster] = ClusterOutcome.UnderWay;
-            }
-            else
-            {
-                held[cluster] = Stopped;
-            }
+            // The cluster's previous outcome refers to the old spec.
+            outcomes[cluster] = ClusterOutcome.UnderWay;
         }
 
-        _rollout = isStored ? plan.Rollout : input.Rollout;
         _last = new(
             plan.Report,
             plan.Due,
@@ -93,8 +93,11 @@ internal sealed class RepositoryRollout(
             [.. plan.Members.Where(member => plan.Held.ContainsKey(member.Key) && !member.IsBlocked).Select(member => member.Key)],
             [.. plan.Members.Where(member => member.Wanted is null).Select(member => member.Key)]
         );
-        return held.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value, input.FindRunning(hold.Key)));
+        return plan.Held.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value.Blocker, input.FindRunning(hold.Key)));
     }
+
+    /// <inheritdoc cref="WaitingReviews.Restore"/>
+    public SourcedDocument RestoreReview(SourcedDocument document) => _reviews.Restore(document);
 
     /// <summary>Returns the planner's input for a revision. This method changes nothing, so reviews can call it at any time.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
@@ -119,7 +122,7 @@ internal sealed class RepositoryRollout(
         if (!_isForgotten)
         {
             var record = await records.ReadAsync(_key, cancellationToken);
-            _isForgotten = string.IsNullOrEmpty(record) || await records.WriteAsync(_key, "", cancellationToken);
+            _isForgotten = string.IsNullOrEmpty(record) || await records.StoreAsync(_key, "", cancellationToken) == RecordWrite.Stored;
         }
     }
 

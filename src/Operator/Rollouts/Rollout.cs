@@ -11,6 +11,9 @@ internal sealed record Rollout
 {
     public static readonly Rollout None = new();
 
+    /// <summary>True if no rollout has been stored, either because waves are new or because the record was lost.</summary>
+    public bool IsMissing => Base is null && Seen is null && Entries.IsEmpty;
+
     /// <summary>The revision that clusters run unless <see cref="Entries"/> lists them. Null if no revision has been applied yet.</summary>
     public string? Base { get; init; }
 
@@ -60,6 +63,18 @@ internal sealed record RolloutEntry(string Revision, string Spec, EntryKind Kind
 
     /// <summary>True if the cluster failed and has not become healthy again. The flag remains set during a retry.</summary>
     public bool HasFailed { get; init; }
+
+    /// <summary>
+    /// The revision that the cluster ran before it started its changes, or null for the base revision. The cluster's labels in that
+    /// revision determine its previous wave.
+    /// </summary>
+    public string? Origin { get; init; }
+
+    /// <summary>The last revision that the cluster ran outside a rollout, or null for the base revision.</summary>
+    public string? SettledRevision => Kind == EntryKind.Settled ? Revision : Origin;
+
+    /// <summary>The digests of the selected resources that the cluster skipped before it started. Null if they are unknown.</summary>
+    public ImmutableArray<string>? Skipped { get; init; }
 
     public static RolloutEntry CreateSettled(string revision, string spec) =>
         new(revision, spec, EntryKind.Settled, DateTimeOffset.UnixEpoch);

@@ -14,8 +14,9 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
     private const int MaxNames = 5;
 
     /// <summary>
-    /// Returns one entry for the clusters that skip the waves, one for each wave, and one for each reason that blocks clusters. The entries
-    /// have no trailing period. The result is empty if the merge does not affect the rollout, or if it only starts a single cluster.
+    /// Returns one entry for the clusters that skip the waves, one for each wave, and one for each reason that blocks clusters or
+    /// delays a fix. The entries have no trailing period. The result is empty if the merge does not affect the rollout, or if it only
+    /// starts a single cluster.
     /// </summary>
     /// <param name="input">The planner's input, with the result of the merge as its target.</param>
     /// <param name="touched">The clusters whose manifests the merge adds, edits, invalidates or removes.</param>
@@ -42,6 +43,10 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
                 ? [$"immediately, without waiting for a wave: {RolloutHold.ListNames(immediate, MaxNames)}"]
                 : Array.Empty<string>(),
             .. ordered.Count > 0 ? DescribeWaves(input.Waves, plan, ordered) : [],
+            .. plan
+                .Held.Where(held => pending[held.Key].IsUrgent && held.Value is { NeedsPerson: false })
+                .GroupBy(held => held.Value.Text, held => held.Key)
+                .Select(group => $"delayed although it may be a fix: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),
             .. blocked
                 .GroupBy(held => held.Value.Text, held => held.Key)
                 .Select(group => $"blocked: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),

@@ -16,6 +16,24 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
 
     public string Text => $"{Blocker.Reason}. {Blocker.Remediation}";
 
+    /// <summary>The hold of all clusters during the emergency stop, and on a replica that is not active.</summary>
+    public static RolloutHold ForStoppedOperator() =>
+        new(
+            new(
+                AdmissionBlockers.WaveNotBegun,
+                "the rollout is paused because the operator is not currently allowed to make changes",
+                "The rollout resumes automatically when changes are allowed again"
+            ),
+            false
+        );
+
+    public static RolloutHold ForUnwritableRecord(string configMap) =>
+        ForStop(
+            $"the rollout stopped because the operator cannot store its progress in the ConfigMap {configMap}",
+            "Grant the operator permission to get, create and patch that ConfigMap, and check that its namespace exists and has "
+                + "enough quota. The rollout then resumes automatically"
+        );
+
     public static RolloutHold ForLimit(string place, Wave wave) =>
         ForWait($"waiting for other clusters in {place}, which has a concurrency limit of {wave.AtOnce}");
 

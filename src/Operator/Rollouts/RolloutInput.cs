@@ -2,35 +2,9 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
-
-/// <summary>Returns a repository's manifests at a revision, keyed by cluster. The result is empty if the revision is missing.</summary>
-internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> DocumentsAt(string revision);
-
-/// <summary>Returns whether the files that contain a cluster's validation errors have changed since an earlier revision.</summary>
-/// <param name="lastValid">The last valid manifest of the cluster, or null if it is unknown.</param>
-internal delegate bool InvalidFilesChanged(ClusterKey cluster, ClusterDocument? lastValid, string since);
-
-/// <summary>A revision to roll out. This is either the newest revision of a repository or the result of merging a pull request.</summary>
-/// <param name="Documents">The valid manifests of the revision.</param>
-/// <param name="Unusable">The existing clusters whose manifests in the revision are invalid.</param>
-/// <param name="IsWhole">Whether every manifest in the revision can be applied, so that no cluster depends on an older revision.</param>
-/// <param name="IsLive">
-/// Returns whether a cluster is running with a spec that differs from the manifest. This function is used only if no earlier revision is
-/// available for comparison.
-/// </param>
-internal sealed record RolloutTarget(
-    string Revision,
-    IReadOnlyCollection<SourcedDocument> Documents,
-    IReadOnlyCollection<ClusterKey> Unusable,
-    bool IsWhole,
-    DocumentsAt At,
-    Func<ClusterDocument, bool> IsLive,
-    InvalidFilesChanged ChangesInvalidFiles
-);
 
 /// <summary>Combines the stored rollout, Git and the clusters' reports into the facts on which the planner decides.</summary>
 /// <param name="findReport">Returns a cluster's report, or null if the cluster has not been reconciled since its last change.</param>
@@ -48,6 +22,8 @@ internal sealed class RolloutInput(
     {
         [target.Revision] = target.Documents.ToDictionary(document => document.Cluster),
     };
+
+    private int? _retestedWaves;
 
     /// <summary>
     /// Returns a cluster's last report, even if a reconcile pass is pending. Changing the message of a hold causes such a pass, so the hold
@@ -71,6 +47,13 @@ internal sealed class RolloutInput(
                 .Select(known => known.Value.Document),
         ];
 
+    /// <summary>
+    /// Without a record, the operator cannot know whether the earlier waves have passed the spec that a cluster is waiting for. The waves
+    /// before this index therefore repeat their soak time.
+    /// </summary>
+    private int RetestedWaves =>
+        _retestedWaves ??= target.Documents.Max(one => rollout.IsMissing && target.IsLive(one.Document) ? waves.IndexOf(one.Document) : 0);
+
     public RolloutInput WithTarget(RolloutTarget other) => new(waves, rollout, other, findReport, now) { FindLastReport = FindLastReport };
 
     public ImmutableArray<RolloutMember> ListMembers() =>
@@ -91,17 +74,26 @@ internal sealed class RolloutInput(
         var wanted = ManifestDigest.For(followed);
         var entry = rollout.Entries.GetValueOrDefault(document.Key);
         var running = entry?.Spec ?? FindBaseSpec(document, before);
+        var settled = FindSettled(document.Key) ?? before;
+        var wave = waves.IndexOf(document, settled);
+        var isRetested = running is null && wave < RetestedWaves;
         var isUnreadable = wanted.Spec != ManifestDigest.For(document).Spec;
-        var member = CreateMember(document.Key, waves.IndexOf(document, before), wanted, running, before) with
+        var member = CreateMember(document.Key, wave, wanted, isRetested ? RolloutEntry.UnknownSpec : running, before) with
         {
             IsSuspended = document.IsSwitchedOff,
 
             // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
-            IsNew = entry is null && before is not null && before.Key != document.Key && !target.IsLive(document),
+            StartsImmediately =
+                isRetested || (entry is null && before is not null && before.Key != document.Key && !target.IsLive(document)),
+            HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(document),
             IsUnreadable = isUnreadable,
-            LacksPart = isUnreadable || (before?.Key == document.Key && SkipsEditedResource(before, followed)),
         };
-        return running is null || rollout.Seen == target.Revision ? member : AddEdits(member, sourced, before);
+
+        // The report of a cluster that is behind describes an older spec, which the newest revision may correct.
+        var skips = !member.IsBehind && SkippedResources.AreCausedByChange(findReport(document.Key), entry, before, followed);
+        member = member with { LacksPart = isUnreadable || skips };
+        var isRecorded = member.RunningSpec is null || rollout.Seen == target.Revision;
+        return AddUnrecorded(isRecorded ? member : AddEdits(member, sourced, before), sourced);
     }
 
     /// <summary>
@@ -112,7 +104,7 @@ internal sealed class RolloutInput(
     {
         var before = Read(rollout.Base).GetValueOrDefault(cluster)?.Document;
         var running = FindRunning(cluster)?.Document;
-        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, before);
+        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettled(cluster) ?? before);
         return CreateMember(cluster, wave, wanted: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, before) with
         {
             IsSuspended = findReport(cluster)?.Phase == ClusterPhase.Suspended,
@@ -128,6 +120,7 @@ internal sealed class RolloutInput(
     {
         var entry = rollout.Entries.GetValueOrDefault(cluster);
         var report = findReport(cluster);
+        var lastReport = report ?? FindLastReport?.Invoke(cluster);
         var (outcome, since) = ClusterOutcomes.FromReport(report);
 
         // A failure lasts from its stored time, so that retries cannot extend the wait for a tolerated failure.
@@ -138,7 +131,8 @@ internal sealed class RolloutInput(
             Former = rollout.Former.GetValueOrDefault(cluster, []),
             Running = new(() => DigestOf(FindRunning(cluster), before), LazyThreadSafetyMode.None),
             Outcome = outcome,
-            IsBlocked = ClusterOutcomes.IsBlocked(report ?? FindLastReport?.Invoke(cluster)),
+            IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
+            Skipped = SkippedResources.ListDigests(lastReport),
             SoakEnd = (entry?.At > reached ? entry.At : reached) + waves.All[wave].Soak,
             Now = now,
         };
@@ -171,9 +165,37 @@ internal sealed class RolloutInput(
                 HasUnreadableEdits =
                     member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.After(before!))),
                 IsReturning = previous is null,
+                Previous = previous is null ? null : since,
                 Commits = ListCommits(sourced, previous),
             };
     }
+
+    /// <summary>
+    /// Ensures that every difference between the running spec and Git belongs to a change. A difference is unrecorded if the manifest was
+    /// invalid when it was committed, and has become valid without a commit.
+    /// </summary>
+    private RolloutMember AddUnrecorded(RolloutMember member, SourcedDocument sourced)
+    {
+        if (!member.IsBehind || member.Running.Value is not { } running)
+        {
+            return member;
+        }
+
+        var recorded = rollout.Changes.SelectMany(change => change.Parts.GetValueOrDefault(member.Key)?.Edits ?? []).Concat(member.Edits);
+        var known = recorded.Select(edit => (edit.Field, edit.Value)).ToHashSet();
+        var missing = member.Wanted!.ListEditsSince(running).RemoveAll(edit => known.Contains((edit.Field, edit.Value)));
+        if (missing.IsEmpty || known.Any(edit => edit.Field == FieldEdit.WholeSpec))
+        {
+            return member;
+        }
+
+        var commits = member.Commits.Union(ListCommits(sourced, FindRunning(member.Key)));
+        return member with { Edits = member.Edits.AddRange(missing), Commits = [.. commits] };
+    }
+
+    /// <summary>Returns the manifest that a cluster last ran outside a rollout, or null if it is in the base revision or unknown.</summary>
+    private ClusterDocument? FindSettled(ClusterKey cluster) =>
+        Read(rollout.Entries.GetValueOrDefault(cluster)?.SettledRevision).GetValueOrDefault(cluster)?.Document;
 
     private bool ChangesInvalidFiles(ClusterKey cluster, ClusterDocument? lastValid) =>
         (rollout.Seen ?? rollout.Base) is not { } previous || target.ChangesInvalidFiles(cluster, lastValid, previous);
@@ -205,11 +227,6 @@ internal sealed class RolloutInput(
     /// <summary>A selected resource that is invalid in a revision keeps its content from the base revision.</summary>
     private static ManifestDigest? DigestOf(SourcedDocument? sourced, ClusterDocument? before) =>
         sourced?.Document is { } document ? ManifestDigest.For(before?.Key == document.Key ? document.After(before) : document) : null;
-
-    /// <summary>Returns true if the change modifies a monitor, rule or AlertmanagerConfig that the cluster skipped.</summary>
-    private bool SkipsEditedResource(ClusterDocument before, ClusterDocument followed) =>
-        findReport(followed.Key) is { LeftOut.IsEmpty: false } report
-        && !SkippedByChange.FindEdited(FieldChange.Between(before.Fields, followed.Fields), report.LeftOut).IsEmpty;
 
     private IReadOnlyDictionary<ClusterKey, SourcedDocument> Read(string? revision)
     {

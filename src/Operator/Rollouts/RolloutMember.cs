@@ -66,10 +66,19 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
 
     public bool IsSuspended { get; init; }
 
-    /// <summary>True if the cluster replaces another cluster in the same file and does not exist yet.</summary>
-    public bool IsNew { get; init; }
+    /// <summary>
+    /// True if holding the cluster would protect nothing. Either it replaces another cluster in the same file and does not exist yet, or it
+    /// has the spec already and repeats its test because the rollout's record is missing.
+    /// </summary>
+    public bool StartsImmediately { get; init; }
 
-    /// <summary>True if the commit changes a selected resource that the cluster cannot load, such as an invalid Prometheus rule.</summary>
+    /// <summary>True if the manifest in Git belongs to another wave than the manifest that the cluster ran before the rollout.</summary>
+    public bool HasMoved { get; init; }
+
+    /// <summary>The digests of the selected resources that the cluster skips now. Null if they are unknown.</summary>
+    public ImmutableArray<string>? Skipped { get; init; }
+
+    /// <summary>True if the change leaves the cluster without a selected resource, such as an invalid Prometheus rule.</summary>
     public bool LacksPart { get; init; }
 
     /// <summary>True if the manifest or one of its selected resources cannot be read, so that its edits are unknown.</summary>
@@ -81,7 +90,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// <summary>True if the cluster cannot reach its running spec without a fix or an approval, even outside a rollout.</summary>
     public bool IsBlocked { get; init; }
 
-    /// <summary>The edits that the newest revision makes to the manifest. Empty if the rollout has already recorded them.</summary>
+    /// <summary>The edits of the newest revision and any other differences from the running spec that are not recorded yet.</summary>
     public ImmutableArray<FieldEdit> Edits { get; init; } = [];
 
     /// <summary>
@@ -89,6 +98,9 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// running spec, some of which the rollout may have recorded already.
     /// </summary>
     public bool IsReturning { get; init; }
+
+    /// <summary>The manifest to which the newest revision applied its edits, or null if it is unknown.</summary>
+    public ManifestDigest? Previous { get; init; }
 
     /// <summary>The abbreviated commits that made <see cref="Edits"/>.</summary>
     public ImmutableArray<string> Commits { get; init; } = [];
@@ -127,7 +139,8 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// True if a pending cluster starts without any wait. A cluster whose tombstone is withdrawn must not keep its previous manifest, which
     /// would continue the deletion.
     /// </summary>
-    public bool SkipsWaves => IsNew || IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Wanted?.Tombstone);
+    public bool SkipsWaves =>
+        StartsImmediately || IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Wanted?.Tombstone);
 
     /// <summary>True if the pending spec may be the fix for a broken cluster. It waits only for the tests of its own edits.</summary>
     public bool IsUrgent => HasFailed || IsBlocked;
@@ -147,4 +160,14 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// is invalid or the edit stands for many fields.
     /// </summary>
     public bool MayWant(FieldEdit edit) => Wanted is null || Wanted.Has(edit) || (edit.IsWholeSpec && IsBehind);
+
+    /// <summary>
+    /// Returns whether the newest revision edits a list again before the cluster has received an earlier edit of it. The new list may still
+    /// contain the earlier edit.
+    /// </summary>
+    public bool BuildsOn(FieldEdit edit) =>
+        !MayWant(edit)
+        && Previous?.Has(edit) != false
+        && Running.Value?.Has(edit) != true
+        && Wanted!.HasDifferentList(edit.Field, Running.Value);
 }

@@ -44,9 +44,12 @@ internal sealed class RolloutPlanner
     /// <summary>The hold that results from <c>stopAfterFailures</c>, or null if fewer clusters have failed.</summary>
     private readonly RolloutHold? _stop;
 
-    private RolloutPlanner(RolloutInput input)
+    private readonly RolloutHold? _pause;
+
+    private RolloutPlanner(RolloutInput input, RolloutHold? pause)
     {
         _input = input;
+        _pause = pause;
         _members = input.ListMembers().ToDictionary(member => member.Key);
         _changes = ChangeLedger.Update(input, _members);
         _evidence = new(input.Waves, _changes, _members, input.Target.Documents.SelectMany(one => one.Document.Approvals).ToHashSet());
@@ -54,7 +57,8 @@ internal sealed class RolloutPlanner
         _stop = failed.Count > 0 && failed.Count >= input.Waves.StopAfterFailures ? RolloutHold.ForFailures(failed, _changes) : null;
     }
 
-    public static RolloutPlan Decide(RolloutInput input) => new RolloutPlanner(input).Decide();
+    /// <param name="pause">The reason why no cluster may start, not even for a rollback. Null if clusters may start.</param>
+    public static RolloutPlan Decide(RolloutInput input, RolloutHold? pause = null) => new RolloutPlanner(input, pause).Decide();
 
     private RolloutPlan Decide()
     {
@@ -94,7 +98,7 @@ internal sealed class RolloutPlanner
         foreach (var member in members.Where(member => member.Stage == RolloutStage.Pending))
         {
             var limit = wave.AtOnce > 0 && changing >= wave.AtOnce ? RolloutHold.ForLimit(place, wave) : null;
-            if (FindHold(member, place, earlier, limit) is { } hold)
+            if ((FindHold(member, place, earlier, limit) ?? _pause) is { } hold)
             {
                 _held[member.Key] = hold;
             }

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// base REVISION
 /// seen REVISION
 /// revision REVISION
-/// CLUSTER FROM SPEC SECONDS [done] [settled] [failed]
+/// CLUSTER FROM SPEC SECONDS [done] [settled] [failed] [origin=REVISION] [skipped=RESOURCE,...]
 /// former CLUSTER SPEC
 /// change ID
 /// part WAVE COMMIT,... FIELD=VALUE=RESULT,... CLUSTER...
@@ -24,6 +24,8 @@ namespace GitOpsOperator.Operator.Rollouts;
 internal static class RolloutRecord
 {
     private const string NoSpec = "-";
+    private const string OriginFlag = "origin=";
+    private const string SkippedFlag = "skipped=";
     private const int FormerLength = 10;
 
     public static string Write(Rollout rollout) =>
@@ -89,6 +91,8 @@ internal static class RolloutRecord
                     entries[cluster] = new(revision, spec, ReadKind(flags, from == spec), DateTimeOffset.FromUnixTimeSeconds(seconds))
                     {
                         HasFailed = flags.Contains("failed"),
+                        Origin = FindFlag(flags, OriginFlag),
+                        Skipped = FindFlag(flags, SkippedFlag)?.Split(',', StringSplitOptions.RemoveEmptyEntries).ToImmutableArray(),
                     };
                     if (from != spec && from != NoSpec)
                     {
@@ -130,9 +134,14 @@ internal static class RolloutRecord
             EntryKind.Done => " done",
             _ => "",
         };
-        var failed = entry.HasFailed ? " failed" : "";
-        return string.Create(CultureInfo.InvariantCulture, $"{cluster} {from} {entry.Spec} {entry.At.ToUnixTimeSeconds()}{flags}{failed}");
+        flags += entry.HasFailed ? " failed" : "";
+        flags += entry.Origin is { } origin ? $" {OriginFlag}{origin}" : "";
+        flags += entry is { Kind: EntryKind.Started, Skipped: { } skipped } ? $" {SkippedFlag}{string.Join(',', skipped)}" : "";
+        return string.Create(CultureInfo.InvariantCulture, $"{cluster} {from} {entry.Spec} {entry.At.ToUnixTimeSeconds()}{flags}");
     }
+
+    private static string? FindFlag(string[] flags, string prefix) =>
+        Array.Find(flags, flag => flag.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
 
     private static EntryKind ReadKind(string[] flags, bool isRollback) =>
         flags switch

@@ -103,7 +103,13 @@ internal static class RolloutTransitions
     /// </summary>
     private static (RolloutEntry? Entry, ImmutableArray<string> Former) Start(RolloutInput input, RolloutMember member)
     {
-        var entry = new RolloutEntry(input.Target.Revision, member.Wanted!.Spec, EntryKind.Started, input.Now);
+        var entry = new RolloutEntry(input.Target.Revision, member.Wanted!.Spec, EntryKind.Started, input.Now)
+        {
+            Origin = member.Entry?.SettledRevision,
+
+            // The resources that an unfinished change made the cluster skip are not earlier problems.
+            Skipped = member.Entry is { Kind: EntryKind.Started } unfinished ? unfinished.Skipped : member.Skipped,
+        };
         if (member.IsRollback)
         {
             return (entry with { Kind = EntryKind.RollingBack }, [.. member.Former.TakeWhile(former => !member.IsWanted(former))]);
@@ -133,8 +139,14 @@ internal static class RolloutTransitions
             };
         }
 
-        // If the cluster must wait later, it needs a revision that defines it and does not suspend it.
-        var isMissingInBase = member.Entry is not null || !input.HasActiveBase(member.Key) || hasNewAuthorizations;
+        if (member is { Entry: null, IsSuspended: true, RunningSpec: RolloutEntry.UnknownSpec })
+        {
+            // The cluster must start the spec in Git when it is resumed, even if it has already accepted that spec.
+            return RolloutEntry.CreateSettled(NoRevision, RolloutEntry.UnknownSpec);
+        }
+
+        // If the cluster must wait later, it needs a revision that defines it, places it in its current wave and does not suspend it.
+        var isMissingInBase = member.Entry is not null || !input.HasActiveBase(member.Key) || hasNewAuthorizations || member.HasMoved;
         var isCurrent = member.Stage == RolloutStage.Settled || member is { Wanted: not null, RunningSpec: null };
         return isMissingInBase && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Wanted!.Spec) : member.Entry;
     }

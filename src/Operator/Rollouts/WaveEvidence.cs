@@ -115,9 +115,7 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var hasDomain = parts.Any(part => part.Key.Domain == domain);
-            var witnesses = parts.Where(part => !hasDomain || part.Key.Domain == domain).ToList();
-            var testsByField = awaited.ConvertAll(name => ListTests(witnesses, name, dropped));
+            var testsByField = awaited.ConvertAll(name => Judge(SelectTests(parts, domain, name, dropped)));
             untested.AddRange(
                 testsByField
                     .Where(tests => parts.Key < ownWave && !tests.IsEmpty && tests.All(test => test.State != TestState.Passed))
@@ -141,21 +139,31 @@ internal sealed class WaveEvidence(
     /// Returns the tests of one field in one wave. The values may differ between manifests. If the change edits the field in no manifest of
     /// the wave, the wave's other edits stand for it, because the same change can have a different form in different manifests.
     /// </summary>
-    private ImmutableArray<(ClusterKey Cluster, TestState State)> ListTests(
-        List<KeyValuePair<ClusterKey, ChangePart>> parts,
+    public static List<(ClusterKey Cluster, ChangePart Part)> SelectTests(
+        IGrouping<int, KeyValuePair<ClusterKey, ChangePart>> wave,
+        string domain,
         string name,
         List<string> dropped
     )
     {
+        var hasDomain = wave.Any(part => part.Key.Domain == domain);
+        var parts = wave.Where(part => !hasDomain || part.Key.Domain == domain).ToList();
         var hasField = parts.Any(part => part.Value.Edits.Any(edit => edit.Field == name));
         return
         [
             .. from part in parts
             let edits = part.Value.Edits.RemoveAll(edit => hasField ? edit.Field != name : dropped.Contains(edit.Field))
             where !edits.IsEmpty
-            select (part.Key, Judge(members.GetValueOrDefault(part.Key), edits.RemoveAll(edit => edit.Result == EditResult.Passed))),
+            select (part.Key, part.Value with { Edits = edits }),
         ];
     }
+
+    private ImmutableArray<(ClusterKey Cluster, TestState State)> Judge(List<(ClusterKey Cluster, ChangePart Part)> tests) =>
+        [
+            .. from test in tests
+            let open = test.Part.Edits.RemoveAll(edit => edit.Result == EditResult.Passed)
+            select (test.Cluster, Judge(members.GetValueOrDefault(test.Cluster), open)),
+        ];
 
     /// <param name="member">The cluster, or null if Git no longer defines it.</param>
     /// <param name="open">The edits that the cluster has not passed.</param>

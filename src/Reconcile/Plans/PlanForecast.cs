@@ -69,7 +69,7 @@ public sealed record PlanForecast(
                 Verdict = PlanVerdict.Waits,
                 Stop = newer,
             }
-            : WithWarning($"a newer commit has not been applied yet: {newer.Reason}");
+            : WithWarning($"a newer commit has not been applied yet: {newer.Reason}. {newer.Remediation}");
 
     internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }

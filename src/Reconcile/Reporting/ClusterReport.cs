@@ -251,12 +251,24 @@ public sealed record ClusterReport
 
     /// <summary>
     /// Returns the report for a cluster that still uses an older commit because the newest commit is postponed. The report shows the
-    /// postponement as a blocker only if the older commit is fully applied.
+    /// postponement as the blocker if the older commit is fully applied. If the cluster has another blocker, the newest commit may be its
+    /// fix, so the remediation explains the postponement.
     /// </summary>
     public ClusterReport NotNewest(Blocker held)
     {
         var report = AfterRefusal(held);
-        return IsAtRest ? report with { Phase = ClusterPhase.Blocked, Conditions = report.ConditionsAtRest, Blocker = held } : report;
+        if (IsAtRest)
+        {
+            return report with { Phase = ClusterPhase.Blocked, Conditions = report.ConditionsAtRest, Blocker = held };
+        }
+
+        if (Blocker is not { } own || held.RefusesDocument || held.Kind == ReconcileBlockers.DocumentUnread)
+        {
+            return report;
+        }
+
+        var remediation = $"{own.Remediation}. A newer commit has not been applied yet: {held.Reason}. {held.Remediation}";
+        return report with { Blocker = own with { Remediation = remediation } };
     }
 
     /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>

@@ -75,11 +75,14 @@ internal sealed class FollowedRepository : IAsyncDisposable
             limit: limit,
             statuses: statuses,
             records: records,
-            rollout: rollout
+            rollout: rollout,
+            reviewed: Reviewed
         );
     }
 
     public RepositoryFollower Follower { get; }
+
+    public ReviewedPlans Reviewed { get; } = new();
 
     public ManifestRenderer Renderer { get; } = new(Modules.AllKinds, TimeProvider.System);
 
@@ -99,7 +102,8 @@ internal sealed class FollowedRepository : IAsyncDisposable
         RecordedClusterStatuses? statuses = null,
         RepositoryRecords? records = null,
         RepositoryRollout? rollout = null,
-        Func<RecordedClusterStatuses>? readStatuses = null
+        Func<RecordedClusterStatuses>? readStatuses = null,
+        ReviewedPlans? reviewed = null
     ) =>
         new(
             name,
@@ -110,7 +114,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
                 mirror,
                 reader ?? new(Modules.AllKinds),
                 DriftMode.Correct,
-                new(),
+                reviewed ?? new(),
                 new([], TimeProvider.System),
                 _ => Task.FromResult(readStatuses?.Invoke() ?? statuses ?? RecordedClusterStatuses.None)
             ),

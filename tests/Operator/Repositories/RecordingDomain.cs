@@ -34,12 +34,15 @@ internal sealed class RecordingDomain : IClusterDomain
     public ClusterReport? Report { get; init; }
 
     /// <summary>Returns whether a manifest differs from the spec that the domain stored before the operator started.</summary>
-    public Func<ClusterDocument, bool> Remembers { get; init; } = _ => false;
+    public Func<ClusterDocument, bool> Remembers { get; set; } = _ => false;
 
     public bool IsChange(ClusterDocument document) => Remembers(document);
 
     /// <summary>The current manifest of each cluster.</summary>
     public ConcurrentDictionary<ClusterKey, ClusterDocument> Followed { get; } = [];
+
+    /// <summary>The source information that was passed with the current manifest of each cluster.</summary>
+    public ConcurrentDictionary<ClusterKey, DocumentSource> Sources { get; } = [];
 
     /// <summary>The reason why a newer manifest is held back, for each cluster.</summary>
     public ConcurrentDictionary<ClusterKey, Blocker> Held { get; } = [];
@@ -108,6 +111,7 @@ internal sealed class RecordingDomain : IClusterDomain
         public bool Desire(ClusterDocument document, DocumentSource source)
         {
             domain.Followed[cluster] = document;
+            domain.Sources[cluster] = source;
             if (source.Held is { } why)
             {
                 domain.Held[cluster] = why;

@@ -1,10 +1,13 @@
+using System.Text;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.TestKit.Git;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
@@ -17,6 +20,8 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     private readonly TestRepository _git = new();
     private readonly RecordingDomain _domain = new() { Domain = "prometheus" };
+    private readonly FakeTimeProvider _recordsTime = new();
+    private bool _isStopped;
     private KeptRecords _records = null!;
     private OperatorLife _life = null!;
     private FollowedRepository _repository = null!;
@@ -37,17 +42,8 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
             ("production-rules.yaml", Rule("production")),
             ("rules.yaml", Rule("common"))
         );
-        _life = new(_domain, new RepositoryScope("platform", _git.FileUrl, "", []));
-        _repository = new(
-            "platform",
-            _git,
-            _life,
-            records: _records.Open(),
-            waves: new(
-                [new("canary", new(SpecNode.Parse("""{"matchLabels": {"tier": "canary"}}""")), ["*"], TimeSpan.Zero, 0)],
-                stopAfterFailures: 1
-            )
-        );
+        _domain.Remembers = document => _domain.Followed.TryGetValue(document.Key, out var last) && document.DiffersFrom(last);
+        StartOperator();
         await FollowAsync();
         Assert.Null(_repository.Follower.Report.Rollout);
     }
@@ -262,6 +258,121 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         Assert.Equal("v3.5.0", VersionOf(Production));
     }
 
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Former_canary_leaves_its_wave_while_another_manifest_is_invalid()
+    {
+        _git.Commit(
+            "Swap the roles",
+            ("other.yaml", Prometheus("other", "banana")),
+            ("canary.yaml", Labeled("canary", "production", "v3.4.0")),
+            ("production.yaml", Labeled("production", "canary", "v3.4.0"))
+        );
+        await FollowAsync();
+
+        foreach (var (before, after) in ((string, string)[])[("v3.4.0", "v3.5.0"), ("v3.5.0", "v3.6.0")])
+        {
+            _git.Commit(
+                "Another version",
+                ("canary.yaml", Labeled("canary", "production", after)),
+                ("production.yaml", Labeled("production", "canary", after))
+            );
+            await FollowAsync();
+            Assert.Equal((before, after), (VersionOf(Canary), VersionOf(Production)));
+            Converge(Production);
+            await FollowAsync();
+            Assert.Equal(after, VersionOf(Canary));
+            Assert.StartsWith("wave 2 of 2 (rest)", _repository.Follower.Report.Rollout!.Summary, StringComparison.Ordinal);
+            await FollowAsync();
+            Assert.StartsWith("wave 2 of 2 (rest)", _repository.Follower.Report.Rollout!.Summary, StringComparison.Ordinal);
+            Converge(Canary);
+            await FollowAsync();
+        }
+
+        static string Labeled(string name, string tier, string version) =>
+            Prometheus(name, version).Replace($"tier: {name}", $"tier: {tier}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Rollout_stops_while_its_record_cannot_be_written()
+    {
+        _records.IsDenied = true;
+
+        await UpgradeAsync();
+
+        Assert.Equal("v3.4.0", VersionOf(Canary));
+        Assert.Contains($"ConfigMap default/{KeptRecords.Name}", _repository.Follower.Report.Rollout!.Stopped, StringComparison.Ordinal);
+        await RestoreAccessAsync();
+        Assert.Equal(("v3.5.0", "v3.4.0"), (VersionOf(Canary), VersionOf(Production)));
+    }
+
+    /// <summary>Only the record shows that the canary was reverted before it passed the change.</summary>
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Record_that_cannot_be_read_after_a_restart_is_used_when_access_returns()
+    {
+        await UpgradeAsync();
+        _git.Commit("Revert the canary", ("canary.yaml", Prometheus("canary")));
+        await FollowAsync();
+        _records.IsDenied = true;
+
+        await RestartAsync();
+        Assert.Equal("v3.4.0", VersionOf(Production));
+        await RestoreAccessAsync();
+
+        Assert.Equal("v3.4.0", VersionOf(Production));
+        Assert.Contains("no longer has the change", _repository.Follower.Report.Rollout!.Stopped, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task No_cluster_counts_as_begun_during_the_emergency_stop()
+    {
+        _isStopped = true;
+
+        await UpgradeAsync();
+
+        Assert.Equal("v3.4.0", VersionOf(Canary));
+        Assert.Equal([0, 0], _repository.Follower.Report.Rollout!.Waves.Select(wave => wave.Begun));
+    }
+
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Reviewed_plan_of_a_waiting_cluster_survives_a_restart_until_the_manifest_changes(bool isEditedAgain)
+    {
+        var plan = new ReviewedPlan("pull request 7", Completes: true, Tolerates: null, LosesData: false, 0, 0, 0, Restart: 1);
+        (string Path, string Text)[] files =
+        [
+            ("canary-rules.yaml", Rule("canary")),
+            ("production-rules.yaml", Rule("production")),
+            ("production.yaml", Prometheus("production", "v3.5.0")),
+            ("rules.yaml", Rule("common")),
+        ];
+        var read = new DocumentReader(Modules.AllKinds).Read([
+            .. files.Select(file => new SourceFile(file.Path, file.Path, Encoding.UTF8.GetBytes(file.Text))),
+        ]);
+        _repository.Reviewed.Set(7, [(Assert.Single(read.Documents), plan)]);
+        await UpgradeAsync();
+        var whileWaiting = _domain.Sources[Production].Reviewed;
+
+        await RestartAsync();
+        if (isEditedAgain)
+        {
+            _git.Commit("Another version", ("production.yaml", Prometheus("production", "v3.5.1")));
+        }
+
+        Converge(Canary);
+        await FollowAsync();
+        await FollowAsync();
+
+        Assert.Equal(isEditedAgain ? "v3.5.1" : "v3.5.0", VersionOf(Production));
+        Assert.Equal(isEditedAgain ? null : plan, _domain.Sources[Production].Reviewed);
+        Assert.Null(whileWaiting);
+    }
+
     private static string Prometheus(string name, string version = "v3.4.0") =>
         $$$"""
             apiVersion: monitoring.coreos.com/v1
@@ -287,6 +398,45 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     private string? ExpressionOf(ClusterKey cluster, string rule) =>
         _domain.Followed[cluster].Fields[$"PrometheusRule monitoring/{rule} spec.groups[0].rules[0].expr"];
+
+    private void StartOperator()
+    {
+        _life = new(_domain, new RepositoryScope("platform", _git.FileUrl, "", []));
+        _repository = new(
+            "platform",
+            _git,
+            _life,
+            records: _records.Open(() => _isStopped, _recordsTime),
+            waves: new(
+                [new("canary", new(SpecNode.Parse("""{"matchLabels": {"tier": "canary"}}""")), ["*"], TimeSpan.Zero, 0)],
+                stopAfterFailures: 1
+            )
+        );
+    }
+
+    private async Task RestartAsync()
+    {
+        await _repository.DisposeAsync();
+        StartOperator();
+        await FollowAsync();
+    }
+
+    private Task RestoreAccessAsync()
+    {
+        _records.IsDenied = false;
+        _recordsTime.Advance(TimeSpan.FromMinutes(5));
+        return FollowAsync();
+    }
+
+    private Task UpgradeAsync()
+    {
+        _git.Commit(
+            "Another version",
+            ("canary.yaml", Prometheus("canary", "v3.5.0")),
+            ("production.yaml", Prometheus("production", "v3.5.0"))
+        );
+        return FollowAsync();
+    }
 
     private Task FollowAsync() => _repository.Follower.PassAsync(TestContext.Current.CancellationToken);
 

@@ -1,3 +1,5 @@
+using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
+
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
 /// <summary>Tests which holds affect the verdict of a review. The model check tests the description of the waves.</summary>
@@ -35,6 +37,42 @@ public sealed class RolloutForecastTests
 
         Assert.Contains(forecast.Lines, line => line.StartsWith("blocked: etcd/c01", StringComparison.Ordinal));
         Assert.Null(forecast.Blocked);
+    }
+
+    [Fact]
+    public async Task Review_of_a_fix_shows_the_approval_that_skips_the_canary()
+    {
+        _fleet.Fail(2);
+
+        var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
+
+        var approval = _fleet.Commit().Pass().Held[Key(2)].Blocker.Remediation.Split('"')[1];
+        Assert.Contains(forecast.Lines, line => line.Contains(approval, StringComparison.Ordinal));
+        Assert.Null(forecast.Blocked);
+    }
+
+    [Fact]
+    public void Status_of_a_failed_cluster_shows_the_approval_that_skips_the_canary()
+    {
+        _fleet.Fail(2);
+        var hold = _fleet.Push("new").Held[Key(2)].Blocker;
+        var failed = RolloutReports.Failed(Key(2), _fleet.Now);
+
+        var published = failed.NotNewest(hold);
+
+        Assert.Equal(failed.Doing, published.Doing);
+        Assert.Contains(hold.Remediation, published.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Fix_for_a_canary_that_skips_a_resource_is_not_blocked()
+    {
+        const string Path = "ServiceMonitor a/web spec.jobLabel";
+        _fleet.Set(Path, "bad").Commit().Pass();
+        _fleet.Skip(0, "web");
+        Assert.Empty(_fleet.CompleteWave().Begins);
+
+        Assert.Null((await _fleet.Set(Path, "good").ReviewAsync()).Blocked);
     }
 
     /// <summary>Both lists contain the canary if the bulk change limit holds an earlier edit of its manifest.</summary>

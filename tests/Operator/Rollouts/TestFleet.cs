@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.Tests.Toy;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
@@ -25,6 +26,8 @@ internal sealed class TestFleet
     private readonly int? _prometheus;
     private readonly Dictionary<string, ImmutableSortedDictionary<string, string>[]> _history = [];
     private readonly Dictionary<string, Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
+    private readonly List<(string Revision, SourcedDocument Document)> _rejected = [];
+    private readonly Dictionary<ClusterKey, ClusterDocument> _received;
     private readonly Dictionary<ClusterKey, ClusterReport?> _reports = [];
     private readonly ImmutableSortedDictionary<string, string>[] _files;
     private string _head = "";
@@ -35,6 +38,7 @@ internal sealed class TestFleet
         (_canaries, _second, _prometheus) = (canaries, second, prometheus);
         _files = [.. Enumerable.Repeat(Empty.Add("spec.version", "old"), canaries + second + rest)];
         Commit();
+        _received = _revisions[_head].ToDictionary(entry => entry.Key, entry => entry.Value.Document);
     }
 
     public string Record { get; set; } = "base r0";
@@ -80,15 +84,31 @@ internal sealed class TestFleet
         _head = $"r{_revisions.Count}";
         var documents = _revisions[_head] = [];
         _history[_head] = [.. _files];
-        foreach (var (number, fields) in _files.Index().Where(file => !Invalid.Contains(file.Index)))
+        foreach (var (number, fields) in _files.Index())
         {
             var annotations = Empty.Add(ClusterDocument.ApprovalAnnotation, Approvals);
             annotations = Tombstones.Contains(number) ? annotations.Add(ClusterDocument.TombstoneAnnotation, "uid") : annotations;
             var document = new ToyDocument(KeyOf(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1) { Fields = fields };
             var before = previous?.GetValueOrDefault(document.Key);
-            documents[document.Key] = new(document, before?.Document.Fields == fields ? before.Source : new("test", _head));
+            var sourced = new SourcedDocument(document, before?.Document.Fields == fields ? before.Source : new("test", _head));
+            if (Invalid.Contains(number))
+            {
+                _rejected.Add((_head, sourced));
+            }
+            else
+            {
+                documents[document.Key] = sourced;
+            }
         }
 
+        return this;
+    }
+
+    /// <summary>Makes the manifests of all revisions valid without a commit, as a change to the operator's policy does.</summary>
+    public TestFleet RelaxPolicy()
+    {
+        Invalid.Clear();
+        _rejected.ForEach(rejected => _revisions[rejected.Revision][rejected.Document.Cluster] = rejected.Document);
         return this;
     }
 
@@ -106,8 +126,8 @@ internal sealed class TestFleet
             documents.Values,
             unusable,
             unusable.Count == 0,
-            revision => _revisions[revision],
-            _ => false,
+            revision => _revisions.GetValueOrDefault(revision, []),
+            document => document.DiffersFrom(_received[document.Key]),
             (key, _, since) => _history[since][keys.IndexOf(key)] != _history[_head][keys.IndexOf(key)]
         );
         var plan = RolloutPlanner.Decide(CreateInput(target));
@@ -115,6 +135,11 @@ internal sealed class TestFleet
         foreach (var cluster in plan.Begins)
         {
             _reports[cluster] = null;
+        }
+
+        foreach (var (cluster, sourced) in documents.ExceptBy(plan.Held.Keys, entry => entry.Key))
+        {
+            _received[cluster] = sourced.Document;
         }
 
         return plan;
@@ -151,6 +176,13 @@ internal sealed class TestFleet
     /// <summary>Sets a report without members, with the given phase and blocker.</summary>
     public void Report(int cluster, ClusterPhase phase, Blocker? blocker = null) =>
         _reports[Key(cluster)] = RolloutReports.Healthy(Key(cluster), Now) with { Phase = phase, Blocker = blocker, BlockedSince = Now };
+
+    /// <summary>Reports that a cluster has converged without the given selected resources.</summary>
+    public void Skip(int cluster, params string[] names) =>
+        _reports[Key(cluster)] = RolloutReports.Healthy(Key(cluster), Now) with
+        {
+            LeftOut = [.. names.Select(name => SkippedResource.Create("a.yaml:1", $"ServiceMonitor a/{name}", "unknown scrape class"))],
+        };
 
     public void ForgetReport(int cluster) => _reports[Key(cluster)] = null;
 

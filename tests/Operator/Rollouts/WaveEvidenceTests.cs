@@ -181,6 +181,143 @@ public sealed class WaveEvidenceTests
         AssertStopped(_fleet.Push("old", 0), "etcd/c00 no longer has the change");
     }
 
+    [Theory]
+    [InlineData("spec.flags[0]", "spec.flags[1]")]
+    [InlineData("PrometheusRule a/b spec.groups[0].rules[0].expr", "PrometheusRule a/b spec.groups[0].rules[1].expr")]
+    public void Second_edit_of_a_list_does_not_release_an_item_that_failed(string first, string second)
+    {
+        _fleet.Set(first, "bad").Commit().Pass();
+        _fleet.Fail(0);
+        _fleet.Pass();
+        _fleet.Set(first, null, 0).Commit().Pass();
+        _fleet.CompleteWave();
+
+        AssertStopped(_fleet.Set(second, "harmless", 1, 2).Commit().Pass(), "etcd/c00 failed with it");
+        var third = _fleet.Set(second, "also harmless", 1, 2).Commit().Pass();
+        AssertStopped(third, "etcd/c00 failed with it");
+        Assert.Contains("Revert r4, r3, r1 ", third.Report!.Stopped, StringComparison.Ordinal);
+        _fleet.Approvals = third.Held[Key(1)].Blocker.Approval!;
+        Assert.Equal(Keys(1), _fleet.Commit().Pass().Begins);
+    }
+
+    [Fact]
+    public void Rollback_of_the_canary_in_the_same_commit_does_not_test_a_list()
+    {
+        _fleet.Set("spec.flags[0]", "bad").Commit().Pass();
+        _fleet.Fail(0);
+        _fleet.Pass();
+
+        _fleet.Set("spec.flags[0]", null, 0).Set("spec.flags[1]", "harmless", 1, 2).Commit().Pass();
+
+        AssertStopped(_fleet.CompleteWave(), "etcd/c00 failed with it");
+    }
+
+    [Fact]
+    public void Second_edit_of_a_list_starts_after_the_canary_has_passed_the_first()
+    {
+        _fleet.Set("spec.flags[0]", "good").Commit().Pass();
+
+        Assert.Empty(_fleet.Set("spec.flags[1]", "harmless", 1, 2).Commit().Pass().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Fix_of_a_list_in_all_manifests_replaces_the_failed_edit()
+    {
+        _fleet.Set("spec.flags[0]", "bad").Commit().Pass();
+        _fleet.Fail(0);
+        _fleet.Pass();
+        _fleet.Set("spec.flags[0]", "good").Commit().Pass();
+
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Edit_of_a_reverted_list_does_not_wait_for_the_reverted_item()
+    {
+        _fleet.Set("spec.suspend", "true", 0).Set("spec.flags[0]", "bad").Commit().Pass();
+        _fleet.Set("spec.flags[0]", null, 1, 2).Commit().Pass();
+
+        Assert.Equal(Keys(1), _fleet.Set("spec.flags[0]", "other", 1, 2).Commit().Pass().Begins);
+    }
+
+    [Fact]
+    public void Canary_that_becomes_valid_without_a_commit_tests_the_change()
+    {
+        _fleet.Invalid.Add(0);
+        _fleet.Push("new");
+
+        Assert.Equal(Keys(0), _fleet.RelaxPolicy().Pass().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Change_that_becomes_valid_without_a_commit_needs_a_test(bool hasUnrelatedCommit)
+    {
+        _fleet.Invalid.UnionWith([0, 1, 2]);
+        _fleet.Push("new");
+        _fleet.RelaxPolicy();
+        Assert.Equal(Keys(0), (hasUnrelatedCommit ? _fleet.Commit() : _fleet).Pass().Begins);
+
+        AssertStopped(_fleet.Set("spec.suspend", "true", 0).Commit().Pass(), "etcd/c00 is suspended");
+    }
+
+    [Fact]
+    public void Earlier_waves_soak_again_after_the_record_is_lost()
+    {
+        _fleet.Push("new");
+        _fleet.Heal();
+        _fleet.Record = "";
+
+        Assert.Equal(Keys(1, 2), _fleet.Pass().Held.Keys.Order());
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        Assert.Null(_fleet.CompleteWave().Report);
+    }
+
+    [Fact]
+    public void Suspended_canary_holds_later_waves_after_the_record_is_lost()
+    {
+        _fleet.Push("new");
+        _fleet.Set("spec.suspend", "true", 0).Commit().Pass();
+        _fleet.Record = "";
+
+        AssertStopped(_fleet.Pass(), "etcd/c00 is suspended");
+        Assert.Equal(Keys(0), _fleet.Set("spec.suspend", null, 0).Commit().Pass().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Lost_record_starts_no_rollout_if_all_clusters_are_current()
+    {
+        _fleet.Record = "";
+
+        Assert.Null(_fleet.Pass().Report);
+    }
+
+    [Fact]
+    public void Canary_does_not_pass_a_change_that_makes_it_skip_an_unedited_resource()
+    {
+        _fleet.Skip(0, "broken-before");
+        _fleet.Set("spec.scrapeClasses[0].name", "renamed").Commit().Pass();
+        _fleet.Skip(0, "broken-before", "web");
+        Assert.Empty(_fleet.CompleteWave().Begins);
+
+        // A second commit must not make the skipped resource count as an earlier problem.
+        _fleet.Push("new");
+        _fleet.Skip(0, "broken-before", "web");
+        Assert.EndsWith(
+            "c00 has selected an invalid resource",
+            _fleet.CompleteWave().Held[Key(1)].Blocker.Reason,
+            StringComparison.Ordinal
+        );
+
+        _fleet.Skip(0, "broken-before");
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
     private static void AssertStopped(RolloutPlan plan, string cause)
     {
         Assert.Empty(plan.Begins);

@@ -16,20 +16,20 @@ internal sealed record ModelHandover(ClusterDocument? Document, Blocker? Held);
 internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFailures, int atOnce)
 {
     private readonly ImmutableArray<ClusterKey> _keys = ModelTree.Keys[..waveOf.Length];
-    private readonly Dictionary<string, Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
+    private readonly Dictionary<(string Revision, bool IsLenient), Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
 
     private Waves Waves => field ??= new([CreateWave(0), CreateWave(1)], stopAfterFailures);
 
     public (ModelWorld World, ModelHandover[] Handed) Pass(ModelWorld world)
     {
-        var documents = Read(world.Revision);
-        var unusable = ListInvalid(world.Tree);
+        var documents = Read(world, world.Revision);
+        var unusable = ListInvalid(world, world.Tree);
         var target = new RolloutTarget(
             world.Revision,
             documents.Values,
             unusable,
             unusable.IsEmpty,
-            Read,
+            revision => Read(world, revision),
             one => IsLive(world, one),
             (key, _, since) => !world.Tree.HasSameFile(_keys.IndexOf(key), ModelTree.Parse(since))
         );
@@ -54,7 +54,7 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
 
     public ImmutableArray<string> Review(ModelWorld world, ModelTree tree)
     {
-        var (before, after) = (Read(world.Revision), Read(tree.Name(world.History.Count)));
+        var (before, after) = (Read(world, world.Revision), Read(world, tree.Name(world.History.Count)));
         var changes = _keys
             .Select(key => (Key: key, Was: before.GetValueOrDefault(key)?.Document, Becomes: after.GetValueOrDefault(key)?.Document))
             .Where(file =>
@@ -67,10 +67,10 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
                 [],
                 file.Becomes
             ));
-        var proposal = new Proposal(world.Revision, "head", _keys.Length, [.. changes], [], 0, null) { Invalid = ListInvalid(tree) };
+        var proposal = new Proposal(world.Revision, "head", _keys.Length, [.. changes], [], 0, null) { Invalid = ListInvalid(world, tree) };
         var reviewer = new WaveReviewer(
             Waves,
-            revision => Read(revision).ToDictionary(entry => entry.Key, entry => entry.Value.Document),
+            revision => Read(world, revision).ToDictionary(entry => entry.Key, entry => entry.Value.Document),
             new((target, _) => Task.FromResult(CreateInput(world, target)), document => IsLive(world, document))
         );
         return reviewer.DescribeAsync(proposal, usesLiveState: true, CancellationToken.None).GetAwaiter().GetResult().Lines;
@@ -99,11 +99,15 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
     private bool IsLive(ModelWorld world, ClusterDocument document) =>
         ModelTree.SpecOf(document) != world.Clusters[_keys.IndexOf(document.Key)].Spec;
 
-    private ImmutableArray<ClusterKey> ListInvalid(ModelTree tree) =>
-        [.. _keys.Where((_, cluster) => tree.Has(cluster, FileMarks.Invalid) && !tree.Has(cluster, FileMarks.Deleted))];
+    private ImmutableArray<ClusterKey> ListInvalid(ModelWorld world, ModelTree tree) =>
+        world.IsLenient
+            ? []
+            : [.. _keys.Where((_, cluster) => tree.Has(cluster, FileMarks.Invalid) && !tree.Has(cluster, FileMarks.Deleted))];
 
-    private Dictionary<ClusterKey, SourcedDocument> Read(string revision) =>
-        _revisions.TryGetValue(revision, out var known) ? known : _revisions[revision] = ModelTree.Read(revision, _keys.Length);
+    private Dictionary<ClusterKey, SourcedDocument> Read(ModelWorld world, string revision) =>
+        _revisions.TryGetValue((revision, world.IsLenient), out var known)
+            ? known
+            : _revisions[(revision, world.IsLenient)] = ModelTree.Read(revision, _keys.Length, world.IsLenient);
 
     private Wave CreateWave(int wave) =>
         new(

@@ -25,6 +25,9 @@ internal readonly record struct ModelTree(int Bits)
 {
     public const int Fields = 2;
 
+    /// <summary>The field that is a list if its value is 1 or 2. The value 2 contains the item of the value 1 and another item.</summary>
+    public const int List = 1;
+
     private const int BitsPerFile = 7;
 
     private static readonly ConcurrentDictionary<(int Cluster, int Spec, bool IsSuspended), ClusterDocument> Documents = [];
@@ -64,14 +67,18 @@ internal readonly record struct ModelTree(int Bits)
     /// <summary>Returns the tree with the initial version of one cluster's file.</summary>
     public ModelTree Reset(int cluster) => new(Bits & ~(127 << (BitsPerFile * cluster)));
 
+    /// <summary>Returns whether the second spec has appended an item to the list of the first spec.</summary>
+    public static bool IsExtended(int spec, int later) => ValueOf(spec, List) == 1 && ValueOf(later, List) == 2;
+
     /// <summary>Returns the valid manifests of a revision. The text of the second field differs between clusters.</summary>
-    public static Dictionary<ClusterKey, SourcedDocument> Read(string revision, int clusters)
+    /// <param name="isLenient">Whether the operator's policy allows the manifests that are marked as invalid.</param>
+    public static Dictionary<ClusterKey, SourcedDocument> Read(string revision, int clusters, bool isLenient)
     {
         var tree = Parse(revision);
         var documents = new Dictionary<ClusterKey, SourcedDocument>();
         for (var cluster = 0; cluster < clusters; cluster++)
         {
-            if (!tree.Has(cluster, FileMarks.Invalid | FileMarks.Deleted))
+            if (!tree.Has(cluster, isLenient ? FileMarks.Deleted : FileMarks.Invalid | FileMarks.Deleted))
             {
                 var document = Documents.GetOrAdd((cluster, tree.Spec(cluster), tree.Has(cluster, FileMarks.Suspended)), CreateDocument);
                 documents[document.Key] = new(document, new("model", revision));
@@ -85,11 +92,17 @@ internal readonly record struct ModelTree(int Bits)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
         var key = Keys[file.Cluster];
+        var second = ValueOf(file.Spec, List) switch
+        {
+            1 => none.Add("spec.second[0]", key.Name),
+            2 => none.Add("spec.second[0]", key.Name).Add("spec.second[1]", "more"),
+            var value => none.Add("spec.second", $"{key.Name}{value}"),
+        };
         return new ToyDocument(key, new($"{key.Name}.yaml", 1, 1), "", none, none, file.Spec)
         {
-            Fields = none.Add("spec.name", key.Name)
+            Fields = second
+                .Add("spec.name", key.Name)
                 .Add("spec.first", $"{ValueOf(file.Spec, 0)}")
-                .Add("spec.second", $"{key.Name}{ValueOf(file.Spec, 1)}")
                 .Add("spec.suspend", file.IsSuspended ? "true" : "false"),
         };
     }

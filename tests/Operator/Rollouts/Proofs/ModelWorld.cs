@@ -56,6 +56,9 @@ internal sealed record ModelWorld(ImmutableArray<ModelCluster> Clusters)
     /// <summary>The serialized rollout record. The operator keeps nothing else between two passes.</summary>
     public string Record { get; init; } = "";
 
+    /// <summary>True if the operator's policy has changed, so that the manifests of all revisions are valid.</summary>
+    public bool IsLenient { get; init; }
+
     public int Tick { get; init; } = 1;
 
     /// <summary>True if the operator reports a rollout. Otherwise, only a commit or a restart causes another pass.</summary>
@@ -80,14 +83,15 @@ internal sealed record ModelWorld(ImmutableArray<ModelCluster> Clusters)
     /// <summary>Returns a text that is equal for states that behave alike. All times before the current tick are equivalent.</summary>
     public string Identify()
     {
-        var record = Record;
+        // No cluster of the model skips a resource, so an empty list and an unknown list are equivalent.
+        var record = Record.Replace(" skipped=", "", StringComparison.Ordinal);
         for (var tick = 0; tick <= Tick; tick++)
         {
             var seconds = TimeOf(tick).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
             record = record.Replace(seconds, tick == Tick ? "now" : "past", StringComparison.Ordinal);
         }
 
-        var text = new StringBuilder(record).Append(Revision).Append(Approvals).Append(IsRollingOut);
+        var text = new StringBuilder(record).Append(Revision).Append(Approvals).Append(IsRollingOut).Append(IsLenient);
         foreach (var cluster in Clusters)
         {
             text.Append('|').Append((char)cluster.Spec).Append((char)cluster.Outcome).Append((char)cluster.Owed);

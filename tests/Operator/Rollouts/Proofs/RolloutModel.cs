@@ -68,6 +68,9 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
             }
         );
 
+    /// <summary>Makes all invalid manifests valid without a commit.</summary>
+    public ModelWorld RelaxPolicy(ModelWorld world) => Pass(world.Note("relax policy") with { IsLenient = true });
+
     /// <summary>Lets all clusters reach their final outcome, or lets the soak time pass if they already have.</summary>
     public ModelWorld Advance(ModelWorld world)
     {
@@ -109,7 +112,9 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
                 var owed = All.Where(other => waveOf[other] < waveOf[cluster] && tree.Value(other, field) == tree.Value(cluster, field))
                     .Where(other => (world.Clusters[other].Unproven & (1 << field)) != 0)
                     .Aggregate(0, (bits, other) => bits | ModelCluster.Bit(field, waveOf[other]));
-                state = state with { Owed = (state.Owed & ~ModelCluster.Bits(field)) | owed, Unproven = state.Unproven | (1 << field) };
+                var isKept = field == ModelTree.List && ModelTree.IsExtended(before.Spec(cluster), tree.Spec(cluster));
+                var replaced = isKept ? 0 : ModelCluster.Bits(field);
+                state = state with { Owed = (state.Owed & ~replaced) | owed, Unproven = state.Unproven | (1 << field) };
             }
 
             world = world.With(cluster, tree.Has(cluster, FileMarks.Deleted) ? state with { Owed = 0, Unproven = 0 } : state);
@@ -146,6 +151,9 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
                 if (world.Clusters[later].Owed != 0 && waveOf[later] > waveOf[cluster])
                 {
                     var paid = SameFields(state.Spec, world.Tree.Spec(later)).Sum(field => ModelCluster.Bit(field, waveOf[cluster]));
+                    paid |= ModelTree.IsExtended(state.Spec, world.Tree.Spec(later))
+                        ? ModelCluster.Bit(ModelTree.List, waveOf[cluster])
+                        : 0;
                     world = world.With(later, world.Clusters[later] with { Owed = world.Clusters[later].Owed & ~paid });
                 }
             }

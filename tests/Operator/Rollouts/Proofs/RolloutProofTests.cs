@@ -10,11 +10,17 @@ namespace GitOpsOperator.Operator.Tests.Rollouts.Proofs;
 public sealed class RolloutProofTests
 {
     /// <param name="waves">The wave of each cluster.</param>
-    /// <param name="kinds">The kinds of commits to explore. The first commit may also be an edit.</param>
+    /// <param name="kinds">
+    /// The kinds of commits to explore. The first commit may also be an edit. With <c>policy</c>, invalid manifests can become valid
+    /// without a commit.
+    /// </param>
     /// <param name="commits">The maximum number of commits, including approvals.</param>
     /// <param name="faults">The maximum number of cluster failures and operator restarts.</param>
     [Theory]
     [InlineData("012", "revert suspend", 2, 0, 1, 0)]
+    [InlineData("012", "list", 2, 0, 1, 0)]
+    [InlineData("012", "list", 3, 1, 1, 0, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("012", "policy suspend", 2, 0, 1, 0, Traits = [Tier.Trait, Tier.Long])]
     [InlineData("012", "edit revert suspend delete invalid readme", 2, 1, 1, 0, Traits = [Tier.Trait, Tier.Long])]
     [InlineData("012", "revert", 2, 2, 1, 0, Traits = [Tier.Trait, Tier.Storm])]
     [InlineData("0012", "suspend", 2, 1, 2, 1, Traits = [Tier.Trait, Tier.Long])]
@@ -41,6 +47,12 @@ public sealed class RolloutProofTests
             foreach (var after in ListProgress(model, world))
             {
                 Visit(after, next.Commits, next.Faults);
+            }
+
+            var hasInvalid = !world.IsLenient && model.All.Any(cluster => world.Tree.Has(cluster, FileMarks.Invalid));
+            if (hasInvalid && kinds.Contains("policy", StringComparison.Ordinal))
+            {
+                Visit(model.RelaxPolicy(world), next.Commits, next.Faults);
             }
 
             foreach (var after in next.Faults > 0 ? ListFaults(model, world) : [])
@@ -118,8 +130,26 @@ public sealed class RolloutProofTests
         yield return ("edit", "first=1 in all", Set(present, 0, 1));
         yield return ("edit", "first=1 in wave 1", Set(valid.Where(cluster => model.WaveOf(cluster) == 0), 0, 1));
         yield return ("edit", "first=1 after wave 1", Set(valid.Where(cluster => model.WaveOf(cluster) > 0), 0, 1));
-        if (world.History.Count > 1)
+        if (world.History.Count == 1)
         {
+            var edited = Set(present, 0, 1);
+            yield return ("policy", "first=1 in all, forbidden in a", edited.Mark(0, FileMarks.Invalid, true));
+            yield return (
+                "policy",
+                "first=1 forbidden in all",
+                present.Aggregate(edited, (all, one) => all.Mark(one, FileMarks.Invalid, true))
+            );
+            yield return ("list", "add an item in all", Set(present, ModelTree.List, 1));
+            yield return ("list", "add an item in all and suspend a", Set(present, ModelTree.List, 1).Mark(0, FileMarks.Suspended, true));
+        }
+        else
+        {
+            yield return ("list", "revert a", tree.Value(0, ModelTree.List) == 1 ? tree.Reset(0) : tree);
+            yield return (
+                "list",
+                "append an item after wave 1",
+                Set(valid.Where(cluster => model.WaveOf(cluster) > 0 && tree.Value(cluster, ModelTree.List) == 1), ModelTree.List, 2)
+            );
             yield return ("edit", "first=2 in all", Set(present, 0, 2));
             yield return ("edit", "first=2 in wave 1", Set(valid.Where(cluster => model.WaveOf(cluster) == 0), 0, 2));
             yield return ("edit", "second=1 in all", Set(present, 1, 1));

@@ -1,0 +1,75 @@
+using System.Text.Json;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>
+/// Stores the reviewed plans of the manifests in a rollout. A cluster can wait for hours after the merge, and its plan must still be
+/// compared with the reviewed plan if the operator restarts in that time.
+/// </summary>
+internal sealed class WaitingReviews(string repository, RepositoryRecords records)
+{
+    private readonly string _key = $"{repository}.reviewed";
+
+    /// <summary>The plans, keyed by the digest of their manifest.</summary>
+    private Dictionary<string, ReviewedPlan> _plans = [];
+
+    /// <summary>False until a write succeeds, because an earlier read may have been denied.</summary>
+    private bool _isRead;
+
+    /// <summary>Stores the plans of the given manifests, and forgets all other plans.</summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
+    public async Task KeepAsync(IEnumerable<SourcedDocument> documents, CancellationToken cancellationToken)
+    {
+        if (!_isRead)
+        {
+            _plans = Parse(await records.ReadAsync(_key, cancellationToken));
+        }
+
+        _plans = Index(
+            from document in documents
+            let plan = Restore(document).Source.Reviewed
+            where plan is not null
+            select (ComputeDigest(document.Document), plan)
+        );
+        var groups = _plans.GroupBy(entry => entry.Value, entry => entry.Key).Select(group => new PlanGroup(group.Key, [.. group]));
+        _isRead |= await records.StoreAsync(_key, JsonSerializer.Serialize(groups), cancellationToken) == RecordWrite.Stored;
+    }
+
+    /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>
+    public SourcedDocument Restore(SourcedDocument document) =>
+        document.Source.Reviewed is null && _plans.Count > 0 && _plans.TryGetValue(ComputeDigest(document.Document), out var plan)
+            ? new(document.Document, document.Source with { Reviewed = plan })
+            : document;
+
+    /// <summary>The digest covers all fields, because any later edit of the manifest overrides the review.</summary>
+    private static string ComputeDigest(ClusterDocument document) =>
+        ContentDigest.Compute(document.Fields.SelectMany(entry => new[] { entry.Key, entry.Value }).Prepend($"{document.Key}"))[..10];
+
+    private static Dictionary<string, ReviewedPlan> Parse(string? text)
+    {
+        try
+        {
+            var groups = JsonSerializer.Deserialize<PlanGroup?[]>(text ?? "[]") ?? [];
+            return Index(
+                groups
+                    .Where(group => group is { Plan: not null, Manifests: not null })
+                    .SelectMany(group => group!.Manifests.OfType<string>().Select(digest => (digest, group.Plan)))
+            );
+        }
+        catch (JsonException)
+        {
+            // A damaged record counts as missing, like every other record. The next write replaces it.
+            return [];
+        }
+    }
+
+    private static Dictionary<string, ReviewedPlan> Index(IEnumerable<(string Digest, ReviewedPlan Plan)> plans) =>
+        plans.DistinctBy(entry => entry.Digest).ToDictionary();
+
+    private sealed record PlanGroup(ReviewedPlan Plan, string[] Manifests);
+}
