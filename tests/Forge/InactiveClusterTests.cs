@@ -81,12 +81,13 @@ public sealed class InactiveClusterTests
     public async Task Change_that_is_held_in_report_mode_is_not_done()
     {
         await using var repository = await StartAsync(Report);
-        var manifest = ReviewedRepository.Document(3, more: Report).Replace("512Mi", "1Gi", StringComparison.Ordinal);
+        var manifest = ReviewedRepository.Document(1, more: Report);
         repository.Propose(7, files: (File, manifest));
         await repository.PassAsync();
 
-        await MergeAsync(repository, manifest, AddDrift, new("pull request 7", true, null, false, 0, 0, 0, Restart: 0));
+        await MergeAsync(repository, manifest, AddDrift, new("pull request 7", true, null, false, 0, Remove: 0, 0, 0));
 
+        Assert.NotNull(repository.Clusters.Live[Scene.Orders].Record!.Held);
         Assert.Equal("report-only", repository.Clusters.Reports[Scene.Orders].Blocker?.Rule);
         Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
     }
