@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Commands;
 
@@ -69,7 +70,7 @@ public sealed partial class EtcdDomain
     /// </summary>
     protected override async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? seen, CancellationToken cancellationToken) =>
         seen is null
-            ? await ObserveAsync(desired, cancellationToken)
+            ? await ObserveAfterElectionAsync(desired, cancellationToken)
             : await WithNamespaceAsync(desired, WithDrifts(desired, WithRestarts(desired, seen)), cancellationToken);
 
     /// <inheritdoc/>
@@ -77,6 +78,23 @@ public sealed partial class EtcdDomain
 
     /// <inheritdoc/>
     protected override EtcdLive WithDrifts(EtcdLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
+
+    /// <summary>
+    /// Observes a cluster for the first time. A single observation cannot distinguish an election from a partition, so this method waits
+    /// for the settle time if a majority responds without quorum.
+    /// </summary>
+    private async Task<EtcdLive> ObserveAfterElectionAsync(EtcdDesired desired, CancellationToken cancellationToken)
+    {
+        var live = await ObserveAsync(desired, cancellationToken);
+        if (!EtcdModel.MayBeElecting(live) || live.SettlesIn is not { } left)
+        {
+            return live;
+        }
+
+        await Task.Delay(left, Services.Time, cancellationToken);
+        var later = await ObserveAsync(desired, cancellationToken);
+        return EtcdModel.MayBeElecting(later) ? Steady(later) : later;
+    }
 
     private EtcdLive WithDrifts(EtcdDesired desired, EtcdLive live) =>
         live with

@@ -205,6 +205,13 @@ internal sealed partial class SimulatedDay : SimulatedWorld
             Pump();
         }
 
+        // Without an earlier observation, the plan waits for the end of an election.
+        while (!plan.IsCompleted)
+        {
+            Time.Advance(Round / 10);
+            Pump();
+        }
+
         return plan.GetAwaiter().GetResult() is { Forecast.Steps.IsEmpty: false } steps ? steps.Text : null;
     }
 

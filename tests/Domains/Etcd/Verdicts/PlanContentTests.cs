@@ -59,6 +59,17 @@ public sealed class PlanContentTests
         Assert.Equal(stop, EtcdForecast.Unfold(desired, electing, Scene.Hashes).Stop?.Rule);
     }
 
+    /// <summary>The cluster record describes no restart after a wake-up or an eviction.</summary>
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, "quorum-lost")]
+    public void Plan_during_an_election_without_a_recorded_restart_completes(bool isSettled, string? stop)
+    {
+        var electing = EtcdModel.Blind(EtcdModel.Lead(Scene.Running(3), leaderId: 0)) with { Settled = isSettled };
+
+        Assert.Equal(stop, EtcdForecast.Unfold(Scene.Desired(3, version: "3.5.30"), electing, Scene.Hashes).Stop?.Rule);
+    }
+
     [Fact]
     public void Plan_for_a_restore_replaces_the_members_and_names_the_snapshot()
     {

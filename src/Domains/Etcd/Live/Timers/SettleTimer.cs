@@ -37,10 +37,13 @@ internal sealed class SettleTimer
             endpoint switch
             {
                 EndpointLive.Reachable { Status: var status } =>
-                    $"{who}:{status.ClusterId:x}/{status.MemberId:x} {status.LeaderId:x}@{status.RaftTerm} {status.LinearizableRead}",
+                    $"{who}:{status.ClusterId:x}/{status.MemberId:x} {Leadership(status)} {status.LinearizableRead}",
                 EndpointLive.Closed => $"{who}:{endpoint}",
                 _ => $"{who}:silent",
             };
+
+        // etcd 3.4 disables pre-vote by default, so a partitioned member raises its term at every failed election.
+        static string Leadership(EndpointStatus status) => status.LeaderId == 0 ? "none" : $"{status.LeaderId:x}@{status.RaftTerm}";
 
         static string Ids(MembershipLive? list) =>
             list is null ? "unknown" : string.Join(',', list.Entries.Select(entry => entry.Id).Order());

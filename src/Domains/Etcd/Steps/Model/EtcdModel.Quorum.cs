@@ -61,6 +61,18 @@ public sealed partial record EtcdModel
         };
 
     /// <summary>
+    /// Returns whether an election may explain why a majority responds without quorum. An election ends within the settle time. If a member
+    /// serves linearizable reads and no restart is in progress, the etcd member list is missing for another reason.
+    /// </summary>
+    internal static bool MayBeElecting(EtcdLive live)
+    {
+        var responding = live.Members.Select(MemberHealth.Status).OfType<EndpointStatus>().ToArray();
+        return live is { Membership: null, Settled: false, Record: { } record }
+            && responding.Length >= Quorum.Majority(Math.Max(record.Voters, 2))
+            && (record.Intent is EtcdIntent.Update || !responding.Any(status => status.LinearizableRead));
+    }
+
+    /// <summary>
     /// Returns the state after the members have started and regained quorum, for example after hibernation. An observation without quorum
     /// has no etcd member list, so this method infers the list from the members that have data. Returns null if too few members are
     /// starting, or if a membership change makes the list uncertain.
@@ -79,10 +91,8 @@ public sealed partial record EtcdModel
         var starting = voters.Count(voter => IsStarting(live, voter));
         var majority = Quorum.Majority(Math.Max(voters.Length, record.Voters));
 
-        // If a majority responds without quorum, the members may be partitioned. A single member always elects itself, and an
-        // election is expected right after a restart.
-        var isElecting = voters.Length == 1 || (record.Intent is EtcdIntent.Update && !live.Settled);
-        var mayBePartitioned = responding.Length >= majority && !isElecting;
+        // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
+        var mayBePartitioned = responding.Length >= majority && voters.Length != 1 && !MayBeElecting(live);
         var clusterId = record.ClusterId ?? responding.FirstOrDefault()?.ClusterId;
         if (mayBePartitioned || responding.Length + starting < majority || clusterId is not { } id)
         {
