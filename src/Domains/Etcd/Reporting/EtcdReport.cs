@@ -46,8 +46,11 @@ public static class EtcdReport
             Certificates = certificates,
             Backup = Backup(situation),
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
-            // Report a postponed change even if the operator is currently busy with a repair.
-            Blocker = decision.Blocker ?? ReviewRules.WorseThanReviewed(situation)?.By,
+            // Report a postponed change even if the operator is currently busy with a repair, or skips one in report mode.
+            Blocker =
+                decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
+                    ? blocker
+                    : ReviewRules.WorseThanReviewed(situation)?.By ?? decision.Blocker,
         };
     }
 

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -79,6 +80,20 @@ public sealed class ReviewedChangeTests
             ReconcileBlockers.WorseThanReviewed.Id,
             EtcdReport.Create(desired, live with { Record = write.Record }, decision, null).Blocker!.Rule
         );
+    }
+
+    [Fact]
+    public void Status_in_report_mode_shows_that_a_change_is_held()
+    {
+        var reporting = Scene.Desired(3).Changed(spec => spec with { Mode = DriftMode.Report });
+        var desired = reporting.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
+        var held = Held(Scene.AtRest(reporting, Scene.Running(3)), desired);
+        var live = held with { Shared = held.Shared with { ClientServiceHash = null } };
+
+        var decision = Scene.Next(desired, live);
+
+        Assert.Equal(ReconcileBlockers.ReportOnly, decision.Blocker?.Kind);
+        Assert.Equal(ReconcileBlockers.WorseThanReviewed, EtcdReport.Create(desired, live, decision, null).Blocker?.Kind);
     }
 
     [Fact]
