@@ -66,7 +66,6 @@ public sealed class ImportTests
         Assert.Contains(why, blocked.By.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>Under write load, the member that is queried last reports the highest Raft index.</summary>
     [Fact]
     public void Rolling_restart_completes_while_a_source_member_is_the_leader()
     {
@@ -80,6 +79,25 @@ public sealed class ImportTests
         Assert.All(end.Members, member => Assert.Equal(changed.Spec.Image, member.Pod!.Image));
     }
 
+    /// <summary>The restart step refuses to stop a leader while the cluster has another voter.</summary>
+    [Fact]
+    public void Only_new_member_hands_leadership_back_before_it_restarts()
+    {
+        var desired = Scene.Desired(1).Importing();
+        var leading = Scene.Until(desired, Scene.Foreign(3), live => EtcdPlanner.Context(desired, live).Leader is not null);
+        var changed = desired.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
+
+        var restarting = Scene.Until(
+            changed,
+            leading,
+            live => Scene.Next(changed, live) is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember }
+        );
+
+        Assert.NotNull(EtcdPlanner.Context(changed, restarting).ForeignLeader);
+        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(changed, Scene.AtRest(changed, restarting)));
+    }
+
+    /// <summary>Under write load, the member that is queried last reports the highest Raft index.</summary>
     [Fact]
     public void Leadership_moves_to_the_planned_member_although_raft_indexes_differ_slightly()
     {

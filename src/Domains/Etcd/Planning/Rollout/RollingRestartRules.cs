@@ -120,7 +120,7 @@ internal static class RollingRestartRules
         return context.Voters.FirstOrDefault(m => m.Index == index) switch
         {
             null => ClearIntent(context, $"{name} is no longer a voting member"),
-            var member when IsToRestart(context, member) => context.Voters.Length > 1 && context.Leader?.Index == index
+            var member when IsToRestart(context, member) => context.VoterCount > 1 && context.Leader?.Index == index
                 ? LeadsNow(context, member)
                 : DowngradeRules.ReadyFirst(context) ?? Gated(context, Update(context, member)),
             var member when !MemberHealth.IsHealthyVoter(member) => new Progress($"{name} to restart with etcd {version}"),
@@ -189,9 +189,16 @@ internal static class RollingRestartRules
             IsRepair = true,
         };
 
-    /// <summary>Moves leadership to one of the candidates. Returns null if none of them is healthy.</summary>
-    private static Decision<EtcdStep>? MoveLeadership(EtcdPlanningContext context, MemberLive leader, IEnumerable<MemberLive> candidates) =>
-        context.ChooseNextLeader(candidates) is { Entry: { } to } successor
-            ? Gated(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, to.Id))
+    /// <summary>Moves leadership to a healthy candidate, or from the operator's only voter to a source member of an import.</summary>
+    private static Decision<EtcdStep>? MoveLeadership(EtcdPlanningContext context, MemberLive leader, IEnumerable<MemberLive> candidates)
+    {
+        if (context.ChooseNextLeader(candidates) is { Entry: { } to } successor)
+        {
+            return Gated(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, to.Id));
+        }
+
+        return context.Voters.Length == 1 && context.ForeignVoters.FirstOrDefault(m => m.IsHealthy) is { } heir
+            ? Gated(context, new EtcdStep.HandBackLeadership(leader.Index, leader.Entry!.Id, heir.Member))
             : null;
+    }
 }
