@@ -23,29 +23,20 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
             }
 
             // Volume claim templates are immutable, so a difference in them is never drift.
-            var accepted = Accepted.WithVolumesOf(set);
-            if (Waiting is not { } waiting || IsRenderedFrom(accepted))
-            {
-                return accepted;
-            }
-
-            foreach (var earlier in ListEarlier(waiting))
-            {
-                foreach (var cures in PendingCures.Combinations)
-                {
-                    if (WithCures(earlier, cures) is var cured && IsRenderedFrom(cured))
-                    {
-                        return cured.WithVolumesOf(set);
-                    }
-                }
-            }
-
-            return accepted;
+            var own = Waiting is null ? null : FindSetManifest(set, trust: null);
+            return own ?? Accepted.WithVolumesOf(set);
         }
     }
 
-    /// <summary>The manifest from which the member's StatefulSet was rendered, or null if that is unknown.</summary>
-    public AcceptedSpec? Known => Current is var current && IsRenderedFrom(current) ? current.Source : null;
+    /// <summary>
+    /// The manifest from which the member's StatefulSet was rendered, or its pod if the StatefulSet is missing. Null if that is unknown.
+    /// The trusted CAs change without a commit, so they may differ from the current ones.
+    /// </summary>
+    public AcceptedSpec? Known => Member.StatefulSet is { } set ? FindSetManifest(set, set.Trust)?.Source : FindPodManifest();
+
+    /// <summary>The spec that the member's pod runs, or that its next pod will run if it has none. Null if that is unknown.</summary>
+    public EtcdSpec? Running =>
+        (Member.Pod is { } pod && pod.DesiredHash != Member.StatefulSet?.DesiredHash ? FindPodManifest() : Known)?.Spec;
 
     /// <summary>The manifest from which the operator creates the member's StatefulSet if the StatefulSet is missing.</summary>
     public EtcdDesired OnCreation => WithoutDowngrade(Intent is { IsRepair: true } ? Repaired : Planned);
@@ -95,6 +86,12 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
                 return running;
             }
 
+            // Hibernation begins only when all members run the accepted version, and no commit is accepted until it ends.
+            if (Live.Record is { Hibernates: true })
+            {
+                return Accepted.Spec.Version;
+            }
+
             if (Intent is not EtcdIntent.Update { From: { } from })
             {
                 return null;
@@ -133,17 +130,66 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
                 return Accepted;
             }
 
-            // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
-            var source = ChoosePrevious(waiting);
+            var source = FindPodManifest() ?? ChoosePrevious(waiting);
             var previous = WithCures(source, QuotaCure(source));
+
+            // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
             return Member.IsSetRefused ? WithPreviousRelease(waiting).WithStorage(previous.Spec.Storage) : previous;
         }
     }
 
     private bool IsNew(WaitingMembers waiting) => Intent is EtcdIntent.Add || !waiting.Indexes.Contains(Index);
 
-    private bool IsRenderedFrom(EtcdDesired desired) =>
-        Member.StatefulSet is { } set && Hashes.Desired(desired.WithVolumesOf(set), Index) == set.DesiredHash;
+    /// <param name="trust">The CA certificates with which to compare the hashes, or null for the current certificates.</param>
+    private EtcdDesired? FindSetManifest(StatefulSetLive set, string? trust)
+    {
+        foreach (var candidate in ListCandidates().Prepend(Accepted).Select(desired => desired.WithVolumesOf(set)))
+        {
+            var isOtherTrust = trust is not null && candidate.Transport.Trust is not null;
+            var compared = isOtherTrust ? candidate with { Transport = candidate.Transport with { Trust = trust } } : candidate;
+            if (Hashes.Desired(compared, Index) == set.DesiredHash)
+            {
+                return candidate;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Returns the manifest from which the member's pod was rendered, or null if that is unknown. A volume expansion recreates the
+    /// StatefulSet and keeps the pod, so the pod can have the storage settings of any earlier manifest.
+    /// </summary>
+    private AcceptedSpec? FindPodManifest()
+    {
+        if (Waiting is not { } waiting || Member.Pod?.DesiredHash is not { } hash)
+        {
+            return null;
+        }
+
+        var storages = ListEarlier(waiting).Select(source => source.Spec.Storage).Distinct().ToArray();
+        foreach (var candidate in ListCandidates().Append(Accepted).SelectMany(desired => storages.Select(desired.WithStorage)))
+        {
+            if (Hashes.Desired(candidate, Index) == hash)
+            {
+                return candidate.Source;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Lists every earlier manifest with every combination of cures that a member may have received.</summary>
+    private IEnumerable<EtcdDesired> ListCandidates()
+    {
+        foreach (var earlier in Waiting is { } waiting ? ListEarlier(waiting) : [])
+        {
+            foreach (var cures in PendingCures.Combinations)
+            {
+                yield return WithCures(earlier, cures);
+            }
+        }
+    }
 
     /// <summary>
     /// Returns an earlier manifest with the given cures. New storage settings apply immediately if they do not require a new volume, so

@@ -130,6 +130,19 @@ public sealed class HibernationTests
         Assert.Equal(EtcdBlockers.ClientsCutOff, refused.By.Kind);
     }
 
+    [Theory]
+    [InlineData(true, "3.7.4", "version-jump")]
+    [InlineData(false, "3.7.4", "version-jump")]
+    [InlineData(true, "3.5.30", null)]
+    [InlineData(false, "3.5.30", null)]
+    public void Version_change_is_checked_during_hibernation(bool hibernate, string version, string? rule)
+    {
+        var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
+        var changed = Scene.Desired(3, version: version).Changed(spec => spec with { Hibernate = hibernate });
+
+        Assert.Equal(rule, Scene.Next(changed, asleep).Blocker?.Rule);
+    }
+
     /// <summary>Backups and certificates must not be reported as overdue while a cluster is hibernated.</summary>
     [Fact]
     public void Hibernated_cluster_reports_no_backup_status()

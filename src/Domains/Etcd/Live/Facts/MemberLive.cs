@@ -63,6 +63,10 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TrustDigest { get; init; }
 
+    /// <summary>The PEM certificates of the CAs that the pod template trusts, or null if the template does not use TLS.</summary>
+    [JsonIgnore]
+    public string? Trust { get; init; }
+
     /// <summary>The size that the PVC template requests, or null if there is no PVC template.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? ClaimSize { get; init; }

@@ -17,9 +17,9 @@ public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes
 {
     /// <summary>
     /// The other manifests that waiting members run, as a result of an interrupted rollout or a repair. A further repair adds its cure to
-    /// the member's own manifest. The operator uses such a manifest only for a StatefulSet that has the manifest's hash, because any user
-    /// who can edit ConfigMaps can change this list. Other members inherit at most the quota. Null if there are no such manifests, or if
-    /// they are too large to store.
+    /// the member's own manifest. The operator uses such a manifest only if the member's StatefulSet or pod has the manifest's hash,
+    /// because any user who can edit ConfigMaps can change this list. Other members inherit at most the quota. Null if there are no such
+    /// manifests, or if they are too large to store.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AcceptedSpec>? Intermediate { get; init; }

@@ -139,6 +139,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
                 Clients = EtcdPod.ClientsOf(item.Spec.Template.Spec),
                 Trusted = Annotation(item.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation),
                 TrustDigest = EtcdTransport.DigestOf(Annotation(item.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
+                Trust = Annotation(item.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
             }
             : null;
 

@@ -218,16 +218,9 @@ internal static class AlarmRules
     /// <summary>Returns the effective quota in bytes. A larger quota takes effect only after all members have restarted.</summary>
     private static long QuotaOf(EtcdPlanningContext context)
     {
-        var (quota, previous) = (EtcdVolumeSizing.QuotaOf(context.Accepted.Spec), EtcdVolumeSizing.QuotaOf(context.PreviousSpec));
-        return context.Record.Waiting is null ? quota : Math.Min(quota, context.Voters.Min(RunningQuota) ?? previous);
-
-        long? RunningQuota(MemberLive voter)
-        {
-            var current = context.Target(voter).Current;
-            return voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index)
-                ? EtcdVolumeSizing.QuotaOf(current.Spec)
-                : previous;
-        }
+        var (quota, previous) = (EtcdVolumeSizing.QuotaOf(context.Accepted.Spec), context.PreviousSpec);
+        var running = context.Voters.Select(voter => context.Target(voter).Running ?? previous).DefaultIfEmpty(previous);
+        return context.Record.Waiting is null ? quota : Math.Min(quota, running.Min(EtcdVolumeSizing.QuotaOf));
     }
 
     private static bool Has(MemberLive member, string alarm) => MemberHealth.Status(member)?.Alarms.Contains(alarm) == true;

@@ -41,7 +41,11 @@ internal static class ScalingRules
         var target = context.Target(new(index));
         var (planned, previous) = (target.OnCreation, target.Repaired);
         var isReplacement = context.Voters.Length < context.Record.Voters;
-        return context.Voters.All(voter => MemberHealth.VersionOf(voter) == previous.Spec.Version)
+
+        // After an interrupted rollout, the previous version can join only if a voter still runs it and no voter has been downgraded.
+        var (ran, versions) = (previous.Spec.Version, context.Voters.Select(MemberHealth.VersionOf).ToArray());
+        var canJoin = versions.Contains(ran) && versions.All(version => version is { } runs && !ran.IsOfNewerMinorThan(runs));
+        return (isReplacement ? canJoin : versions.All(version => version == ran))
             && (
                 planned.Spec.Version != previous.Spec.Version
                 || (isReplacement && context.Hashes.Desired(planned, index) != context.Hashes.Desired(previous, index))

@@ -38,6 +38,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             Clients = desired.Transport.Clients,
             Trusted = desired.Transport.TrustedKeys,
             TrustDigest = desired.Transport.TrustDigest,
+            Trust = desired.Transport.Trust,
         };
 
     internal BootLive Sealed(EtcdLive live, int index) => new(true, $"{Names(live).Member(index)}={PeerUrl(live, index)}");
