@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Servers.Live;
+using GitOpsOperator.Servers.Planning;
 using GitOpsOperator.Servers.Steps;
 using GitOpsOperator.Specs;
 
@@ -59,7 +60,20 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
 
     /// <inheritdoc/>
     protected sealed override (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, ServerStep step) =>
-        ServerAdmission.Classify(step);
+        ServerAdmission.Classify(live, step);
+
+    /// <inheritdoc/>
+    protected sealed override (Decision<ServerStep> Decision, string Rule)? DecideWhilePostponed(
+        TDesired desired,
+        TLive live,
+        Func<ServerStep, bool> mayRun
+    ) =>
+        Decide(desired, live).Decision is Decision<ServerStep>.Act { Step: var postponed }
+        && PostponedRules.Decide(Compare(desired, live), postponed, mayRun) is { } decision
+            ? (decision, "repair")
+            : null;
+
+    protected abstract ServerComparison Compare(TDesired desired, TLive live);
 
     /// <inheritdoc/>
     protected sealed override Task<StepOutcome> ExecuteAsync(
@@ -70,7 +84,7 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
         CancellationToken cancellationToken
     )
     {
-        if (ServerAdmission.EndsRollout(step))
+        if (ServerAdmission.EndsRollout(live, step))
         {
             Services.Admission.Release(desired.Cluster);
         }

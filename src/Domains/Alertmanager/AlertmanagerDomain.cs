@@ -165,6 +165,10 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         AlertmanagerPlanner.Decide(desired.For(live), live);
 
     /// <inheritdoc/>
+    protected override ServerComparison Compare(AlertmanagerDesired desired, AlertmanagerLive live) =>
+        new AlertmanagerComparison(desired.For(live), live, AlertmanagerHashes.Rendered);
+
+    /// <inheritdoc/>
     protected override Task<StepOutcome> ExecuteStepAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,

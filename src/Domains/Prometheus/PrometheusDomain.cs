@@ -188,11 +188,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         PrometheusPlanner.Decide(desired.For(live), live, PrometheusHashes.Rendered);
 
     /// <inheritdoc/>
-    protected override (Decision<ServerStep> Decision, string Rule)? DecideWhilePostponed(
-        PrometheusDesired desired,
-        PrometheusLive live,
-        Func<ServerStep, bool> mayRun
-    ) => ShardRules.HeldByVersion(new(desired.For(live), live, PrometheusHashes.Rendered)) is { } held ? (held, "repair") : null;
+    protected override ServerComparison Compare(PrometheusDesired desired, PrometheusLive live) =>
+        new PrometheusComparison(desired.For(live), live, PrometheusHashes.Rendered);
 
     /// <inheritdoc/>
     protected override Task<StepOutcome> ExecuteStepAsync(

@@ -10,7 +10,11 @@ public static class StorageFields
     /// <summary>
     /// Returns whether each replica gets a PVC. As in prometheus-operator, a blank template next to another storage type is ignored.
     /// </summary>
-    public static bool HasClaim(SpecNode storage) => !storage["volumeClaimTemplate"]["spec"].IsBlank;
+    public static bool HasClaim(SpecNode storage)
+    {
+        var spec = storage["volumeClaimTemplate"]["spec"];
+        return spec.Exists && !(spec.IsBlank && (storage["emptyDir"].Exists || storage["ephemeral"].Exists));
+    }
 
     /// <summary>Renders the volume claim template. Returns null if the pod uses ephemeral storage, such as an emptyDir.</summary>
     /// <param name="defaultName">The template name to use if the manifest does not specify one.</param>
@@ -35,7 +39,7 @@ public static class StorageFields
             },
             Spec = new V1PersistentVolumeClaimSpec
             {
-                AccessModes = spec["accessModes"].Count > 0 ? [.. spec["accessModes"].Texts] : ["ReadWriteOnce"],
+                AccessModes = spec["accessModes"].Exists ? [.. spec["accessModes"].Texts] : ["ReadWriteOnce"],
                 StorageClassName = spec["storageClassName"].Text,
                 VolumeMode = spec["volumeMode"].NonEmptyText,
                 Selector = Own<V1LabelSelector>(spec["selector"]),

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using GitOpsOperator.Reconcile.Serving;
 using k8s.Models;
 
@@ -6,13 +5,18 @@ namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
 /// Distinguishes a pod that will not recover by itself from a pod that is being rescheduled or is slow to start. A running server never
-/// fails merely because it is not ready, since Prometheus can replay its data for a long time.
+/// fails merely because it is not ready, since Prometheus can replay its data for a long time. The result depends only on the pod's status,
+/// because <c>sync</c> and <c>plan</c> may observe a pod only once.
 /// </summary>
-/// <param name="container">The name of the server container.</param>
-public sealed class FailingPods(string container, TimeProvider time)
+public static class FailingPods
 {
-    /// <summary>A node reboot causes one restart, so only a second restart shows a crash loop.</summary>
     private const int CrashLoopRestarts = 2;
+
+    /// <summary>The termination reason that the kubelet reports after a node reboot.</summary>
+    private const string Rebooted = "Unknown";
+
+    /// <summary>The time for which a crash explains why a server is not ready.</summary>
+    private static readonly TimeSpan CrashRelevance = TimeSpan.FromHours(1);
 
     /// <summary>The limit for a container that has exited or cannot be started, for example because its image cannot be pulled.</summary>
     private static readonly TimeSpan ErrorLimit = TimeSpan.FromMinutes(1);
@@ -23,32 +27,29 @@ public sealed class FailingPods(string container, TimeProvider time)
     /// <summary>The limit for mounting volumes. Kubernetes waits six minutes before it detaches a volume from a lost node.</summary>
     private static readonly TimeSpan CreationLimit = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<string, Outage> _outages = [];
-
-    /// <summary>The UIDs of the pods that were down when they were last observed.</summary>
-    public IEnumerable<string> Known => _outages.Keys;
-
-    public void Forget(string podUid) => _outages.TryRemove(podUid, out _);
-
-    /// <summary>Records an observation of a pod, and returns whether its server keeps crashing or cannot be started.</summary>
-    public bool Observe(V1Pod pod)
+    /// <summary>Returns whether the pod's server keeps crashing or cannot be started.</summary>
+    /// <param name="container">The name of the server container.</param>
+    public static bool IsFailing(V1Pod pod, string container, DateTime now)
     {
         var server = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container);
         if (server?.Ready == true || pod.Metadata.DeletionTimestamp is not null || PodMessages.IsNodeSilent(pod))
         {
-            Forget(pod.Metadata.Uid);
             return false;
         }
 
-        var limit = FindLimit(pod, server);
-        var restarts = server?.RestartCount ?? 0;
-        var now = time.GetTimestamp();
-        var outage = _outages.AddOrUpdate(
-            pod.Metadata.Uid,
-            new Outage(restarts, limit, now),
-            (_, known) => limit is null || limit == known.Limit ? known : known with { Limit = limit, Since = now }
-        );
-        return restarts - outage.Restarts >= CrashLoopRestarts || time.GetElapsedTime(outage.Since, now) >= limit;
+        return IsInCrashLoop(server, now) || now - FindStartOfWait(pod) >= FindLimit(pod, server);
+    }
+
+    private static bool IsInCrashLoop(V1ContainerStatus? server, DateTime now) =>
+        server is { RestartCount: >= CrashLoopRestarts }
+        && LastExitOf(server) is { Reason: not Rebooted } exit
+        && now - exit.FinishedAt < CrashRelevance;
+
+    /// <summary>Returns the time at which the pod last made progress or stopped being ready.</summary>
+    private static DateTime? FindStartOfWait(V1Pod pod)
+    {
+        var conditions = (pod.Status?.Conditions ?? []).Where(condition => condition.Type is "PodScheduled" or "Initialized" or "Ready");
+        return conditions.Select(condition => condition.LastTransitionTime).Append(pod.Metadata.CreationTimestamp).Max();
     }
 
     /// <summary>Returns how long the pod's current problem may last, or null if the pod shows no problem.</summary>
@@ -60,7 +61,8 @@ public sealed class FailingPods(string container, TimeProvider time)
         }
 
         var initial = pod.Status?.InitContainerStatuses ?? [];
-        if (server?.State?.Terminated is not null || initial.Append(server).Any(HasError))
+        var hasError = server?.State?.Terminated is not null || initial.Append(server).Any(HasError);
+        if (hasError && LastExitOf(server)?.Reason != Rebooted)
         {
             return ErrorLimit;
         }
@@ -73,10 +75,9 @@ public sealed class FailingPods(string container, TimeProvider time)
         return initial.Any(status => status.State?.Running is not null) ? null : CreationLimit;
     }
 
+    private static V1ContainerStateTerminated? LastExitOf(V1ContainerStatus? status) =>
+        status?.State?.Terminated ?? status?.LastState?.Terminated;
+
     private static bool HasError(V1ContainerStatus? status) =>
         status?.State is { Terminated.ExitCode: not 0 } or { Waiting.Reason: not (null or "ContainerCreating" or "PodInitializing") };
-
-    /// <param name="Restarts">The server's restart count when the outage was first observed.</param>
-    /// <param name="Since">The time at which the problem that <c>Limit</c> applies to was first observed.</param>
-    private sealed record Outage(int Restarts, TimeSpan? Limit, long Since);
 }

@@ -27,8 +27,6 @@ public sealed class ReplicaReader(
 
     private readonly UnresponsivePods _silent = new(time);
 
-    private readonly FailingPods _failing = new(container.Name, time);
-
     /// <summary>Records the error from a pod's reload. Pass null after a successful reload.</summary>
     public void Note(string podUid, ReloadError? refusal)
     {
@@ -106,7 +104,7 @@ public sealed class ReplicaReader(
             Made = pod.Metadata.CreationTimestamp,
             IsPodReady = PodMessages.IsReady(pod),
             IsNodeSilent = isNodeSilent,
-            IsFailing = _failing.Observe(pod),
+            IsFailing = FailingPods.IsFailing(pod, container.Name, time.GetUtcNow().UtcDateTime),
             HasBeenReady = false,
             DataInPod = HasDataInPod(pod),
             Arguments = [.. pod.Spec?.Containers?.SelectMany(one => one.Args ?? []) ?? []],
@@ -141,11 +139,10 @@ public sealed class ReplicaReader(
     private void ForgetGonePods()
     {
         var there = view.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
-        foreach (var gone in _readySince.Keys.Concat(_refusals.Keys).Concat(_failing.Known).Where(known => !there.Contains(known)))
+        foreach (var gone in _readySince.Keys.Concat(_refusals.Keys).Where(known => !there.Contains(known)))
         {
             _readySince.TryRemove(gone, out _);
             _refusals.TryRemove(gone, out _);
-            _failing.Forget(gone);
         }
     }
 

@@ -84,9 +84,6 @@ public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool T
     /// <summary>The controller's error message if it cannot create a pod, or null if the controller reports no error.</summary>
     public string? PodRefusal { get; init; }
 
-    /// <summary>Whether <see cref="PodRefusal"/> has lasted too long to be a temporary or outdated error.</summary>
-    public bool CannotCreatePods { get; init; }
-
     /// <summary>The server version from the template's label, or null if the label is missing.</summary>
     public string? Version { get; init; }
 

@@ -196,19 +196,14 @@ internal static class FileRules
             entry.Shard.Set is null && entry.Replica.TemplateHash == context.TemplateHash(entry.Shard.Index)
         );
 
-        // A repair can leave the shards with different pod templates until the next maintenance window. A rejection is recorded for only
-        // one template, so only a failed reload with the desired template counts during that time.
-        var isHalfApplied = context.IsHalfApplied;
-        var judges = isHalfApplied
-            ? context.Current.Where(entry => entry.Replica.Refusal is not null && context.IsTemplateAsDesired(entry.Shard))
-            : context.Current.Concat(orphans);
+        var judges = context.Current.Concat(orphans);
         foreach (var (shard, replica) in judges.Where(entry => !context.RunsPublished(entry.Shard, entry.Replica)))
         {
             if (ErrorOf(context, replica, files) is { } error)
             {
                 var rejected = new RejectedFiles(files.Digest, $"{context.Replica(shard, replica)}: {error}")
                 {
-                    Template = isHalfApplied ? context.TemplateHash(0) : context.PodsTemplate,
+                    Template = replica.TemplateHash,
                     Repeated = context.Live.Rejected is { } before && before.Digest == files.Digest ? before.Repeated + 1 : 0,
                 };
                 return (shard, rejected);

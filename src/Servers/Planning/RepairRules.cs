@@ -9,43 +9,48 @@ namespace GitOpsOperator.Servers.Planning;
 /// <summary>
 /// Rules that give a pending pod template to failing replicas, because the template may be their fix. These steps precede the planned
 /// rollout and do not wait for a maintenance window. Kubernetes recreates pods from their shard's template, so a repair never replaces a
-/// template that a healthy replica runs.
+/// template that a healthy replica runs. A repair never introduces a version either, because all replicas load files for one version.
 /// </summary>
-public static class RepairRules
+internal static class RepairRules
 {
-    /// <summary>Returns a shard that is down, but that cannot be repaired before the whole cluster changes its version.</summary>
-    public static ShardLive? FindShardHeldByVersion(ServerComparison context) =>
-        ListPending(context).FirstOrDefault(shard => NeedsOtherFiles(context, shard));
+    public static Decision<ServerStep>? Repair(ServerComparison context) => UpdateSet(context) ?? RestartFailing(context);
 
-    internal static Decision<ServerStep>? Repair(ServerComparison context) =>
-        RecreateSet(context) ?? ReplaceTemplate(context) ?? RestartFailing(context);
-
-    /// <summary>Recreates the missing StatefulSet of a shard that is down, ahead of steps that may wait for a window.</summary>
-    private static Decision<ServerStep>? RecreateSet(ServerComparison context)
+    /// <summary>
+    /// Explains how to get the repair of a shard that is waiting only because of the pending version. The status appends this text to the
+    /// reason for the postponement, and does not report the blocker's ID.
+    /// </summary>
+    public static Blocked? HeldByVersion(ServerComparison context)
     {
-        var known = context.Live.Confirmed is { } confirmed ? context.ShardsIn(confirmed) : 0;
-        var isAnyLost = context.Live.Shards.Any(shard =>
-            shard.Set is null
-            && shard.Index < context.Desired.Shards
-            && (shard.Replicas.IsEmpty ? shard.Index < known : shard.Replicas.Any(IsFailing))
-        );
-        return isAnyLost && (SetRules.TakeOver(context) ?? StorageRules.Orphan(context)) is not null
-            ? SetRules.Begin(context) ?? SetRules.NewShards(context)
+        var held = ListPending(context)
+            .Where(shard => !KeepsVersion(context, shard))
+            .OrderByDescending(HasFailure)
+            .Concat(context.Live.Shards.Where(shard => SetRules.WaitsForVersion(context, shard)));
+        return held.FirstOrDefault() is { } first
+            ? new(
+                ReconcileBlockers.Waiting,
+                $"the operator cannot repair {context.Names.Shard(first.Index)} now, because a repair never changes the version",
+                "To apply the rest of the change to the failing replicas immediately, set spec.version and spec.image to version "
+                    + $"{(first.Set ?? context.Active.First().Set!).Version}. If the pending version is the fix, add a maintenance window "
+                    + "that is open now"
+            )
             : null;
     }
 
-    private static Act? ReplaceTemplate(ServerComparison context)
+    public static bool IsFailing(ReplicaLive replica) => replica.IsFailing && IsDown(replica);
+
+    private static Act? UpdateSet(ServerComparison context)
     {
-        if (ListPending(context).FirstOrDefault(shard => !NeedsOtherFiles(context, shard)) is not { Set: { } set } shard)
+        if (ListPending(context).FirstOrDefault(shard => KeepsVersion(context, shard)) is not { Set: { } set } shard)
         {
             return null;
         }
 
+        var replicas = Math.Max(set.Replicas, context.ReplicasOf(shard));
         var deletion = set.IsOthers
             ? new ServerStep.TakeOver(shard.Index, set.Uid) { OnEachNode = context.Desired.OnEachNode }
             : StorageRules.Orphan(context, shard);
         return deletion is null
-            ? SetRules.Begin(context) ?? AsRepair(context.ApplySet(shard.Index, set.Replicas, isNew: false))
+            ? SetRules.Begin(context) ?? AsRepair(context.ApplySet(shard.Index, replicas, isNew: false))
             : AsRepair(deletion);
     }
 
@@ -57,26 +62,32 @@ public static class RepairRules
             .FirstOrDefault();
 
     /// <summary>
-    /// Returns the shards whose template a repair should replace. If a rollout is stuck at a failing replica, these include the shards that
+    /// Returns the shards whose workload a repair should update. If a rollout is stuck at a failing replica, these include the shards that
     /// have not restarted yet, because their template would also break their next pod.
     /// </summary>
-    private static IEnumerable<ShardLive> ListPending(ServerComparison context) =>
-        context.Active.Any(shard => HasFailure(shard) && IsTemplateUnused(shard))
-            ? context.Running.Where(shard =>
-                shard.Set!.Replicas > 0
-                && !context.Desired.IsLeaving(shard)
-                && IsTemplateUnused(shard)
-                && !context.IsTemplateAsDesired(shard)
-            )
-            : [];
+    private static IEnumerable<ShardLive> ListPending(ServerComparison context)
+    {
+        var isAnyFailing = context.Active.Any(shard => HasFailure(shard) && IsTemplateUnused(shard));
+        return context.Running.Where(shard =>
+            shard.Set!.Replicas > 0
+            && !context.Desired.IsLeaving(shard)
+            && ((isAnyFailing && IsTemplateUnused(shard) && !context.IsTemplateAsDesired(shard)) || IsCuredByScaling(context, shard))
+        );
+    }
 
-    private static bool HasFailure(ShardLive shard) => shard.Staying.Any(IsFailing) || shard.Set!.CannotCreatePods;
+    /// <summary>Returns true if the manifest adds replicas to a shard that is down, and no starting replica gets a new template.</summary>
+    private static bool IsCuredByScaling(ServerComparison context, ShardLive shard) =>
+        context.ReplicasOf(shard) > shard.Set!.Replicas
+        && shard.Staying.Any()
+        && shard.Staying.All(replica => IsDown(replica) && (replica.IsNodeSilent || context.IsTemplateAsDesired(shard)));
+
+    private static bool HasFailure(ShardLive shard) => shard.Staying.Any(IsFailing) || shard.Set!.PodRefusal is not null;
 
     /// <summary>Returns true if no healthy replica runs the shard's template, and no replica is about to start with it.</summary>
     private static bool IsTemplateUnused(ShardLive shard)
     {
         var set = shard.Set!;
-        var isCreationBlocked = set.CannotCreatePods || (set.PodManagement == "OrderedReady" && shard.Staying.Any(IsFailing));
+        var isCreationBlocked = set.PodRefusal is not null || (set.PodManagement == "OrderedReady" && shard.Staying.Any(IsFailing));
         return (isCreationBlocked || shard.Staying.Count() >= set.Replicas)
             && shard.Staying.All(replica =>
                 IsFailing(replica)
@@ -85,19 +96,15 @@ public static class RepairRules
             );
     }
 
-    /// <summary>
-    /// Returns true if the desired version needs different files than the version on which another shard stays. All shards get files for
-    /// one version. Prometheus 3.11, for example, would find no retention in the files for an older version, and would delete data.
-    /// </summary>
-    private static bool NeedsOtherFiles(ServerComparison context, ShardLive shard)
-    {
-        var version = context.SetAfter(shard.Index, shard.Set!.Replicas, shard.Set.Uid).Version;
-        return shard.Set.Version != version
-            && context.FilesOfGit.Count() > 1
-            && context.Running.Any(other => other.Set!.Version != version && !IsTemplateUnused(other));
-    }
+    /// <summary>Returns true if the shard keeps its version, or if the manifest reverts an upgrade that no healthy replica runs.</summary>
+    private static bool KeepsVersion(ServerComparison context, ShardLive shard) =>
+        shard.Set!.Version == context.DesiredVersion
+        || (
+            context.KeptVersion == context.DesiredVersion
+            && context.Active.All(other => other.Set!.Version == context.DesiredVersion || IsTemplateUnused(other))
+        );
 
-    private static bool IsFailing(ReplicaLive replica) => replica.IsFailing && ServerComparison.StateOf(replica) == Availability.Down;
+    private static bool IsDown(ReplicaLive replica) => ServerComparison.StateOf(replica) == Availability.Down;
 
     private static Act AsRepair(ServerStep step) => new(step with { Purpose = StepPurpose.Repair });
 }

@@ -57,7 +57,7 @@ internal static class SetRules
         foreach (var shard in context.ActiveShards)
         {
             var live = context.Live.Shard(shard) ?? new(shard);
-            if (live is { Set: not null, ConfigurationDigest: not null })
+            if (live is { Set: not null, ConfigurationDigest: not null } || WaitsForVersion(context, live))
             {
                 continue;
             }
@@ -85,6 +85,20 @@ internal static class SetRules
 
         return null;
     }
+
+    /// <summary>Returns true if a desired shard has existed before, but has no workload now.</summary>
+    public static bool IsLost(ServerComparison context, ShardLive shard) =>
+        shard.Set is null
+        && shard.Index < context.Desired.Shards
+        && (!shard.Replicas.IsEmpty || (context.Live.Confirmed is { } confirmed && shard.Index < context.ShardsIn(confirmed)));
+
+    /// <summary>
+    /// Returns true if a lost workload cannot be recreated before the other shards have the desired version. Until then, the files are
+    /// rendered for the old version. Prometheus 3.11, for example, would find no retention in these files, and would delete data.
+    /// </summary>
+    public static bool WaitsForVersion(ServerComparison context, ShardLive shard) =>
+        IsLost(context, shard)
+        && context.Active.Any(other => other.Set!.Version != context.DesiredVersion && !context.IsTemplateAsDesired(other));
 
     /// <summary>
     /// Recreates the StatefulSet of a shard that the manifest no longer includes. This is needed if the operator deleted that StatefulSet

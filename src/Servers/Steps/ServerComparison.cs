@@ -58,6 +58,12 @@ public abstract class ServerComparison
     /// </summary>
     public abstract string TemplateHash(int shard);
 
+    /// <summary>The version that the manifest requires, in the format of <see cref="ShardSetLive.Version"/>.</summary>
+    public abstract string DesiredVersion { get; }
+
+    /// <summary>The last version that was fully rolled out, or null if no rollout has finished yet.</summary>
+    public abstract string? KeptVersion { get; }
+
     public abstract string DisruptionBudgetHash(int shard);
 
     /// <summary>The hash of the rendered governing Service.</summary>
@@ -215,15 +221,16 @@ public abstract class ServerComparison
     public bool IsKnownAsRefused(ServerFiles files) =>
         Live.Rejected is { IsDueAgain: false } rejected
         && (rejected.Digest == files.Digest || rejected.Fallback == files.Digest)
-        && (rejected.Template is null || rejected.Template == PodsTemplate || rejected.Template == TemplateHash(0));
+        && (
+            rejected.Template is null
+            || Staying.Any(shard => shard.Set!.TemplateHash == rejected.Template)
+            || ActiveShards.Any(shard => TemplateHash(shard) == rejected.Template)
+        );
 
     /// <summary>
     /// The pod template hash of the first shard. This hash represents all shards, because their templates differ only in the shard number.
     /// </summary>
     public string PodsTemplate => Live.Shard(0)?.Set?.TemplateHash ?? TemplateHash(0);
-
-    /// <summary>Whether some shards already use the desired pod template and other shards do not.</summary>
-    public bool IsHalfApplied => Active.Select(IsTemplateAsDesired).Distinct().Count() > 1;
 
     /// <summary>The indexes of the desired shards.</summary>
     public IEnumerable<int> ActiveShards => Enumerable.Range(0, Desired.Shards);

@@ -13,6 +13,9 @@ public abstract partial record ServerStep : IStep<ServersLive>
 
     public StepPurpose Purpose { get; init; }
 
+    /// <summary>Whether the step replaces a postponed step, and runs regardless of maintenance windows and planned changes.</summary>
+    public bool IsUrgent { get; init; }
+
     /// <inheritdoc/>
     public abstract StepDescription Describe(ServersLive before);
 
@@ -34,7 +37,7 @@ public abstract partial record ServerStep : IStep<ServersLive>
             return impact;
         }
 
-        const string Repair = "repairs a failing replica, so this step does not wait for a maintenance window";
+        const string Repair = "repairs a failing replica";
         return impact.Length == 0 ? Repair : $"{impact} ({Repair})";
     }
 

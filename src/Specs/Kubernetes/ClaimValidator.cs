@@ -8,6 +8,13 @@ internal static class ClaimValidator
 {
     private const string NameFix = "use lowercase letters, digits, hyphens and dots";
 
+    /// <summary>
+    /// Returns the severity of a structure error. An invalid PVC template of a StatefulSet is only a warning, because Kubernetes tolerates
+    /// such a template in an existing StatefulSet, and does not use it if the PVCs already exist.
+    /// </summary>
+    public static FindingSeverity SeverityAt(string path) =>
+        path.StartsWith("spec.storage.volumeClaimTemplate.", StringComparison.Ordinal) ? FindingSeverity.Warning : FindingSeverity.Error;
+
     /// <summary>Validates the PVC template in <c>spec.storage</c> of a prometheus-operator kind.</summary>
     public static IEnumerable<StructureError> ValidateStorage(YamlMapping storage)
     {
@@ -25,6 +32,7 @@ internal static class ClaimValidator
         return
         [
             .. Below("volumeClaimTemplate", ValidateClaimSize(template)),
+            .. spec["accessModes"] is YamlSequence ? Below("volumeClaimTemplate", ValidateAccessModes(template)) : [],
             .. template["metadata"] is YamlMapping metadata ? Below("volumeClaimTemplate.metadata", ValidatePairs(metadata)) : [],
         ];
     }
@@ -44,9 +52,7 @@ internal static class ClaimValidator
 
     private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
 
-    /// <summary>
-    /// Reports missing access modes in the PVC template of an ephemeral volume. The operator adds no default access mode to that template.
-    /// </summary>
+    /// <summary>Reports missing access modes. The operator adds a default only if a StatefulSet's template omits the field.</summary>
     private static IEnumerable<StructureError> ValidateAccessModes(YamlMapping template) =>
         template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
             ? [StructureError.Value(template, "spec", "accessModes is missing. Set accessModes: [ReadWriteOnce]")]

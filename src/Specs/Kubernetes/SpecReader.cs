@@ -101,7 +101,8 @@ public sealed partial class SpecReader(
         foreach (var error in StructureValidator.Find(type, mapping, path))
         {
             var parent = error.Parent is null ? path : $"{path}.{error.Parent}";
-            findings.Error(error.At.Location, FindingList.Below(parent, error.Field), error.Message, error.Rule);
+            var at = FindingList.Below(parent, error.Field);
+            findings.Add(ClaimValidator.SeverityAt(at), error.At.Location, at, error.Message, error.Rule);
         }
 
         json.WriteEndObject();

@@ -6,7 +6,8 @@ namespace GitOpsOperator.Servers.Tests.Proofs;
 internal static class ClaimTemplateCases
 {
     private const string Size = "resources: {requests: {storage: 1Gi}}";
-    private const string Template = "Error spec.storage.volumeClaimTemplate";
+    private const string Template = "Warning spec.storage.volumeClaimTemplate";
+    private const string WrongType = "Error spec.storage.volumeClaimTemplate";
     private const string Ephemeral = "Error spec.storage.ephemeral.volumeClaimTemplate";
 
     private static readonly (string Storage, string Finding)[] All =
@@ -16,9 +17,9 @@ internal static class ClaimTemplateCases
         (Claim("storageClassName: fast"), $"{Template}.spec"),
         (Claim("resources: {limits: {storage: 1Gi}, requests: {storage: null}}"), $"{Template}.spec"),
         (Claim("resources: {requests: {storage: 0}}"), $"{Template}.spec.resources"),
-        (Claim("resources: {requests: {storage: -1Gi}}"), $"{Template}.spec.resources.requests.storage"),
-        (Claim($"{Size}, accessModes: []"), ""),
-        (Claim($"{Size}, accessModes: [Write]"), $"{Template}.spec.accessModes[0]"),
+        (Claim("resources: {requests: {storage: -1Gi}}"), $"{WrongType}.spec.resources.requests.storage"),
+        (Claim($"{Size}, accessModes: []"), $"{Template}.spec"),
+        (Claim($"{Size}, accessModes: [Write]"), $"{WrongType}.spec.accessModes[0]"),
         (Claim($"{Size}, accessModes: [ReadWriteOncePod, ReadWriteOnce]"), $"{Template}.spec.accessModes"),
         (Claim($"{Size}, volumeMode: ''"), $"{Template}.spec.volumeMode"),
         (Claim($"{Size}, storageClassName: Fast"), $"{Template}.spec.storageClassName"),

@@ -38,7 +38,7 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
 
         Assert.All(run.Replicas, entry => Assert.True(ServerComparison.Serves(entry.Replica)));
         Assert.Equal(
-            plan.Steps.Where(step => step.ClientImpact.Contains("maintenance window", StringComparison.Ordinal))
+            plan.Steps.Where(step => step.ClientImpact.Contains("repairs a failing replica", StringComparison.Ordinal))
                 .Select(step => step.Sentence),
             run.Disruptions
         );
@@ -63,18 +63,71 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
         Assert.All(run.Replicas, entry => Assert.True(ServerComparison.Serves(entry.Replica)));
     }
 
-    public async Task AssertRefusedPodsAreRepairedAsync(bool lasts)
+    public async Task AssertRefusedPodsAreRepairedAsync(bool isRefused)
     {
         var start = (await StartAsync("{replicas: 1}")).Scenario;
         var shards = start.Shards.Change(
             0,
-            shard => shard with { Replicas = [], Set = shard.Set! with { PodRefusal = "exceeded quota", CannotCreatePods = lasts } }
+            shard => shard with { Replicas = [], Set = shard.Set! with { PodRefusal = isRefused ? "exceeded quota" : null } }
         );
         var run = new WindowSimulation(start with { Shards = shards });
         run.Commit("{logLevel: debug}");
         await run.RunAsync(3);
 
-        Assert.Equal(lasts ? 1 : 0, run.Disruptions.Count);
+        Assert.Equal(isRefused ? 1 : 0, run.Disruptions.Count);
+    }
+
+    public async Task AssertRepairWaitsForTheVersionToBeRevertedAsync(string size)
+    {
+        var run = await StartAsync(size);
+        var version = run.Live.Shards[0].Set!.Version!;
+        run.Commit($"{{version: {newerVersion}, logLevel: debug}}");
+        run.Crash(run.Live.Shards[^1].Index, 0);
+        await run.RunAsync(6);
+
+        Assert.Empty(run.Disruptions);
+        Assert.Contains($"to version {version}", run.Advice, StringComparison.Ordinal);
+
+        run.Commit($"{{version: v{version}}}");
+        await run.RunAsync(12);
+
+        Assert.All(run.Replicas, entry => Assert.True(ServerComparison.Serves(entry.Replica)));
+    }
+
+    public async Task AssertReplicaIsAddedToALostOneAsync()
+    {
+        var run = await StartAsync("{replicas: 1}");
+        run.Commit("{replicas: 2}");
+        for (var pass = 0; pass < 5 && run.Live.Shards[0].Set!.Replicas == 1; pass++)
+        {
+            run.Change((0, 0), replica => SimulatedShards.Stop(replica) with { IsNodeSilent = true });
+            await run.PassAsync();
+        }
+
+        Assert.Equal(2, run.Live.Shards[0].Set!.Replicas);
+    }
+
+    public async Task AssertInterruptedUpgradeFinishesAsync(string size)
+    {
+        var run = await StartRolloutAsync(size, $"{{version: {newerVersion}}}");
+        var upgraded = run.Live.Shards.Select(shard => shard.Set!.TemplateHash).ToList();
+        run.SetWindow(isOpen: false);
+        run.Commit("{logLevel: warn}");
+        await run.RunAsync(40);
+
+        Assert.All(run.Replicas, entry => Assert.Equal(upgraded[entry.Key.Shard], entry.Replica.TemplateHash));
+    }
+
+    public async Task AssertFixInsideTheWindowFinishesAsync()
+    {
+        var run = await StartRolloutAsync("{replicas: 2}", "{logLevel: debug}");
+        run.Crash(0, 1);
+        run.Commit("{logLevel: warn}");
+        await run.RunAsync(2);
+        run.SetWindow(isOpen: false);
+        await run.RunAsync();
+
+        Assert.IsType<Decision<ServerStep>.Converged>(await run.PassAsync());
     }
 
     public async Task AssertBegunRolloutFinishesAsync(string size)
@@ -110,6 +163,21 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
 
             Assert.Null(await run.Scenario.FindContradictionAsync(plansEachPass: false));
         }
+    }
+
+    /// <summary>Opens the window, and runs a rollout until Kubernetes has recreated the first pod.</summary>
+    private async Task<WindowSimulation> StartRolloutAsync(string size, string change)
+    {
+        var run = await StartAsync(size);
+        var before = run.Replicas.Select(entry => entry.Replica.TemplateHash).ToHashSet();
+        run.SetWindow(isOpen: true);
+        run.Commit(change);
+        for (var pass = 0; pass < 30 && run.Replicas.All(entry => before.Contains(entry.Replica.TemplateHash)); pass++)
+        {
+            await run.PassAsync();
+        }
+
+        return run;
     }
 
     private void Disturb(WindowSimulation run, Random random, int turn, bool hasVolumes)

@@ -32,6 +32,9 @@ internal sealed class WindowSimulation(ServerScenario scenario)
 
     public bool IsOpen { get; private set; }
 
+    /// <summary>The remediation that the last pass added to the reason for a postponement.</summary>
+    public string? Advice { get; private set; }
+
     /// <summary>The descriptions of the disruptive steps that have run.</summary>
     public List<string> Disruptions { get; } = [];
 
@@ -111,6 +114,14 @@ internal sealed class WindowSimulation(ServerScenario scenario)
         NoteTemplates();
         NoteExcuses(context);
         var decision = Scenario.Subject.Decide(Scenario.Desired, live);
+        Advice = null;
+        if (decision is Decision<ServerStep>.Act { Step: var postponed } && !MayRun(live, postponed))
+        {
+            var other = PostponedRules.Decide(context, postponed, candidate => MayRun(live, candidate));
+            Advice = other?.Blocker?.Remediation;
+            decision = other ?? decision;
+        }
+
         if (decision is Decision<ServerStep>.Act { Step: var step } && Admit(context, step))
         {
             _log.Add(step.Describe(live).Sentence);
@@ -140,14 +151,13 @@ internal sealed class WindowSimulation(ServerScenario scenario)
             return true;
         }
 
-        var (isUrgent, hasBegun) = ServerAdmission.Classify(step);
-        isUrgent |= IsUrgent(context.Live);
-        if (!isUrgent && !IsOpen && !(hasBegun ?? _isChanging))
+        if (!MayRun(context.Live, step))
         {
             return false;
         }
 
-        _isChanging = (_isChanging || !isUrgent) && !ServerAdmission.EndsRollout(step);
+        var isUrgent = ServerAdmission.Classify(context.Live, step).Urgent || IsUrgent(context.Live);
+        _isChanging = (_isChanging || !isUrgent) && !ServerAdmission.EndsRollout(context.Live, step);
         if (IsOpen)
         {
             _begun.UnionWith(context.ActiveShards.Select(context.TemplateHash));
@@ -155,6 +165,12 @@ internal sealed class WindowSimulation(ServerScenario scenario)
 
         Disruptions.Add(description.Sentence);
         return true;
+    }
+
+    private bool MayRun(ServersLive live, ServerStep step)
+    {
+        var (isUrgent, hasBegun) = ServerAdmission.Classify(live, step);
+        return !step.Describe(live).IsDisruptive || isUrgent || IsUrgent(live) || IsOpen || (hasBegun ?? _isChanging);
     }
 
     private void ApplyFaults()
@@ -177,8 +193,8 @@ internal sealed class WindowSimulation(ServerScenario scenario)
         _crashes.TryGetValue(key, out var template) && template == replica.TemplateHash;
 
     /// <summary>
-    /// Permits the desired template for a replica that crashes. The fix for a stuck rollout also replaces the template for which the
-    /// remaining replicas are waiting. A StatefulSet that is missing can only be recreated from the current manifest.
+    /// Permits the desired template for a replica that crashes, unless it has a new version. The fix for a stuck rollout also replaces the
+    /// template for which the remaining replicas are waiting. A missing StatefulSet can only be recreated from the current manifest.
     /// </summary>
     private void NoteExcuses(ServerComparison context)
     {
@@ -188,7 +204,8 @@ internal sealed class WindowSimulation(ServerScenario scenario)
         foreach (var (key, shard, replica) in Replicas)
         {
             var isWaiting = shard.Set is { } set && set.TemplateHash != replica.TemplateHash;
-            if (Crashes(key, replica) || (isAnyCrashing && isWaiting))
+            var isVersionKnown = context.DesiredVersion == shard.Set?.Version || context.DesiredVersion == context.KeptVersion;
+            if (isVersionKnown && (Crashes(key, replica) || (isAnyCrashing && isWaiting)))
             {
                 _excused.Add((key, context.TemplateHash(key.Shard)));
             }

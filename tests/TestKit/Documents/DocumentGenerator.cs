@@ -76,7 +76,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
             _changes++;
             if (next is null)
             {
-                var rule = findings.First(finding => finding.Severity == FindingSeverity.Error).Rule;
+                var rule = findings.First(IsRefusal).Rule;
                 _refused[rule] = _refused.GetValueOrDefault(rule) + 1;
             }
 
@@ -106,9 +106,14 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
             throw new InvalidOperationException($"{failure}\nin this document:\n{yaml}");
         }
 
-        var isRefused = state.Documents.IsEmpty || state.Findings.Any(finding => finding.Severity == FindingSeverity.Error);
+        var isRefused = state.Documents.IsEmpty || state.Findings.Any(IsRefusal);
         return (isRefused ? null : new(yaml, state, root), state.Findings);
     }
+
+    /// <summary>An invalid PVC template is only a warning, but Kubernetes rejects it in a new StatefulSet.</summary>
+    private static bool IsRefusal(Finding finding) =>
+        finding.Severity == FindingSeverity.Error
+        || finding.Field?.StartsWith("spec.storage.volumeClaimTemplate.", StringComparison.Ordinal) == true;
 
     private void Change(JsonObject root, Random random)
     {
@@ -117,6 +122,11 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
     }
 
     /// <summary>Changes one field of a structure or of a nested structure.</summary>
+    /// <summary>An invalid PVC template is only a warning, but Kubernetes rejects it in a new StatefulSet.</summary>
+    private static bool IsRefusal(Finding finding) =>
+        finding.Severity == FindingSeverity.Error
+        || finding.Field?.StartsWith("spec.storage.volumeClaimTemplate.", StringComparison.Ordinal) == true;
+
     private void Change(JsonObject at, ImmutableArray<FieldDefinition> structure, JsonNode? example, Random random)
     {
         var field = structure[random.Next(structure.Length)];

@@ -23,8 +23,6 @@ public sealed class AlertmanagerObserver(
 {
     private readonly ReplicaReader _replicas = new(view, AlertmanagerServer.Container, AlertmanagerNames.DataFolder, certificates, time);
 
-    private readonly MissingPods _missing = new(refusals, time);
-
     /// <summary>
     /// Returns the live state. Error messages from the replicas may still contain secrets, which <see cref="ProcessOutput"/> must mask.
     /// </summary>
@@ -130,9 +128,9 @@ public sealed class AlertmanagerObserver(
     {
         var found = operated?.Set ?? own;
         var set = found is null ? null : SetReader.Read(found, AlertmanagerServer.Container.Name, isOthers: operated is not null);
-        if (set is not null)
+        if (set is not null && pods.Count < set.Replicas)
         {
-            set = await _missing.ExplainAsync(desired.Cluster.Namespace, set, pods.Count, cancellationToken);
+            set = set with { PodRefusal = await refusals.ReadAsync(desired.Cluster.Namespace, set.Uid, cancellationToken) };
         }
 
         return new(0)

@@ -96,6 +96,12 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override string TemplateHash(int shard) => hashes.Template(Desired);
 
     /// <inheritdoc/>
+    public override string DesiredVersion => Desired.Version.ToString();
+
+    /// <inheritdoc/>
+    public override string? KeptVersion => Live.KeptVersion?.ToString();
+
+    /// <inheritdoc/>
     public override string DisruptionBudgetHash(int shard) => hashes.DisruptionBudget(Desired);
 
     /// <inheritdoc/>
@@ -123,7 +129,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         {
             DesiredHash = DesiredHash,
             TemplateHash = TemplateHash(shard),
-            Version = Desired.Version.ToString(),
+            Version = DesiredVersion,
             ServiceName = ServiceName,
             PodManagement = PodManagement,
             Claim = Claim,

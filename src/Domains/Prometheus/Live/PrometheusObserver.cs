@@ -32,8 +32,6 @@ public sealed class PrometheusObserver(
 
     private readonly ReplicaObserver _replicas = new(view, endpoints, certificates, time);
 
-    private readonly MissingPods _missing = new(refusals, time);
-
     private CachedKind<V1Secret> Secrets =>
         view.Secrets ?? throw new InvalidOperationException("Cannot read configurations: Secrets are not being watched");
 
@@ -208,9 +206,9 @@ public sealed class PrometheusObserver(
             {
                 Layout = PrometheusLayout.FromPod(set.Spec.Template.Spec, names),
             };
-        if (read is not null)
+        if (read is not null && replicas.Length < read.Replicas)
         {
-            read = await _missing.ExplainAsync(desired.Cluster.Namespace, read, replicas.Length, cancellationToken);
+            read = read with { PodRefusal = await refusals.ReadAsync(desired.Cluster.Namespace, read.Uid, cancellationToken) };
         }
 
         return new(index)

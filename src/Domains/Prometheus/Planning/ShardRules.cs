@@ -16,17 +16,6 @@ internal static class ShardRules
             ? new($"{context.Names.Shard(context.Desired.Shards - 1)} to discover its targets before {context.Names.Shard(0)} drops them")
             : null;
 
-    /// <summary>Explains why a shard that is down is not repaired while the rollout is postponed.</summary>
-    public static Blocked? HeldByVersion(PrometheusComparison context) =>
-        RepairRules.FindShardHeldByVersion(context) is { } shard
-            ? new(
-                PrometheusBlockers.UpgradeStuck,
-                $"the operator cannot repair {context.Names.Shard(shard.Index)} now, because the pending version needs a different "
-                    + "configuration than the version that the other shards run",
-                "To apply the rest of the change to that shard immediately, revert spec.version and any change to spec.image"
-            )
-            : null;
-
     /// <summary>
     /// Removes surplus pods after the remaining pods have discovered their targets. Agents flush their pending samples on shutdown. Some
     /// targets are temporarily scraped twice, but no target is missed.

@@ -62,6 +62,12 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override string TemplateHash(int shard) => hashes.Template(Desired, shard);
 
     /// <inheritdoc/>
+    public override string DesiredVersion => PrometheusRendering.VersionOf(Desired).ToString();
+
+    /// <inheritdoc/>
+    public override string? KeptVersion => Live.Kept?.Version.ToString();
+
+    /// <inheritdoc/>
     public override string DisruptionBudgetHash(int shard) => hashes.DisruptionBudget(Desired, shard);
 
     /// <inheritdoc/>
@@ -95,7 +101,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         new(uid, SetHash(shard), replicas, Terminating: false)
         {
             TemplateHash = TemplateHash(shard),
-            Version = PrometheusRendering.VersionOf(Desired).ToString(),
+            Version = DesiredVersion,
             ServiceName = ServiceName,
             PodManagement = PodManagement,
             Claim = Claim,

@@ -15,7 +15,7 @@ public sealed class AlertmanagerWindowTests
         Windows.AssertDrainedReplicaKeepsItsTemplateAsync(size, otherChange);
 
     [Theory]
-    [InlineData("{replicas: 1}", "{version: v0.33.1}", true)]
+    [InlineData("{replicas: 1}", "{}", true)]
     [InlineData("{replicas: 1}", "{}", false)]
     [InlineData("{replicas: 2}", "{replicas: 1}", true)]
     [InlineData("{replicas: 2}", ServerVerdicts.LargerVolumes, true)]
@@ -30,7 +30,19 @@ public sealed class AlertmanagerWindowTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public Task Refused_pod_is_repaired_only_if_the_refusal_lasts(bool lasts) => Windows.AssertRefusedPodsAreRepairedAsync(lasts);
+    public Task Missing_pod_is_repaired_only_if_it_is_refused(bool isRefused) => Windows.AssertRefusedPodsAreRepairedAsync(isRefused);
+
+    [Fact]
+    public Task Repair_introduces_no_version() => Windows.AssertRepairWaitsForTheVersionToBeRevertedAsync("{replicas: 1}");
+
+    [Fact]
+    public Task Replica_is_added_to_a_shard_that_is_down() => Windows.AssertReplicaIsAddedToALostOneAsync();
+
+    [Fact]
+    public Task Upgrade_finishes_while_a_newer_commit_waits() => Windows.AssertInterruptedUpgradeFinishesAsync("{replicas: 2}");
+
+    [Fact]
+    public Task Fix_that_starts_inside_the_window_finishes() => Windows.AssertFixInsideTheWindowFinishesAsync();
 
     [Fact]
     public Task Rollout_finishes_after_the_window_closes() => Windows.AssertBegunRolloutFinishesAsync("{replicas: 2}");

@@ -1,57 +1,67 @@
 using k8s.Models;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 public sealed class FailingPodsTests
 {
-    /// <param name="states">The pod's state at each observation, followed by the server's restart count if that is not zero.</param>
-    /// <param name="minutes">The time between observations.</param>
+    private static readonly DateTime Now = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+
+    /// <param name="minutes">The time since the pod's conditions last changed and the server last exited.</param>
+    /// <param name="exit">The reason for the server's last exit.</param>
     [Theory]
-    [InlineData("ImagePullBackOff ErrImagePull", 1, true)]
-    [InlineData("CrashLoopBackOff:1 running:2 exited:2", 0.5, true)]
-    [InlineData("running running:1 running:2", 20, true)]
-    [InlineData("unscheduled unscheduled", 4, false)]
-    [InlineData("unscheduled unscheduled", 5, true)]
-    [InlineData("unscheduled unscheduled ContainerCreating ContainerCreating running", 4, false)]
-    [InlineData("ContainerCreating ContainerCreating", 10, true)]
-    [InlineData("init-crashes init-crashes", 1, true)]
-    [InlineData("init-runs init-runs", 60, false)]
-    [InlineData("exited running:1 running:1", 60, false)]
-    [InlineData("exited ready:1 exited:1 ready:2 exited:2", 60, false)]
-    public void Pod_fails_only_if_its_problem_lasts(string states, double minutes, bool fails)
+    [InlineData("ImagePullBackOff", 0.5, 0, null, false)]
+    [InlineData("ImagePullBackOff", 1, 0, null, true)]
+    [InlineData("CrashLoopBackOff", 0, 2, "Error", true)]
+    [InlineData("running", 5, 1, "OOMKilled", false)]
+    [InlineData("running", 5, 2, "OOMKilled", true)]
+    [InlineData("running", 90, 2, "OOMKilled", false)]
+    [InlineData("ready", 5, 9, "OOMKilled", false)]
+    [InlineData("running", 5, 9, "Unknown", false)]
+    [InlineData("exited", 9, 9, "Unknown", false)]
+    [InlineData("exited", 10, 9, "Unknown", true)]
+    [InlineData("exited", 1, 0, "Error", true)]
+    [InlineData("unscheduled", 4, 0, null, false)]
+    [InlineData("unscheduled", 5, 0, null, true)]
+    [InlineData("ContainerCreating", 9, 0, null, false)]
+    [InlineData("ContainerCreating", 10, 0, null, true)]
+    [InlineData("init-crashes", 1, 0, null, true)]
+    [InlineData("init-runs", 60, 0, null, false)]
+    [InlineData("PodInitializing", 0, 0, null, false)]
+    public void One_observation_shows_whether_a_pod_fails(string state, double minutes, int restarts, string? exit, bool fails)
     {
-        var time = new FakeTimeProvider();
-        var pods = new FailingPods("server", time);
-        var results = new List<bool>();
-        foreach (var state in states.Split(' '))
+        var since = Now.AddMinutes(-minutes);
+        var server = Container(state.StartsWith("init-", StringComparison.Ordinal) ? "PodInitializing" : state);
+        server.RestartCount = restarts;
+        server.LastState = exit is null
+            ? null
+            : new()
+            {
+                Terminated = new() { Reason = exit, FinishedAt = since },
+            };
+        server.State = state == "exited" ? server.LastState : server.State;
+        V1PodStatus status = state switch
         {
-            results.Add(
-                pods.Observe(
-                    new()
-                    {
-                        Metadata = new() { Uid = "pod" },
-                        Status = StatusOf(state.Split(':')),
-                    }
-                )
-            );
-            time.Advance(TimeSpan.FromMinutes(minutes));
-        }
-
-        Assert.Equal([.. results.Skip(1).Select(_ => false), fails], results);
-    }
-
-    private static V1PodStatus StatusOf(string[] state)
-    {
-        var server = Container(state[0].StartsWith("init-", StringComparison.Ordinal) ? "PodInitializing" : state[0]);
-        server.RestartCount = state is [_, var restarts] ? int.Parse(restarts, System.Globalization.CultureInfo.InvariantCulture) : 0;
-        return state[0] switch
-        {
-            "unscheduled" => new() { Conditions = [new() { Type = "PodScheduled", Status = "False" }] },
+            "unscheduled" => new(),
             "init-crashes" => new() { ContainerStatuses = [server], InitContainerStatuses = [Container("CrashLoopBackOff")] },
             "init-runs" => new() { ContainerStatuses = [server], InitContainerStatuses = [Container("running")] },
             _ => new() { ContainerStatuses = [server] },
         };
+        status.Conditions =
+        [
+            new()
+            {
+                Type = state == "unscheduled" ? "PodScheduled" : "Initialized",
+                Status = "False",
+                LastTransitionTime = since,
+            },
+        ];
+        var pod = new V1Pod
+        {
+            Metadata = new() { CreationTimestamp = Now.AddDays(-1) },
+            Status = status,
+        };
+
+        Assert.Equal(fails, FailingPods.IsFailing(pod, "server", Now));
     }
 
     private static V1ContainerStatus Container(string state) =>
@@ -59,11 +69,6 @@ public sealed class FailingPodsTests
         {
             Name = "server",
             Ready = state == "ready",
-            State = state switch
-            {
-                "ready" or "running" => new() { Running = new() },
-                "exited" => new() { Terminated = new() { ExitCode = 255 } },
-                _ => new() { Waiting = new() { Reason = state } },
-            },
+            State = state is "ready" or "running" ? new() { Running = new() } : new() { Waiting = new() { Reason = state } },
         };
 }

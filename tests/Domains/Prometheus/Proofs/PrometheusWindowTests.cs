@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Servers.Tests.Proofs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
@@ -17,7 +15,7 @@ public sealed class PrometheusWindowTests
         Windows.AssertDrainedReplicaKeepsItsTemplateAsync(size, otherChange);
 
     [Theory]
-    [InlineData("{replicas: 1}", "{version: v3.11.0}", true)]
+    [InlineData("{replicas: 1}", "{}", true)]
     [InlineData("{replicas: 1}", "{}", false)]
     [InlineData("{replicas: 2}", "{replicas: 1}", true)]
     [InlineData("{replicas: 2, shards: 2}", ServerVerdicts.LargerVolumes, true)]
@@ -32,38 +30,49 @@ public sealed class PrometheusWindowTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public Task Refused_pod_is_repaired_only_if_the_refusal_lasts(bool lasts) => Windows.AssertRefusedPodsAreRepairedAsync(lasts);
+    public Task Missing_pod_is_repaired_only_if_it_is_refused(bool isRefused) => Windows.AssertRefusedPodsAreRepairedAsync(isRefused);
+
+    [Fact]
+    public Task Repair_introduces_no_version() => Windows.AssertRepairWaitsForTheVersionToBeRevertedAsync("{replicas: 1, shards: 2}");
+
+    [Fact]
+    public Task Replica_is_added_to_a_shard_that_is_down() => Windows.AssertReplicaIsAddedToALostOneAsync();
+
+    [Fact]
+    public Task Upgrade_finishes_while_a_newer_commit_waits() => Windows.AssertInterruptedUpgradeFinishesAsync("{replicas: 2, shards: 2}");
+
+    [Fact]
+    public Task Fix_that_starts_inside_the_window_finishes() => Windows.AssertFixInsideTheWindowFinishesAsync();
 
     [Fact]
     public Task Rollout_finishes_after_the_window_closes() => Windows.AssertBegunRolloutFinishesAsync("{replicas: 2, shards: 2}");
 
-    [Fact]
-    public async Task Shard_is_repaired_only_without_a_version_that_needs_other_files()
+    [Theory]
+    [InlineData("{version: v3.11.0}", false)]
+    [InlineData(ServerVerdicts.LargerVolumes, true)]
+    public async Task Lost_StatefulSet_is_recreated_only_with_the_version_of_the_other_shards(string change, bool isRecreated)
     {
-        var run = await Windows.StartAsync("{replicas: 1, shards: 2}");
-        run.Commit("{version: v3.11.0, logLevel: debug}");
-        run.Crash(1, 0);
-        await run.RunAsync(6);
+        var start = (await Windows.StartAsync("{replicas: 1, shards: 2}")).Scenario;
+        var run = new WindowSimulation(start with { Shards = start.Shards.Change(1, shard => shard with { Set = null }) });
+        run.Commit("{logLevel: debug}");
+        run.Commit(change);
+        await run.RunAsync(10);
 
-        Assert.Empty(run.Disruptions);
-        var context = run.Scenario.Subject.CreateModel(run.Scenario.Desired, run.Live).Compare(run.Live);
-        Assert.NotNull(ShardRules.HeldByVersion((PrometheusComparison)context));
-
-        run.Commit("{version: v3.5.3}");
-        await run.RunAsync(12);
-
-        Assert.All(run.Replicas, entry => Assert.True(ServerComparison.Serves(entry.Replica)));
+        Assert.Equal(isRecreated, run.Live.Shards[1].Set is not null);
+        Assert.Equal(isRecreated, run.Advice is null);
     }
 
-    [Fact]
-    public async Task Configuration_that_a_repaired_shard_rejects_is_rolled_back()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Configuration_that_any_shard_rejects_after_a_repair_is_rolled_back(int shard)
     {
         var run = await Windows.AssertCrashedShardIsRepairedAsync("{replicas: 1, shards: 2}", "{}");
         var good = run.Live.PublishedDigest;
         run.Commit("{scrapeInterval: 17s}");
         await run.PassAsync();
         var bad = run.Live.PublishedDigest!;
-        run.Change((1, 0), replica => replica with { Refusal = new(bad, "refused") });
+        run.Change((shard, 0), replica => replica with { Refusal = new(bad, "refused") });
         await run.RunAsync(4);
 
         Assert.NotEqual(good, bad);

@@ -1,0 +1,60 @@
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Servers.Steps;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.Steps.ServerStep>;
+
+namespace GitOpsOperator.Servers.Planning;
+
+/// <summary>Rules that apply only while the planner's step is postponed, for example until a maintenance window opens.</summary>
+public static class PostponedRules
+{
+    /// <summary>Returns a step that may run instead, a blocker to report with the postponement, or null.</summary>
+    public static Decision<ServerStep>? Decide(ServerComparison context, ServerStep postponed, Func<ServerStep, bool> mayRun)
+    {
+        // If even a non-disruptive step cannot run, the operator is stopped.
+        if (!mayRun(new ServerStep.Begin()))
+        {
+            return null;
+        }
+
+        // The planner proposes a change to a workload only after all checks for approvals and reviews have passed.
+        var decision = postponed switch
+        {
+            { Purpose: StepPurpose.Repair } => new Act(postponed with { IsUrgent = true }),
+            ServerStep.ApplySet or ServerStep.OrphanStatefulSet or ServerStep.TakeOver => (
+                RecreateSet(context) ?? FinishUpgrade(context, postponed)
+            ) ?? RepairRules.HeldByVersion(context),
+            _ => null,
+        };
+        return decision is Act { Step: var step } && !mayRun(step) ? null : decision;
+    }
+
+    private static Decision<ServerStep>? RecreateSet(ServerComparison context) =>
+        context.Live.Shards.Any(shard => SetRules.IsLost(context, shard)) ? SetRules.Begin(context) ?? SetRules.NewShards(context) : null;
+
+    /// <summary>
+    /// Finishes an upgrade that a newer commit has interrupted. The replicas on the old version may be unable to load the published files,
+    /// so they restart with the template that their workload already has. A failing replica restarts even if no upgrade is under way.
+    /// </summary>
+    private static Act? FinishUpgrade(ServerComparison context, ServerStep postponed)
+    {
+        if (
+            postponed.Purpose != StepPurpose.NewRollout
+            || context.Active.Any(shard => shard.Set!.IsOthers || shard.Set.Version != context.DesiredVersion)
+        )
+        {
+            return null;
+        }
+
+        var (owner, failing) = context.Outdated.FirstOrDefault(entry => RepairRules.IsFailing(entry.Replica));
+        if (failing is not null)
+        {
+            return new(context.Restart(owner, failing) with { Purpose = StepPurpose.Repair, IsUrgent = true });
+        }
+
+        var versions = context.Readers.Select(entry => entry.Replica.Server?.Version).OfType<string>().Distinct();
+        var isUnderWay = versions.Count() > 1 && context.Current.All(entry => ServerComparison.IsReady(entry.Replica));
+        return isUnderWay && ReplicaRules.RestartOutdated(context) is Act { Step: ServerStep.Restart restart }
+            ? new(restart with { IsUrgent = true })
+            : null;
+    }
+}
