@@ -122,11 +122,6 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
     }
 
     /// <summary>Changes one field of a structure or of a nested structure.</summary>
-    /// <summary>An invalid PVC template is only a warning, but Kubernetes rejects it in a new StatefulSet.</summary>
-    private static bool IsRefusal(Finding finding) =>
-        finding.Severity == FindingSeverity.Error
-        || finding.Field?.StartsWith("spec.storage.volumeClaimTemplate.", StringComparison.Ordinal) == true;
-
     private void Change(JsonObject at, ImmutableArray<FieldDefinition> structure, JsonNode? example, Random random)
     {
         var field = structure[random.Next(structure.Length)];
