@@ -21,7 +21,7 @@ internal static class ClaimTemplateCases
         (Claim($"{Size}, accessModes: []"), $"{Template}.spec"),
         (Claim($"{Size}, accessModes: [Write]"), $"{WrongType}.spec.accessModes[0]"),
         (Claim($"{Size}, accessModes: [ReadWriteOncePod, ReadWriteOnce]"), $"{Template}.spec.accessModes"),
-        (Claim($"{Size}, volumeMode: ''"), $"{Template}.spec.volumeMode"),
+        (Claim($"{Size}, volumeMode: ''"), $"{WrongType}.spec.volumeMode"),
         (Claim($"{Size}, storageClassName: Fast"), $"{Template}.spec.storageClassName"),
         (Claim($"{Size}, volumeAttributesClassName: Fast"), $"{Template}.spec.volumeAttributesClassName"),
         (Claim($"{Size}, selector: {{matchLabels: {{team: a b}}}}"), $"{Template}.spec.selector.matchLabels"),
