@@ -76,7 +76,6 @@ public sealed class InactiveClusterTests
         Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
     }
 
-    /// <summary>The cluster reports only its drift, although the operator has not accepted the manifest.</summary>
     [GitHubFact]
     public async Task Change_that_is_held_in_report_mode_is_not_done()
     {
@@ -88,7 +87,7 @@ public sealed class InactiveClusterTests
         await MergeAsync(repository, manifest, AddDrift, new("pull request 7", true, null, false, 0, Remove: 0, 0, 0));
 
         Assert.NotNull(repository.Clusters.Live[Scene.Orders].Record!.Held);
-        Assert.Equal("report-only", repository.Clusters.Reports[Scene.Orders].Blocker?.Rule);
+        Assert.Equal("worse-than-reviewed", repository.Clusters.Reports[Scene.Orders].Blocker?.Rule);
         Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
     }
 

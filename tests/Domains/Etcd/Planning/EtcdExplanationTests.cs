@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Reporting;
+using GitOpsOperator.Domains.Etcd.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -18,6 +19,16 @@ public sealed class EtcdExplanationTests
         Assert.Contains("Safety checks for step: restart orders-1 with 3.5.30", text, StringComparison.Ordinal);
         Assert.Matches("  ok   quorum-after: .*2 of 3 .*quorum requires 2", text);
         Assert.Contains("  step: restart orders-1 with 3.5.30\n  decided by rule update-in-flight", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("3.5.16", "restart orders-1 with the desired configuration (data is kept)")]
+    [InlineData("3.5.30", "restart orders-1 with 3.5.30")]
+    public void Restart_of_an_unresponsive_member_names_the_version_only_if_it_changes(string version, string expected)
+    {
+        var restart = new EtcdStep.UpdateMember(1, From: null, Scene.Desired(3, version: version).Spec.Version, NoReturn: false);
+
+        Assert.Equal(expected, restart.Describe(Scene.Running(3)).Sentence);
     }
 
     [Fact]

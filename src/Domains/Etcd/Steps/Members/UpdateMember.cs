@@ -37,7 +37,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"{Sentence(Names(before).Member(Index))}{Turn(before)}",
+                Sentence = $"{Sentence(Names(before).Member(Index), From ?? PodVersion(before))}{Turn(before)}",
                 ClientImpact = before.Voters.Count() switch
                 {
                     1 => "reads and writes fail until the cluster's only member has restarted",
@@ -186,12 +186,16 @@ public abstract partial record EtcdStep
             now.StorageVersion?.IsOfNewerMinorThan(To) == true
             || (wasSilent && EtcdVersion.TryParse(now.Version, out var runs) && runs.IsOfNewerMinorThan(To));
 
-        private string Sentence(string name) =>
+        /// <summary>Returns the version of the member's pod, which is known even if the member does not respond.</summary>
+        private EtcdVersion? PodVersion(EtcdLive before) =>
+            before.Members.FirstOrDefault(member => member.Index == Index)?.Pod?.Image is { } image ? EtcdImage.VersionOf(image) : null;
+
+        private string Sentence(string name, EtcdVersion? running) =>
             this switch
             {
                 { Pod: not null } => $"restart {name} to re-establish peer connections (data is kept)",
                 { IsRepair: true } => $"restart {name} with only the pending settings that may cure the outage (version and data are kept)",
-                { From: { } from } when from == To => $"restart {name} with the desired configuration (data is kept)",
+                _ when running == To => $"restart {name} with the desired configuration (data is kept)",
                 { NoReturn: true } => $"restart {name} with {To}, which permanently raises the cluster version to {To.MinorRelease}",
                 _ => $"restart {name} with {To}",
             };
