@@ -123,14 +123,15 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
     {
         var reviewed = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
         var obstacle = SkippedByChange.FindEdited(change.Fields, report.LeftOut).FirstOrDefault()?.Message;
-        if (report.IsAtRest)
+
+        // A hibernating cluster reports that it has converged, although the operator defers all changes until the cluster wakes up.
+        var isDeferred = report.IsAtRest && reviewed == ReviewVerdict.Suspended && !report.Members.Any(member => member.Healthy);
+        if (report.IsAtRest && !isDeferred)
         {
             // A cluster that is hibernating or in report mode is at rest even if its manifest was rejected.
             obstacle ??= report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;
         }
 
-        // A hibernating cluster reports that it has converged, although the operator defers all changes until the cluster wakes up.
-        var isDeferred = report.IsAtRest && reviewed == ReviewVerdict.Suspended && !report.Members.Any(member => member.Healthy);
         var isSuspended = report.Phase == ClusterPhase.Suspended || isDeferred;
         if (report.IsAtRest || isSuspended)
         {

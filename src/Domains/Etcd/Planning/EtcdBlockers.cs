@@ -9,7 +9,7 @@ internal static class EtcdBlockers
     /// <remarks>Set the field to <c>false</c>.</remarks>
     public static readonly BlockerRule Suspended = new("suspended");
 
-    /// <summary>The manifest has changed while the cluster is hibernating. This rule appears only in plans.</summary>
+    /// <summary>The manifest has changed while the cluster is hibernating, so the operator defers the change.</summary>
     /// <remarks>To apply the change, set <c>spec.hibernate</c> to <c>false</c>.</remarks>
     public static readonly BlockerRule Hibernating = new("hibernating");
 

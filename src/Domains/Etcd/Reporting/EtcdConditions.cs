@@ -34,8 +34,8 @@ internal static class EtcdConditions
         ];
 
     /// <summary>
-    /// Returns the reason why the operator rejects the latest manifest, or null if the manifest is not rejected. The reason is reported
-    /// even while the planner is handling a more urgent problem.
+    /// Returns the reason why the operator rejects the latest manifest or defers it during hibernation, or else null. A rejection is
+    /// reported even while the planner is handling a more urgent problem.
     /// </summary>
     private static Blocker? Refusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
     {
@@ -44,12 +44,18 @@ internal static class EtcdConditions
             return refused.By;
         }
 
-        return
-            context.Live.Record is { ClusterId: not null, Accepted: { } accepted }
-            && context.Desired.IsFromGit
-            && accepted != context.Desired.Source
-            ? VersionChangeRules.ChangeRefused(context)?.By
-            : null;
+        if (
+            context.Live.Record is not { ClusterId: not null, Accepted: { } accepted } record
+            || !context.Desired.IsFromGit
+            || accepted == context.Desired.Source
+        )
+        {
+            return null;
+        }
+
+        var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
+        return VersionChangeRules.ChangeRefused(context)?.By
+            ?? (isHibernating && accepted.Spec != context.Desired.Spec ? HibernationRules.ChangeDeferred : null);
     }
 
     /// <summary>

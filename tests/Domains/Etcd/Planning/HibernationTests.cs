@@ -31,6 +31,21 @@ public sealed class HibernationTests
         Assert.Equal(3, awake.Members.Count(MemberHealth.IsHealthyVoter));
     }
 
+    /// <summary><c>wait</c> and <c>sync</c> fail for a manifest that is not accepted, so waking up must not count as a deferral.</summary>
+    [Theory]
+    [InlineData(3, true, "Accepted"), InlineData(5, true, "hibernating"), InlineData(5, false, "Accepted")]
+    public void Change_is_reported_as_not_accepted_while_hibernation_defers_it(int size, bool hibernate, string reason)
+    {
+        var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
+        var spec = Sleeping.Spec with { Size = size, Hibernate = hibernate };
+        var desired = Sleeping with { Source = Sleeping.Source with { Commit = "0123abcd", Spec = spec } };
+
+        var report = EtcdReport.Create(desired, asleep, Scene.Next(desired, asleep), note: null);
+
+        var accepted = report.Conditions.Single(condition => condition.Type == "Accepted");
+        Assert.Equal((reason, reason == "Accepted"), (accepted.Reason, accepted.Status == true));
+    }
+
     /// <summary>Hibernation can wait days for a maintenance window.</summary>
     [Fact]
     public void Backups_continue_until_the_members_stop()

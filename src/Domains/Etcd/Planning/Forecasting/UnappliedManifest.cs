@@ -32,7 +32,7 @@ internal static class UnappliedManifest
         return forecast with
         {
             Verdict = PlanVerdict.Suspended,
-            Stop = new(EtcdBlockers.Hibernating, "changes are not applied while the cluster hibernates", "Set spec.hibernate to false"),
+            Stop = HibernationRules.ChangeDeferred,
         };
     }
 }

@@ -13,6 +13,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class HibernationRules
 {
+    public static Blocker ChangeDeferred =>
+        new(EtcdBlockers.Hibernating, "changes are not applied while the cluster hibernates", "Set spec.hibernate to false");
+
     public static Decision<EtcdStep>? Hibernate(EtcdPlanningContext context) =>
         (context.Desired.Spec.Hibernate, context.Record.Hibernates) switch
         {
