@@ -42,6 +42,20 @@ public sealed class VerdictAgreementTests
         }
     }
 
+    /// <summary><see cref="VerdictAgreement"/> checks the review's exit code, so nothing that the command adds may change it.</summary>
+    [Fact]
+    [Tier(Tier.Long)]
+    public void Plan_for_a_revision_exits_with_the_code_of_its_review()
+    {
+        foreach (var review in ReviewInputs.All(0).Concat(ReviewInputs.All(1)))
+        {
+            var result = new CommandResult();
+            result.Add(review);
+
+            Assert.Equal(review.ExitCode, ExitCodes.From(result.Verdict));
+        }
+    }
+
     /// <summary>For a suspended cluster, the steps can only be certificate renewals, which do not affect the exit code of a plan.</summary>
     [Fact]
     public void Plan_has_the_same_exit_code_with_and_without_a_revision()

@@ -56,15 +56,16 @@ public sealed class LeaderElectionConfiguration
             (shard ?? Shard.Whole).InstanceOf(Name.Length > 0 ? Name : $"gitops-operator-{operatorId}")
         );
 
-    /// <returns>The Lease settings, or null if leader election is disabled.</returns>
-    internal LeaseOptions? Terms(string operatorId, string kubeconfig, Shard? shard = null) =>
-        IsEnabled(kubeconfig) ? CreateTerms(operatorId, kubeconfig, shard) : null;
-
     internal bool IsEnabled(string kubeconfig) => Enabled ?? IsInPod(kubeconfig);
 
-    /// <summary>Returns the Lease settings with a new identity, even if leader election is disabled.</summary>
-    internal LeaseOptions CreateTerms(string operatorId, string kubeconfig, Shard? shard = null)
+    /// <returns>The Lease settings, or null if leader election is disabled.</returns>
+    internal LeaseOptions? Terms(string operatorId, string kubeconfig, Shard? shard = null)
     {
+        if (!IsEnabled(kubeconfig))
+        {
+            return null;
+        }
+
         var (@namespace, name) = SharedObject(operatorId, kubeconfig, shard);
         return new(
             @namespace,

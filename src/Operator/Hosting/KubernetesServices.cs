@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Connecting;
@@ -89,23 +88,6 @@ internal static class KubernetesServices
                 )
             );
     }
-
-    /// <summary>
-    /// Makes an operator without leader election visible through the Lease. A single shard does not publish its URL, because commands
-    /// would mistake the shard's clusters for all clusters.
-    /// </summary>
-    public static IServiceCollection AddHeartbeat(this IServiceCollection services, OperatorConfiguration configuration) =>
-        configuration.LeaderElection.IsEnabled(configuration.Kubeconfig)
-            ? services
-            : services.AddHostedService<LeaseHeartbeat>(provider =>
-                new(
-                    provider.GetRequiredService<ApiConnection>().Client,
-                    configuration.LeaderElection.CreateTerms(configuration.OperatorId, configuration.Kubeconfig),
-                    () => configuration.Shard.Shard.IsWhole ? provider.GetRequiredService<HttpEndpoint>().PageAddress : null,
-                    provider.GetRequiredService<TimeProvider>(),
-                    provider.GetRequiredService<ILogger<LeaseHeartbeat>>()
-                )
-            );
 
     /// <summary>
     /// Registers the leader election for the Lease that all shards share. The holder identity contains the shard count. After the count

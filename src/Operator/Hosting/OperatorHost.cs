@@ -38,7 +38,6 @@ internal static class OperatorHost
             .AddPodConnectionsFromOutside(configuration)
             .AddHttp(configuration)
             .AddWebhooks(configuration, time, clock)
-            .AddHeartbeat(configuration)
             .AddHostedService<OperatorService>()
             .AddQuartz(quartz => Schedule(quartz, configuration, time));
         var host = builder.Build();

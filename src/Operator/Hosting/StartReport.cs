@@ -76,7 +76,7 @@ internal sealed partial class StartReport(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "leaderElection.enabled is false, so this replica makes changes without waiting for the Lease. "
+        Message = "leaderElection.enabled is false, so this replica makes changes without holding a Lease. "
             + "Run a single replica with the Recreate strategy, or remove the option"
     )]
     private partial void LogUnelected();

@@ -241,19 +241,6 @@ public sealed class OperatorAnswersTests
         Assert.DoesNotMatch(@"(?m)\e|\p{Cf}|##\w*\[|^\s*::", output.ToString());
     }
 
-    [Theory]
-    [InlineData(PlanVerdict.ReportOnly, ExitCode.Success), InlineData(PlanVerdict.Waits, ExitCode.Blocked)]
-    public async Task Wait_succeeds_despite_drift_in_report_mode_unless_the_change_is_on_hold(PlanVerdict verdict, ExitCode code)
-    {
-        _sample.Add("platform", PageSample.Converged("team-000", 0).Stopped(new(ReconcileBlockers.ReportOnly, "drift", "Undo it")));
-        var plan = PlanView.Create(NothingToDo(First).Forecast with { Verdict = verdict }, new("", Commit));
-        await using var page = await ServedPage.StartWithAsync(new RecordingDomain { Plans = _ => plan }, _sample);
-
-        var exit = await CommandLine.RunAsync(["wait", $"{First}", "--timeout", "10", "--server", $"{page.Address}"], Modules.Create);
-
-        Assert.Equal(code, (ExitCode)exit);
-    }
-
     private static async Task<CommandResult> QueryAsync(OperatorShards running, CommandResult result)
     {
         await OperatorQueries.AddAsync(running, result, TestContext.Current.CancellationToken);

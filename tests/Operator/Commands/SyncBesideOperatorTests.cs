@@ -1,5 +1,8 @@
+using System.Net;
+using System.Net.Sockets;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
@@ -106,23 +109,6 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
         Assert.Equal((ExitCode.Success, 2), (code, _toys.NodesOf("other")));
     }
 
-    [Theory]
-    [InlineData("default"), InlineData("platform")]
-    public async Task Sync_refuses_only_while_an_operator_without_leader_election_is_running(string @namespace)
-    {
-        var host = (await InstallAsync(@namespace, isElected: false))[0];
-        ToyCommands.Commit(_world, nodes: 2, "a");
-
-        var (code, _, error) = await SyncAsync(_toys.Configure());
-
-        Assert.Equal((ExitCode.Error, 1), (code, _toys.NodesOf("a")));
-        Assert.Contains($"operator {@namespace}/default is running", error, StringComparison.Ordinal);
-
-        await _world.StopOperatorAsync(host);
-
-        Assert.Equal((ExitCode.Success, 2), ((await SyncAsync(_toys.Configure())).Code, _toys.NodesOf("a")));
-    }
-
     [Fact]
     public async Task Sync_does_not_mistake_the_Lease_of_an_earlier_local_run_for_a_second_operator()
     {
@@ -133,22 +119,6 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
         }
 
         Assert.Equal(ExitCode.Success, (await SyncAsync(_toys.Configure())).Code);
-    }
-
-    [Fact]
-    public async Task Operator_without_leader_election_works_without_taking_a_held_Lease()
-    {
-        var held = new V1Lease
-        {
-            Metadata = new() { Name = Name },
-            Spec = new() { HolderIdentity = "operator-0_0123abcd", LeaseDurationSeconds = 3600 },
-        };
-        await _client.CoordinationV1.CreateNamespacedLeaseAsync(held, Installed, cancellationToken: Token);
-
-        await _world.StopOperatorAsync((await InstallAsync(isElected: false))[0]);
-
-        var lease = await _client.CoordinationV1.ReadNamespacedLeaseAsync(Name, Installed, cancellationToken: Token);
-        Assert.Equal((1, held.Spec.HolderIdentity), (_toys.NodesOf("a"), lease.Spec.HolderIdentity));
     }
 
     [Fact]
@@ -200,6 +170,34 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
         Assert.Equal(expected == ExitCode.Error, error.Contains("holds its Lease", StringComparison.Ordinal));
     }
 
+    /// <summary>The listener never responds, so the query times out after the renewal that the command read has expired.</summary>
+    [Fact]
+    public async Task Sync_refuses_if_the_query_takes_longer_than_the_Lease_lasts()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var lease = new V1Lease
+        {
+            Metadata = new()
+            {
+                Name = Name,
+                Annotations = new Dictionary<string, string> { [LeaseCalls.PageAnnotation] = $"http://{silent.LocalEndpoint}/" },
+            },
+            Spec = new()
+            {
+                HolderIdentity = "operator-0_0123abcd",
+                LeaseDurationSeconds = 15,
+                RenewTime = TimeProvider.System.GetUtcNow().UtcDateTime,
+            },
+        };
+        await _client.CoordinationV1.CreateNamespacedLeaseAsync(lease, Installed, cancellationToken: Token);
+
+        var (code, _, error) = await SyncAsync(_toys.Configure());
+
+        Assert.Equal((ExitCode.Error, 0, true), (code, _toys.NodesOf("a"), silent.Pending()));
+        Assert.Contains("holds its Lease", error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Sync_does_not_mistake_its_own_Lease_for_a_second_operator()
     {
@@ -232,7 +230,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
         _toys.RunAsync("sync", "--config", configuration, "--timeout", "30");
 
     /// <summary>Starts an operator that reads the repository only once, so that any later change must come from <c>sync</c>.</summary>
-    private async Task<List<IHost>> InstallAsync(string @namespace = Installed, int shards = 1, bool isElected = true)
+    private async Task<List<IHost>> InstallAsync(string @namespace = Installed, int shards = 1)
     {
         var hosts = new List<IHost>();
         for (var index = 0; index < shards; index++)
@@ -242,11 +240,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
                     $"operator-{index}",
                     leaseNamespace: @namespace,
                     configure: started =>
-                    {
-                        started.Shard = new() { Index = index, Of = shards };
-                        started.Repositories[0].Interval = TimeSpan.FromHours(1);
-                        started.LeaderElection.Enabled = isElected;
-                    },
+                        (started.Shard, started.Repositories[0].Interval) = (new() { Index = index, Of = shards }, TimeSpan.FromHours(1)),
                     modules: _toys.CreateModules
                 )
             );

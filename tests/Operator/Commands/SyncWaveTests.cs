@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Sandbox.Git;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
@@ -41,20 +42,46 @@ public sealed class SyncWaveTests
     }
 
     [Fact]
-    public async Task Sync_continues_after_a_failed_poll_between_two_waves()
+    public async Task Sync_completes_the_waves_while_the_Git_server_is_unreachable()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var toys = new ToyCommands(world);
+        Task<(ExitCode Code, string Output, string Error)> running;
+        await using (var server = await GitHttpServer.StartAsync(new() { Root = world.Folder }, TestContext.Current.CancellationToken))
+        {
+            var sync = await CreateClustersAsync(world, toys, nodes: 1, soak: "2s", $"{server.Address}platform.git");
+            ToyCommands.Commit(world, nodes: 2, "a", "b", "c");
+            running = toys.RunAsync(sync);
+            await OperatorWorld.UntilAsync(() => Task.FromResult(toys.NodesOf("a") == 2), "the canary has changed");
+        }
+
+        Assert.Equal((ExitCode.Error, 2), ((await running).Code, toys.NodesOf("c")));
+    }
+
+    /// <summary>The test either withdraws the commit with a force push, or pushes an unusable commit that contains no YAML file.</summary>
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public async Task Sync_stops_before_its_timeout_after_a_permanent_repository_error(bool isForcePush)
     {
         await using var world = await OperatorWorld.StartAsync();
         var toys = new ToyCommands(world);
         var sync = await CreateClustersAsync(world, toys, nodes: 1, soak: "2s");
+        var previous = world.Head;
         ToyCommands.Commit(world, nodes: 2, "a", "b", "c");
 
-        var running = toys.RunAsync(sync);
+        var running = toys.RunAsync(sync).WaitAsync(TimeSpan.FromSeconds(45), TestContext.Current.CancellationToken);
         await OperatorWorld.UntilAsync(() => Task.FromResult(toys.NodesOf("a") == 2), "the canary has changed");
-        Directory.Move(world.RepositoryUrl, $"{world.RepositoryUrl}.away");
-        await OperatorWorld.UntilAsync(() => Task.FromResult(running.IsCompleted || toys.NodesOf("b") == 2), "the next wave has changed");
-        Directory.Move($"{world.RepositoryUrl}.away", world.RepositoryUrl);
+        if (isForcePush)
+        {
+            using var remote = new LibGit2Sharp.Repository(world.RepositoryUrl);
+            remote.Refs.Add("refs/heads/main", new LibGit2Sharp.ObjectId(previous), allowOverwrite: true);
+        }
+        else
+        {
+            world.Commit("toys.yaml", _ => "");
+        }
 
-        Assert.Equal((ExitCode.Success, 2), ((await running).Code, toys.NodesOf("c")));
+        Assert.Equal((ExitCode.Error, 1), ((await running).Code, toys.NodesOf("c")));
     }
 
     /// <summary>Only the running operator has the cluster reports from which the rollout derives failures and skipped resources.</summary>
@@ -79,10 +106,16 @@ public sealed class SyncWaveTests
     }
 
     /// <returns>The arguments of the <c>sync</c> command that created the clusters.</returns>
-    private static async Task<string[]> CreateClustersAsync(OperatorWorld world, ToyCommands toys, int nodes, string soak)
+    private static async Task<string[]> CreateClustersAsync(
+        OperatorWorld world,
+        ToyCommands toys,
+        int nodes,
+        string soak,
+        string? url = null
+    )
     {
         var waves = $", waves: [{{name: canary, clusters: [toy/a], soak: {soak}}}, {{name: second, clusters: [toy/b]}}]";
-        string[] sync = ["sync", "--config", toys.Configure(waves), "--timeout", "60"];
+        string[] sync = ["sync", "--config", toys.Configure(waves, url: url), "--timeout", "60"];
         ToyCommands.Commit(world, nodes, "a", "b", "c");
         Assert.Equal(ExitCode.Success, (await toys.RunAsync(sync)).Code);
         return sync;

@@ -111,19 +111,14 @@ public sealed class WaitProgressTests
         Assert.Equal((true, ExitCode.Blocked, "Correct it"), (progress.IsFinal, ExitCodes.From(progress.Verdict), progress.Remediation));
     }
 
-    /// <summary>The operator never corrects drift in report mode, and a hibernating cluster converges with a rejected manifest.</summary>
+    /// <summary>
+    /// The <c>report-only</c> blocker can hide missing members or another blocker, even if all listed members are healthy. A hibernating
+    /// cluster converges with a manifest that is rejected or deferred.
+    /// </summary>
     [Theory]
-    [InlineData("report-only", true, true, true, ExitCode.Success)]
-    [InlineData("report-only", false, true, true, ExitCode.Blocked)]
-    [InlineData("report-only", true, false, false, ExitCode.Blocked)]
-    [InlineData(null, false, true, true, ExitCode.Blocked)]
-    public void Cluster_at_rest_is_done_only_if_its_manifest_was_accepted(
-        string? rule,
-        bool isAccepted,
-        bool isHealthy,
-        bool isFinal,
-        ExitCode code
-    )
+    [InlineData("report-only", true, 1, false), InlineData("report-only", true, 0, false)]
+    [InlineData("report-only", false, 1, true), InlineData(null, false, 0, true)]
+    public void Cluster_at_rest_is_blocked_by_drift_or_an_unaccepted_manifest(string? rule, bool isAccepted, int members, bool isFinal)
     {
         var progress = Judge(
             new()
@@ -131,11 +126,11 @@ public sealed class WaitProgressTests
                 Phase = rule is null ? "Converged" : "Blocked",
                 Blocked = rule is null ? null : new() { Rule = rule },
                 Conditions = [new() { Type = "Accepted", Status = $"{isAccepted}" }],
-                Members = [new() { Name = "orders-0", Healthy = isHealthy }],
+                Members = members == 0 ? [] : [new() { Name = "orders-0", Healthy = true }],
             }
         );
 
-        Assert.Equal((isFinal, code), (progress.IsFinal, ExitCodes.From(progress.Verdict)));
+        Assert.Equal((isFinal, ExitCode.Blocked), (progress.IsFinal, ExitCodes.From(progress.Verdict)));
     }
 
     /// <summary>Each repository entry is polled separately, even if several entries refer to folders of the same repository.</summary>

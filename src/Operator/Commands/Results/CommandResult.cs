@@ -42,7 +42,7 @@ internal sealed class CommandResult
 
     public Verdict Verdict =>
         Verdicts.Combine([
-            Review?.Verdict.ToCommandVerdict() ?? Verdict.Done,
+            Review is null ? Verdict.Done : Verdicts.Of(Review),
             .. Clusters.Select(cluster => cluster.Verdict),
             .. Findings.Select(Verdicts.Of),
             .. Problems.Select(problem => problem.Verdict),

@@ -3,6 +3,7 @@ using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -18,6 +19,9 @@ internal static class Verdicts
 
     public static Verdict Of(Finding finding) => finding.Severity == FindingSeverity.Error ? Verdict.Blocked : Verdict.Done;
 
+    /// <summary>Returns the verdict that produces the review's exit code. Each exit code belongs to exactly one verdict.</summary>
+    public static Verdict Of(Review review) => Enum.GetValues<Verdict>().Single(verdict => ExitCodes.From(verdict) == review.ExitCode);
+
     /// <param name="needsCommit">True if an approval is missing or the cluster skips a selected resource.</param>
     public static Verdict Of(PlanVerdict plan, bool needsCommit) =>
         plan switch
@@ -32,8 +36,8 @@ internal static class Verdicts
         };
 
     /// <summary>
-    /// Returns the verdict of a command that has stopped waiting for a cluster. Drift that remains in <c>report</c> mode is not a failure,
-    /// but a member that the operator does not replace in that mode is. Any other blocker means that the cluster might not match Git.
+    /// Returns the verdict of a command that has stopped waiting for a cluster. If the operator is not allowed to change the cluster, the
+    /// cluster might not match Git and therefore counts as blocked.
     /// </summary>
     public static Verdict AfterWaiting(ClusterReport report) =>
         report switch
@@ -41,14 +45,10 @@ internal static class Verdicts
             _ when FindRejection(report) is not null => Verdict.Blocked,
             { Phase: ClusterPhase.Progressing } => Verdict.Waiting,
             { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: true } => Verdict.Done,
-            { IsAtRest: true, LeftOut.IsEmpty: true } when report.Members.All(member => member.Healthy) => Verdict.Done,
             _ => Verdict.Blocked,
         };
 
-    /// <summary>Checks the plan of a cluster that keeps its drift. The <c>report-only</c> blocker hides a change that is on hold.</summary>
-    public static bool IsOnlyDrift(PlanVerdict? plan) => plan is PlanVerdict.ReportOnly or PlanVerdict.NothingToDo;
-
-    /// <summary>Returns the reason why the newest manifest was rejected. The cluster may be applying or running an older one.</summary>
+    /// <summary>Returns the reason why the newest manifest was rejected or deferred. The cluster may still use an older one.</summary>
     public static string? FindRejection(ClusterReport report) =>
         report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
@@ -28,8 +27,6 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
             If the cluster is blocked, the command keeps waiting, because most blockers are temporary. The command exits
             immediately if a new commit is required. A commit is required if a manifest or rule has an error, an
             approval is missing, or the cluster is suspended.
-
-            In report mode, drift that the operator does not correct counts as success if all members are healthy.
             """,
             OperatorCommand.Exit(ExitCode.Success, "the cluster has converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "the cluster was still progressing at the timeout"),
@@ -101,16 +98,8 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
         }
 
         var left = timeout - TimeProvider.System.GetElapsedTime(began);
-        var (_, status) = await running.WaitAsync(IsFinal, left, cancellationToken, revision);
-        var progress = _lastAnswer!.Value.Progress;
-        if (progress.Verdict != Verdict.Done || status.Reports.First(report => report.Cluster == cluster).Blocker is null)
-        {
-            return progress;
-        }
-
-        var plan = await running.QueryAsync(cluster, CommandRoutes.Plan, isVerbose: false, cancellationToken);
-        const string Fix = "The newest manifest might not be applied. To see the reason, run gitops-operator plan";
-        return Verdicts.IsOnlyDrift(plan?.ExactVerdict) ? progress : progress with { Verdict = Verdict.Blocked, Remediation = Fix };
+        await running.WaitAsync(IsFinal, left, cancellationToken, revision);
+        return _lastAnswer!.Value.Progress;
     }
 
     /// <summary>

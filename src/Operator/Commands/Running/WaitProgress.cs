@@ -94,7 +94,7 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     {
         var doing = report.Doing;
         var text = $"{report.Cluster}: {report.Phase}: {(doing.Length > 0 ? doing : report.Summary)}";
-        if (report is { IsAtRest: true, LeftOut.IsEmpty: false })
+        if (report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: false })
         {
             var without = $"{report.Cluster}: {ClusterReport.DescribeLeftOut(report.LeftOut.Length)}, {report.Summary}";
             return new(true, Verdict.Blocked, without, "Correct the manifests in Git")

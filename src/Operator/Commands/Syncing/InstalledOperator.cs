@@ -33,6 +33,9 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
     private V1Lease? _lease;
 
+    /// <summary>True if the Lease was held when the command read it. A slow query can outlast the renewal that was read.</summary>
+    private bool _isHeld;
+
     /// <summary>The status of the installed operator, or null if it does not respond.</summary>
     private OperatorStatusDto? _status;
 
@@ -52,6 +55,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         try
         {
             _lease = await FindLeaseAsync(cancellationToken);
+            _isHeld = IsHeld(_lease);
             var names = Shard.HoldingLease(_lease?.Spec?.HolderIdentity).Select(shard => shard.InstanceOf(_own.Name)).Prepend(_own.Name);
             foreach (var (@namespace, name) in names.Select(name => (Namespace, name)).Append(_own).Distinct())
             {
@@ -96,7 +100,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         );
         _status = OperatorConnection.Token is null ? await running.ReadAsync(cancellationToken).NullIfUnansweredAsync() : null;
         var waitsForLease = UsesElection && Namespace == _own.Namespace;
-        if (_status is null && IsHeld(_lease) && !waitsForLease)
+        if (_status is null && _isHeld && !waitsForLease)
         {
             var fix = OperatorConnection.Token is null
                 ? $"Check that the operator sets http.listen, and grant get and create on pods/portforward in namespace {Namespace}"
@@ -174,7 +178,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         var others = all?.Items.Where(lease => !UsesElection || lease.Namespace() != _own.Namespace).ToList();
         if (others is { Count: > 1 })
         {
-            // An operator that once ran outside a pod leaves a Lease in the command's default namespace.
+            // An earlier run with leader election leaves a released Lease in the command's own namespace.
             others.RemoveAll(lease => lease.Namespace() == _own.Namespace && !IsHeld(lease));
         }
 

@@ -21,7 +21,7 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
 
             The command obeys the emergency stop of an installed operator with the same ID. It refuses to run while
             that operator is running and manages one of the same repositories or clusters. The command finds the
-            operator through its Lease, so both must use the same leaderElection.name.
+            operator through its Lease, so it cannot detect an operator that runs without leader election.
             """,
             OperatorCommand.Exit(ExitCode.Success, "all clusters have converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing or waiting for its wave"),

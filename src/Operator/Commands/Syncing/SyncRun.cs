@@ -8,9 +8,9 @@ using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -97,7 +97,7 @@ internal sealed class SyncRun(IServiceProvider services, ClusterSupervisor clust
     {
         // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
         var isBusy = !IsIdle;
-        foreach (var repository in _repositories.Where(one => one.Report.Rollout is not null))
+        foreach (var repository in _repositories.Where(one => one.Report.Rollout is not null && MayContinue(one.Report.Error)))
         {
             var rollout = services.GetRequiredKeyedService<RepositoryRollout>(repository.Name);
             if (rollout.IsNews || rollout.Due <= Now)
@@ -113,15 +113,16 @@ internal sealed class SyncRun(IServiceProvider services, ClusterSupervisor clust
         return isBusy;
     }
 
+    /// <summary>A rollout continues while the Git server is unavailable. Polling again does not clear other errors.</summary>
+    private static bool MayContinue(string? error) =>
+        error?.Split(':')[0] is null or nameof(SyncErrorKind.Unreachable) or nameof(SyncErrorKind.TimedOut) or nameof(SyncErrorKind.Busy);
+
     /// <summary>Suspended and orphaned clusters count as done, because the user excluded them from reconciliation in Git.</summary>
-    private Verdict VerdictOf(ClusterReport report) =>
+    private static Verdict VerdictOf(ClusterReport report) =>
         report switch
         {
             { Phase: ClusterPhase.Suspended or ClusterPhase.Orphaned } => Verdict.Done,
             _ when report.Blocker?.Kind == AdmissionBlockers.WaveNotBegun => Verdict.Waiting,
-            { IsAtRest: true, Blocker: not null } when !Verdicts.IsOnlyDrift(FindPlan(report.Cluster)?.Verdict) => Verdict.Blocked,
             _ => Verdicts.AfterWaiting(report),
         };
-
-    private PlanView? FindPlan(ClusterKey key) => services.GetServices<IClusterDomain>().First(one => one.Domain == key.Domain).Plan(key);
 }
