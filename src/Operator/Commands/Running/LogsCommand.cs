@@ -103,7 +103,7 @@ internal static class LogsCommand
         };
 
     private static async Task<IReadOnlyList<V1Pod>> PodsOfAsync(
-        IKubernetes client,
+        Kubernetes client,
         IReadOnlyList<(ClusterKey Cluster, string? Member)> readings,
         CancellationToken cancellationToken
     )
