@@ -266,6 +266,35 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
+    public async Task Superseded_manifest_runs_only_its_upkeep_and_reports_the_hold()
+    {
+        var live = 0;
+        var hold = new Blocker(new("not-yet"), "its wave has not begun", "Wait") { Approval = "d1", SupersedesManifest = true };
+        _admission.HoldsDisruptiveAlone = true;
+        _meanwhile = now => now == 0 ? new Act(new("back up") { IsDisruptive = false }) : null;
+        ClusterReport? last = null;
+        _reported = report => last = report;
+        await using var loop = Start(
+            (_, _) => Task.FromResult(live),
+            (_, now) => now == 2 ? new Converged() : new Act(new("restart")),
+            _ =>
+            {
+                live++;
+                return Done;
+            }
+        );
+
+        loop.Desire("2", hold);
+
+        await Eventually.TrueAsync(() => last?.Blocker is not null, "the hold is reported", Token);
+        Assert.Equal((1, "not-yet", hold.Reason, "d1"), (live, last!.Blocker!.Rule, last.Blocker.Reason, last.Blocker.Approval));
+        Assert.Empty(last.Remaining);
+        Assert.Equal(PlanVerdict.Waits, loop.Plan()!.Verdict);
+        loop.Desire("2", hold with { SupersedesManifest = false });
+        await Eventually.TrueAsync(() => live == 2, "the restart has run", Token);
+    }
+
+    [Fact]
     public async Task Throttled_cluster_keeps_polling_and_releases_its_slot_only_when_converged()
     {
         var live = 0;
@@ -721,7 +750,7 @@ public sealed class ClusterLoopTests
         public Denied? Admit(StepRequest step)
         {
             _asked.Enqueue(step);
-            return step.Disruptive || !HoldsDisruptiveAlone ? Held : null;
+            return step.Disruptive || !HoldsDisruptiveAlone ? step.Superseded ?? Held : null;
         }
 
         public void Renew(ClusterKey cluster) => Interlocked.Increment(ref _renewals);

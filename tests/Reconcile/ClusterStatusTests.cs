@@ -42,6 +42,14 @@ public sealed class ClusterStatusTests
         Assert.Equal((wave, false), (drifted.NotNewest(wave).Blocker, drifted.NotNewest(wave).IsAtRest));
     }
 
+    [Fact]
+    public void Progressing_cluster_reports_a_postponed_commit_as_a_condition()
+    {
+        var report = Report(ClusterPhase.Progressing, isHealthy: true).NotNewest(new(new("wave-not-begun"), "not done", "Wait"));
+
+        Assert.Contains(report.Conditions, condition => condition is { Type: "UpToDate", Status: false, Reason: "WaveNotBegun" });
+    }
+
     private static ClusterReport Report(ClusterPhase phase, bool isHealthy) =>
         new()
         {

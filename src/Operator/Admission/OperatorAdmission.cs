@@ -7,6 +7,7 @@ namespace GitOpsOperator.Operator.Admission;
 /// <summary>
 /// Decides whether the operator may run a step on a cluster. The checks run in this order: the stop annotation, the maintenance windows and
 /// the concurrency limit. A repair does not wait for a maintenance window, and neither does a change that has already started.
+/// A superseded manifest has the same effect as a closed window.
 /// </summary>
 /// <param name="stopped">Returns the reason why a user stopped the operator, or null if the operator is not stopped.</param>
 /// <param name="windowsOf">Returns the maintenance windows of the cluster's repository, or null if no repository owns the cluster.</param>
@@ -33,7 +34,7 @@ internal sealed class OperatorAdmission(
         }
 
         var waitsForWindow = !step.Urgent && !(step.HasBegun ?? limiter.IsChanging(step.Cluster));
-        if (waitsForWindow && windowsOf(step.Cluster)?.State(step.Cluster) is { } closed)
+        if (waitsForWindow && (step.Superseded ?? windowsOf(step.Cluster)?.State(step.Cluster)) is { } closed)
         {
             return closed;
         }

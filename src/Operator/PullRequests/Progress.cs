@@ -64,21 +64,21 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             return new(change.Cluster, ProgressStage.NotYetSeen);
         }
 
+        var isCurrent = newest is null || report.Revision == commits.GetValueOrDefault(newest.Files);
         if (AdmissionBlockers.IsOne(report.Blocker?.Rule))
         {
             // The change is only postponed, for example by a maintenance window. The review predicted this delay, so do not set
-            // WorseThanReviewed.
+            // WorseThanReviewed. The steps of an older commit do not apply this pull request.
             return new(
                 change.Cluster,
                 StageOfPostponed(report.Blocker!),
                 report.Summary,
-                Remaining: report.Remaining,
+                Remaining: isCurrent ? report.Remaining : [],
                 Blocker: report.Blocker
             );
         }
 
         // A failed pass prevents any progress, even if the cluster still uses an older commit because it waits for its wave.
-        var isCurrent = newest is null || report.Revision == commits.GetValueOrDefault(newest.Files);
         return isCurrent || report.Blocker?.Kind == ReconcileBlockers.PassFailed
             ? Evaluate(change with { Fields = inEffect }, report)
             : new(change.Cluster, ProgressStage.NotYetSeen);

@@ -13,8 +13,8 @@ internal enum RecordWrite
 {
     Stored,
 
-    /// <summary>A user has stopped the operator, or this replica is not active.</summary>
-    Stopped,
+    /// <summary>This replica is not active.</summary>
+    Inactive,
 
     /// <summary>The API server rejected the request because of a missing permission, a ResourceQuota or a missing namespace.</summary>
     Denied,
@@ -23,7 +23,7 @@ internal enum RecordWrite
 /// <summary>Persists repository state across pod restarts, as key-value pairs in one ConfigMap.</summary>
 /// <param name="namespace">The operator's namespace.</param>
 /// <param name="name">The name of the ConfigMap.</param>
-/// <param name="isStopped">Returns whether a user has stopped the operator. A stopped operator does not write records.</param>
+/// <param name="isStopped">Returns whether a user has stopped the operator. A stopped operator writes no optional records.</param>
 internal sealed partial class RepositoryRecords(
     IKubernetes client,
     ILeadership leadership,
@@ -51,34 +51,42 @@ internal sealed partial class RepositoryRecords(
 
     /// <returns>The value, or null if it is missing or unreadable.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<string?> ReadAsync(string key, CancellationToken cancellationToken)
+    public async Task<string?> ReadAsync(string key, CancellationToken cancellationToken) =>
+        (await TryReadAsync(key, cancellationToken)).Text;
+
+    /// <summary>Reads a record, and tells a denied read from a missing record. The caller must not replace an unread record.</summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
+    public async Task<(string? Text, bool IsDenied)> TryReadAsync(string key, CancellationToken cancellationToken)
     {
         V1ConfigMap? found = null;
-        await CallAsync(async () =>
+        var status = await CallAsync(async () =>
             found = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
         );
-        return found?.Data is { } data && data.TryGetValue(key, out var text) ? CompactText.Read(text) : null;
+        var text = found?.Data is { } data && data.TryGetValue(key, out var stored) ? CompactText.Read(stored) : null;
+        return (text, status == HttpStatusCode.Forbidden);
     }
 
-    /// <summary>Writes a record that the operator can work without. If the operator lacks permission, the write is skipped.</summary>
+    /// <summary>Writes a record that the operator can work without. If access was recently denied, the write is skipped.</summary>
     /// <returns>False if the operator is stopped or this replica is not active.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken) =>
-        await StoreAsync(key, text, cancellationToken) != RecordWrite.Stopped;
+        !isStopped() && leadership.IsLeader && (IsRefused || await StoreAsync(key, text, cancellationToken) != RecordWrite.Inactive);
 
-    /// <summary>Writes a record. A write that follows a denied read is denied too, so that it cannot replace an unread record.</summary>
+    /// <summary>
+    /// Writes a record that a rollout depends on. The write is attempted even after a denial and during the emergency stop, so that a
+    /// cluster has received a revert by the time the operator resumes.
+    /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<RecordWrite> StoreAsync(string key, string text, CancellationToken cancellationToken)
     {
-        if (isStopped() || !leadership.IsLeader)
+        if (!leadership.IsLeader)
         {
-            return RecordWrite.Stopped;
+            return RecordWrite.Inactive;
         }
 
-        var isWritten = _written.TryGetValue(key, out var written) && written.Text == text && time.GetElapsedTime(written.At) < Freshness;
-        if (IsRefused || isWritten)
+        if (_written.TryGetValue(key, out var written) && written.Text == text && time.GetElapsedTime(written.At) < Freshness)
         {
-            return isWritten ? RecordWrite.Stored : RecordWrite.Denied;
+            return RecordWrite.Stored;
         }
 
         var map = new V1ConfigMap
@@ -88,7 +96,10 @@ internal sealed partial class RepositoryRecords(
             Metadata = new() { Name = name, NamespaceProperty = @namespace },
             Data = new Dictionary<string, string> { [key] = CompactText.Write(text) },
         };
-        if (await CallAsync(() => PatchAsync(map, cancellationToken)) || await CallAsync(() => CreateAsync(map, cancellationToken)))
+        if (
+            await CallAsync(() => PatchAsync(map, cancellationToken)) == HttpStatusCode.OK
+            || await CallAsync(() => CreateAsync(map, cancellationToken)) == HttpStatusCode.OK
+        )
         {
             _written[key] = (text, time.GetTimestamp());
             return RecordWrite.Stored;
@@ -119,17 +130,17 @@ internal sealed partial class RepositoryRecords(
         }
     }
 
-    /// <returns>False if the ConfigMap does not exist or access is denied.</returns>
-    private async Task<bool> CallAsync(Func<Task> call)
+    /// <returns><c>OK</c>, <c>NotFound</c> or <c>Forbidden</c>.</returns>
+    private async Task<HttpStatusCode> CallAsync(Func<Task> call)
     {
         try
         {
             await call();
-            return true;
+            return HttpStatusCode.OK;
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return false;
+            return HttpStatusCode.NotFound;
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
@@ -139,7 +150,7 @@ internal sealed partial class RepositoryRecords(
             }
 
             _refusedAt = time.GetTimestamp();
-            return false;
+            return HttpStatusCode.Forbidden;
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {

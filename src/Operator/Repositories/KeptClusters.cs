@@ -23,6 +23,7 @@ internal static class KeptClusters
             return new(AdmissionBlockers.TooManyChanged, error.Message, "Add the approval annotation in Git, or revert the changes")
             {
                 RefusesDocument = true,
+                SupersedesManifest = true,
             };
         }
 

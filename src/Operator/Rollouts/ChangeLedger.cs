@@ -89,7 +89,7 @@ internal static class ChangeLedger
             .Where(part => !part.Value.IsUnreadable)
             .SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
         var added = new RolloutChange(ContentDigest.Compute(content.Prepend(previous)), parts.ToImmutable());
-        return [.. open, InheritedTests.AddTo(added, open, members)];
+        return [.. open, added, .. InheritedTests.List(added, open, members)];
     }
 
     private static ImmutableArray<FieldEdit> ListUnrecorded(ImmutableArray<RolloutChange> changes, RolloutMember member) =>

@@ -1,14 +1,16 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>
 /// A list or a selected resource is one field, so editing one item replaces the recorded edits of all other items. If a waiting cluster has
-/// not received those edits, the new change inherits their open tests.
+/// not received those edits, its new value inherits their open tests.
 /// </summary>
 internal static class InheritedTests
 {
-    public static RolloutChange AddTo(
+    /// <summary>Returns copies of the earlier changes that contain only the inherited tests and the edits that wait for them.</summary>
+    public static IEnumerable<RolloutChange> List(
         RolloutChange added,
         IEnumerable<RolloutChange> earlier,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members
@@ -23,49 +25,56 @@ internal static class InheritedTests
             let dropped = string.Join(',', edits.Where(edit => !member.MayWant(edit) && !member.BuildsOn(edit)).Select(edit => edit.Field))
             from edit in edits.Where(member.BuildsOn)
             group member.Key by (Change: change, member.Key.Domain, member.WaveIndex, edit.Field, Dropped: dropped);
-        var parts = added.Parts.ToBuilder();
         foreach (var waiting in groups)
         {
             var (change, domain, ownWave, name, dropped) = waiting.Key;
-            var inherited = change
-                .Parts.Where(part => part.Value.Wave <= ownWave)
-                .GroupBy(part => part.Value.Wave)
-                .Select(wave => (Index: wave.Key, Tests: WaveEvidence.SelectTests(wave, domain, name, [.. dropped.Split(',')])))
-                .Where(wave => IsOpen(wave.Tests, wave.Index < ownWave) && !IsReplaced(wave.Tests, wave.Index))
-                .SelectMany(wave => wave.Tests)
-                .ToList();
-            foreach (var (cluster, test) in inherited)
-            {
-                parts[cluster] = parts.TryGetValue(cluster, out var own)
-                    ? own with
-                    {
-                        Edits = [.. own.Edits.UnionBy(test.Edits, edit => (edit.Field, edit.Value))],
-                    }
-                    : test;
-            }
+            var open = (
+                from wave in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave)
+                let tests = WaveEvidence.SelectTests(wave, domain, name, [.. dropped.Split(',')])
+                where IsOpen(tests, wave.Key < ownWave)
+                let edits = ListNewEdits(tests, wave.Key)
+                where !edits.Exists(edit => edit.Member is { IsBehind: true, IsRollback: false })
+                select (Index: wave.Key, Tests: tests, Values: edits.Select(edit => (edit.Edit.Field, edit.Edit.Value)).ToHashSet())
+            ).ToList();
 
-            // Reverting only the newest commit would bring back the earlier edit, so messages name both commits.
-            foreach (var cluster in waiting.Where(_ => inherited.Count > 0))
+            // A wave tests a new value instead of the earlier edit. A wave that returns to an old value can test only that exact value.
+            var heirs =
+                from cluster in waiting
+                let part = CreateHeir(added.Parts[cluster], change.Parts[cluster], name)
+                let waves = open.FindAll(wave => !part.Edits.All(edit => wave.Values.Contains((edit.Field, edit.Value))))
+                where waves.Count > 0
+                group (Cluster: cluster, Part: part, Waves: waves) by string.Join(',', waves.Select(wave => wave.Index));
+            foreach (var same in heirs)
             {
-                parts[cluster] = parts[cluster] with { Commits = [.. parts[cluster].Commits.Union(change.Parts[cluster].Commits)] };
+                var tests = same.First().Waves.SelectMany(wave => wave.Tests);
+                var parts = same.Select(heir => (heir.Cluster, heir.Part)).UnionBy(tests, part => part.Cluster);
+                yield return change with
+                {
+                    Parts = parts.ToImmutableSortedDictionary(part => part.Cluster, part => part.Part),
+                };
             }
         }
 
-        return added with
-        {
-            Parts = parts.ToImmutable(),
-        };
-
-        // A wave that receives a new value for the tested field tests that value instead. A rollback tests nothing.
-        bool IsReplaced(List<(ClusterKey Cluster, ChangePart Part)> tests, int wave)
+        List<(RolloutMember Member, FieldEdit Edit)> ListNewEdits(List<(ClusterKey Cluster, ChangePart Part)> tests, int wave)
         {
             var fields = tests.SelectMany(test => test.Part.Edits.Select(edit => (test.Cluster.Domain, edit.Field))).ToHashSet();
-            return added.Parts.Any(part =>
-                part.Value.Wave == wave
-                && !members[part.Key].IsRollback
-                && part.Value.Edits.Any(edit => fields.Contains((part.Key.Domain, edit.Field)))
-            );
+            return
+            [
+                .. from part in added.Parts
+                where part.Value.Wave == wave
+                from edit in part.Value.Edits
+                where fields.Contains((part.Key.Domain, edit.Field))
+                select (members[part.Key], edit),
+            ];
         }
+    }
+
+    /// <summary>Undoing only the newest edit would bring back the earlier edit, so the part stands for both edits.</summary>
+    private static ChangePart CreateHeir(ChangePart newest, ChangePart earlier, string name)
+    {
+        var replaces = earlier.Edits.First(edit => edit.Field == name).Replaces;
+        var edits = newest.Edits.Where(edit => edit.Field == name).Select(edit => edit with { Replaces = replaces }).ToImmutableArray();
+        return new(newest.Wave, [.. newest.Commits.Union(earlier.Commits)], edits.IsEmpty ? newest.Edits : edits);
     }
 
     /// <summary>Returns whether a wave's tests can still hold a cluster. In the cluster's own wave, only a failure can.</summary>

@@ -63,6 +63,13 @@ internal sealed class ManifestDigest
     /// <summary>Returns whether a field is a list or a selected resource, and has another value than in another manifest.</summary>
     public bool HasDifferentList(string name, ManifestDigest? other) => Lists.Contains(name) && other?.Has(new(name, Values[name])) != true;
 
+    /// <summary>Returns the value of a field if <see cref="HasDifferentList"/> is true for it. Otherwise, returns null.</summary>
+    public string? FindDifferentList(string name, ManifestDigest? other) => HasDifferentList(name, other) ? Values[name] : null;
+
+    public bool Undoes(FieldEdit edit) => edit.Replaces is { } value && Has(new(edit.Field, value));
+
+    public bool HasApprovalMissingFrom(ManifestDigest other) => _document.Approvals.Except(other._document.Approvals).Any();
+
     public bool HasSameAuthorizations(ManifestDigest other) =>
         Tombstone == other.Tombstone && _document.Approvals.SequenceEqual(other._document.Approvals);
 

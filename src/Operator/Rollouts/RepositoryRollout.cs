@@ -25,8 +25,11 @@ internal sealed class RepositoryRollout(
     private readonly string _key = $"{repository}.rollout";
     private readonly WaitingReviews _reviews = new(repository, records);
 
-    /// <summary>The stored rollout. Null until this process has stored one, because an earlier read may have been denied.</summary>
+    /// <summary>The current rollout. Null until this process has read the record. It is ahead of the record while writes fail.</summary>
     private volatile Rollout? _rollout;
+
+    /// <summary>The reason why the rollout in progress cannot be stored, or null if it can.</summary>
+    private volatile RolloutHold? _pause;
     private volatile Decision _last = new(null, null, ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty, [], []);
     private bool _isForgotten;
 
@@ -63,22 +66,33 @@ internal sealed class RepositoryRollout(
             return ImmutableDictionary<ClusterKey, HeldCluster>.Empty;
         }
 
-        var input = await CreateInputAsync(target, cancellationToken);
+        var current = await LoadAsync(cancellationToken);
+        var input = CreateInput(current, target, pause: null);
         var plan = RolloutPlanner.Decide(input);
-        var active = plan.Members.Select(member => member.Key).ToHashSet();
-        await _reviews.KeepAsync(target.Documents.Where(document => active.Contains(document.Cluster)), cancellationToken);
-        var write = await records.StoreAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
-        if (write == RecordWrite.Stored)
+        var unapplied = plan
+            .Members.Where(member => member.Stage is not (RolloutStage.Soaking or RolloutStage.Done))
+            .Select(member => member.Key)
+            .ToHashSet();
+        await _reviews.KeepAsync(target.Documents.Where(document => unapplied.Contains(document.Cluster)), cancellationToken);
+        var write = current is null
+            ? RecordWrite.Denied
+            : await records.StoreAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
+        var pause = write switch
         {
-            _rollout = plan.Rollout;
-        }
-        else
+            RecordWrite.Denied => RolloutHold.ForUnwritableRecord(records.Location),
+            RecordWrite.Inactive => RolloutHold.ForInactiveReplica(),
+            _ => null,
+        };
+        if (pause is not null)
         {
             // A restarted operator would not know about a cluster that starts now.
-            var pause = write == RecordWrite.Denied ? RolloutHold.ForUnwritableRecord(records.Location) : RolloutHold.ForStoppedOperator();
-            plan = RolloutPlanner.Decide(input, pause);
+            plan = RolloutPlanner.Decide(CreateInput(current, target, pause));
         }
 
+        _rollout = current is null ? null : plan.Rollout;
+
+        // Polls retry the write only during a rollout. At other times, nothing would clear the pause.
+        _pause = plan.Report is null ? null : pause;
         var outcomes = plan.Members.Where(member => member.HasStarted).ToDictionary(member => member.Key, member => member.Outcome);
         foreach (var cluster in plan.Begins)
         {
@@ -102,16 +116,26 @@ internal sealed class RepositoryRollout(
     /// <summary>Returns the planner's input for a revision. This method changes nothing, so reviews can call it at any time.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<RolloutInput> CreateInputAsync(RolloutTarget target, CancellationToken cancellationToken) =>
-        new(
-            waves,
-            _rollout ?? RolloutRecord.Read(await records.ReadAsync(_key, cancellationToken) ?? ""),
-            target,
-            FindReport,
-            time.GetUtcNow()
-        )
+        CreateInput(await LoadAsync(cancellationToken), target, _pause);
+
+    private RolloutInput CreateInput(Rollout? rollout, RolloutTarget target, RolloutHold? pause) =>
+        new(waves, rollout ?? Rollout.None, target, FindReport, time.GetUtcNow())
         {
             FindLastReport = cluster => known.Find(repository, cluster),
+            Pause = pause,
         };
+
+    /// <summary>Returns the current rollout, or null if the API server denies access to its record.</summary>
+    private async Task<Rollout?> LoadAsync(CancellationToken cancellationToken)
+    {
+        if (_rollout is { } current)
+        {
+            return current;
+        }
+
+        var (text, isDenied) = await records.TryReadAsync(_key, cancellationToken);
+        return isDenied ? null : RolloutRecord.Read(text ?? "");
+    }
 
     /// <summary>
     /// Clears the stored rollout state after waves are removed from the configuration. If waves were enabled again later, the stale state

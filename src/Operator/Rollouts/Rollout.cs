@@ -73,9 +73,6 @@ internal sealed record RolloutEntry(string Revision, string Spec, EntryKind Kind
     /// <summary>The last revision that the cluster ran outside a rollout, or null for the base revision.</summary>
     public string? SettledRevision => Kind == EntryKind.Settled ? Revision : Origin;
 
-    /// <summary>The digests of the selected resources that the cluster skipped before it started. Null if they are unknown.</summary>
-    public ImmutableArray<string>? Skipped { get; init; }
-
     public static RolloutEntry CreateSettled(string revision, string spec) =>
         new(revision, spec, EntryKind.Settled, DateTimeOffset.UnixEpoch);
 }

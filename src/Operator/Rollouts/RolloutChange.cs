@@ -28,6 +28,9 @@ internal readonly record struct FieldEdit(string Field, string Value, EditResult
     /// <summary>Replaces <see cref="Unreadable"/> if the corrected manifest does not contain the change. No cluster can pass it.</summary>
     public static readonly FieldEdit Withdrawn = new("?", "withdrawn");
 
+    /// <summary>The previous value of a list, if the cluster does not run that value. Returning to it undoes the edit.</summary>
+    public string? Replaces { get; init; }
+
     public bool IsWholeSpec => Field == WholeSpec;
 
     public bool IsSameAs(FieldEdit other) => Field == other.Field && Value == other.Value;
@@ -45,6 +48,7 @@ internal sealed record ChangePart(int Wave, ImmutableArray<string> Commits, Immu
 
 /// <summary>The edits that one commit made, and their results so far. Commits that arrive in the same poll form one change.</summary>
 /// <param name="Id">A digest of the previous revision and the edits. A review can therefore compute it before the merge.</param>
+/// <remarks>Tests that a later edit of a list inherits form a separate change with the same ID, so one approval covers both.</remarks>
 internal sealed record RolloutChange(string Id, ImmutableSortedDictionary<ClusterKey, ChangePart> Parts)
 {
     /// <summary>Returns the digest that lets this change proceed without the results of a wave.</summary>

@@ -16,8 +16,8 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
 
     public string Text => $"{Blocker.Reason}. {Blocker.Remediation}";
 
-    /// <summary>The hold of all clusters during the emergency stop, and on a replica that is not active.</summary>
-    public static RolloutHold ForStoppedOperator() =>
+    /// <summary>The hold of all clusters on a replica that is not active.</summary>
+    public static RolloutHold ForInactiveReplica() =>
         new(
             new(
                 AdmissionBlockers.WaveNotBegun,
@@ -84,7 +84,11 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         var first = missing[0];
         var causes = first.Tests.Take(MaxNames).Select(test => $"{test.Cluster} {Describe(test.State)}");
         var more = first.Tests.Length > MaxNames ? $", and {first.Tests.Length - MaxNames} more clusters did not pass it" : "";
-        var commits = ListCommits(missing.AsEnumerable().Reverse().SelectMany(one => one.Change.Parts[member.Key].Commits));
+        var own = missing.AsEnumerable().Reverse().SelectMany(one => one.Change.Parts[member.Key].Commits).ToList();
+
+        // Only the last commit of each file is known. In a change of several commits, that commit may be a fix.
+        var isSameCommit = first.Tests.Any(test => first.Change.Parts[test.Cluster].Commits.Any(own.Contains));
+        var commits = isSameCommit ? ListCommits(own) : "the pending edits";
         var suspended = first.Tests.Where(test => test.State == TestState.Suspended).Select(test => test.Cluster).Take(1).ToList();
         var fix = suspended switch
         {

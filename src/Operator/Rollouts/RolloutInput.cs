@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
@@ -31,6 +32,9 @@ internal sealed class RolloutInput(
     /// </summary>
     public Func<ClusterKey, ClusterReport?>? FindLastReport { get; init; }
 
+    /// <summary>The reason why clusters may only undo their changes, or null if clusters may start.</summary>
+    public RolloutHold? Pause { get; init; }
+
     public Waves Waves => waves;
 
     public Rollout Rollout => rollout;
@@ -54,7 +58,8 @@ internal sealed class RolloutInput(
     private int RetestedWaves =>
         _retestedWaves ??= target.Documents.Max(one => rollout.IsMissing && target.IsLive(one.Document) ? waves.IndexOf(one.Document) : 0);
 
-    public RolloutInput WithTarget(RolloutTarget other) => new(waves, rollout, other, findReport, now) { FindLastReport = FindLastReport };
+    public RolloutInput WithTarget(RolloutTarget other) =>
+        new(waves, rollout, other, findReport, now) { FindLastReport = FindLastReport, Pause = Pause };
 
     public ImmutableArray<RolloutMember> ListMembers() =>
         [.. target.Documents.Select(CreateMember).Concat(target.Unusable.Select(CreateInvalidMember)).OrderBy(member => member.Key)];
@@ -85,16 +90,23 @@ internal sealed class RolloutInput(
             // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
             StartsImmediately =
                 isRetested || (entry is null && before is not null && before.Key != document.Key && !target.IsLive(document)),
+            Settled = entry is null ? null : DigestOf(entry.SettledRevision is null ? before : FindSettled(document.Key), before),
             HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(document),
             IsUnreadable = isUnreadable,
         };
 
         // The report of a cluster that is behind describes an older spec, which the newest revision may correct.
-        var skips = !member.IsBehind && SkippedResources.AreCausedByChange(findReport(document.Key), entry, before, followed);
+        var skips = !member.IsBehind && SkipsEditedResource(before, followed);
         member = member with { LacksPart = isUnreadable || skips };
         var isRecorded = member.RunningSpec is null || rollout.Seen == target.Revision;
         return AddUnrecorded(isRecorded ? member : AddEdits(member, sourced, before), sourced);
     }
+
+    /// <summary>Returns whether a cluster skips a selected resource that was edited since the base revision.</summary>
+    private bool SkipsEditedResource(ClusterDocument? before, ClusterDocument wanted) =>
+        before?.Key == wanted.Key
+        && findReport(wanted.Key) is { LeftOut: { IsEmpty: false } skipped }
+        && !SkippedByChange.FindEdited(FieldChange.Between(before.Fields, wanted.Fields), skipped).IsEmpty;
 
     /// <summary>
     /// The labels of an invalid manifest are unknown, so the cluster remains in its previous wave. The cluster keeps its last accepted
@@ -129,10 +141,9 @@ internal sealed class RolloutInput(
         {
             Entry = entry,
             Former = rollout.Former.GetValueOrDefault(cluster, []),
-            Running = new(() => DigestOf(FindRunning(cluster), before), LazyThreadSafetyMode.None),
+            Running = new(() => DigestOf(FindRunning(cluster)?.Document, before), LazyThreadSafetyMode.None),
             Outcome = outcome,
             IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
-            Skipped = SkippedResources.ListDigests(lastReport),
             SoakEnd = (entry?.At > reached ? entry.At : reached) + waves.All[wave].Soak,
             Now = now,
         };
@@ -141,7 +152,7 @@ internal sealed class RolloutInput(
     private RolloutMember AddEdits(RolloutMember member, SourcedDocument sourced, ClusterDocument? before)
     {
         var previous = Read(rollout.Seen ?? rollout.Base).GetValueOrDefault(member.Key);
-        var since = DigestOf(previous, before);
+        var since = DigestOf(previous?.Document, before);
         var wasReadable = previous is not null && ManifestDigest.For(previous.Document).Spec == since?.Spec;
         if (since is null && member.IsBehind)
         {
@@ -161,7 +172,7 @@ internal sealed class RolloutInput(
             ? member
             : member with
             {
-                Edits = edits,
+                Edits = [.. edits.Select(edit => edit with { Replaces = since?.FindDifferentList(edit.Field, member.Running.Value) })],
                 HasUnreadableEdits =
                     member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.After(before!))),
                 IsReturning = previous is null,
@@ -225,8 +236,8 @@ internal sealed class RolloutInput(
     }
 
     /// <summary>A selected resource that is invalid in a revision keeps its content from the base revision.</summary>
-    private static ManifestDigest? DigestOf(SourcedDocument? sourced, ClusterDocument? before) =>
-        sourced?.Document is { } document ? ManifestDigest.For(before?.Key == document.Key ? document.After(before) : document) : null;
+    private static ManifestDigest? DigestOf(ClusterDocument? document, ClusterDocument? before) =>
+        document is null ? null : ManifestDigest.For(before?.Key == document.Key ? document.After(before) : document);
 
     private IReadOnlyDictionary<ClusterKey, SourcedDocument> Read(string? revision)
     {

@@ -57,6 +57,9 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// <summary>The manifest that the cluster has received, or null if it is unknown. Reading it may render an old revision.</summary>
     public required Lazy<ManifestDigest?> Running { get; init; }
 
+    /// <summary>The manifest that the cluster last ran outside a rollout. Null if it is unknown or the cluster has no entry.</summary>
+    public ManifestDigest? Settled { get; init; }
+
     public required ClusterOutcome Outcome { get; init; }
 
     /// <summary>The time at which the outcome will have lasted for the wave's soak time.</summary>
@@ -74,9 +77,6 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
 
     /// <summary>True if the manifest in Git belongs to another wave than the manifest that the cluster ran before the rollout.</summary>
     public bool HasMoved { get; init; }
-
-    /// <summary>The digests of the selected resources that the cluster skips now. Null if they are unknown.</summary>
-    public ImmutableArray<string>? Skipped { get; init; }
 
     /// <summary>True if the change leaves the cluster without a selected resource, such as an invalid Prometheus rule.</summary>
     public bool LacksPart { get; init; }
@@ -136,11 +136,27 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     public bool IsRollback => Former.Any(IsWanted);
 
     /// <summary>
-    /// True if a pending cluster starts without any wait. A cluster whose tombstone is withdrawn must not keep its previous manifest, which
-    /// would continue the deletion.
+    /// True if Git undoes the cluster's change. A cluster whose tombstone is withdrawn must not keep its previous manifest, which would
+    /// continue the deletion.
     /// </summary>
-    public bool SkipsWaves =>
-        StartsImmediately || IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Wanted?.Tombstone);
+    public bool IsWithdrawal => IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Wanted?.Tombstone);
+
+    /// <summary>True if a pending cluster does not wait for its wave.</summary>
+    public bool SkipsWaves => StartsImmediately || IsWithdrawal;
+
+    /// <summary>
+    /// True if the running manifest of a pending cluster may contain an unapplied change that Git no longer has. Such a change can be
+    /// waiting for a maintenance window or a disruption slot.
+    /// </summary>
+    public bool IsSuperseded =>
+        Running.Value is not { Tombstone: null } running
+        || running.HasApprovalMissingFrom(Wanted!)
+        || Entry?.Kind == EntryKind.RollingBack
+        || (Entry?.Kind == EntryKind.Started && (LastApplied is not { } applied || !running.ListEditsSince(applied).All(Wanted!.Has)));
+
+    /// <summary>The manifest from which a started cluster's change began, or null if it is unknown.</summary>
+    private ManifestDigest? LastApplied =>
+        Former is [.., var newest] && Settled?.Spec.StartsWith(newest, StringComparison.Ordinal) == true ? Settled : null;
 
     /// <summary>True if the pending spec may be the fix for a broken cluster. It waits only for the tests of its own edits.</summary>
     public bool IsUrgent => HasFailed || IsBlocked;
@@ -163,10 +179,11 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
 
     /// <summary>
     /// Returns whether the newest revision edits a list again before the cluster has received an earlier edit of it. The new list may still
-    /// contain the earlier edit.
+    /// contain the earlier edit, unless it returns to the value that the edit replaced.
     /// </summary>
     public bool BuildsOn(FieldEdit edit) =>
         !MayWant(edit)
+        && !Wanted!.Undoes(edit)
         && Previous?.Has(edit) != false
         && Running.Value?.Has(edit) != true
         && Wanted!.HasDifferentList(edit.Field, Running.Value);

@@ -44,12 +44,9 @@ internal sealed class RolloutPlanner
     /// <summary>The hold that results from <c>stopAfterFailures</c>, or null if fewer clusters have failed.</summary>
     private readonly RolloutHold? _stop;
 
-    private readonly RolloutHold? _pause;
-
-    private RolloutPlanner(RolloutInput input, RolloutHold? pause)
+    private RolloutPlanner(RolloutInput input)
     {
         _input = input;
-        _pause = pause;
         _members = input.ListMembers().ToDictionary(member => member.Key);
         _changes = ChangeLedger.Update(input, _members);
         _evidence = new(input.Waves, _changes, _members, input.Target.Documents.SelectMany(one => one.Document.Approvals).ToHashSet());
@@ -57,8 +54,7 @@ internal sealed class RolloutPlanner
         _stop = failed.Count > 0 && failed.Count >= input.Waves.StopAfterFailures ? RolloutHold.ForFailures(failed, _changes) : null;
     }
 
-    /// <param name="pause">The reason why no cluster may start, not even for a rollback. Null if clusters may start.</param>
-    public static RolloutPlan Decide(RolloutInput input, RolloutHold? pause = null) => new RolloutPlanner(input, pause).Decide();
+    public static RolloutPlan Decide(RolloutInput input) => new RolloutPlanner(input).Decide();
 
     private RolloutPlan Decide()
     {
@@ -98,9 +94,9 @@ internal sealed class RolloutPlanner
         foreach (var member in members.Where(member => member.Stage == RolloutStage.Pending))
         {
             var limit = wave.AtOnce > 0 && changing >= wave.AtOnce ? RolloutHold.ForLimit(place, wave) : null;
-            if ((FindHold(member, place, earlier, limit) ?? _pause) is { } hold)
+            if (!member.IsWithdrawal && (FindHold(member, place, earlier, limit) ?? _input.Pause) is { } hold)
             {
-                _held[member.Key] = hold;
+                _held[member.Key] = hold with { Blocker = hold.Blocker with { SupersedesManifest = member.IsSuperseded } };
             }
             else
             {
@@ -114,7 +110,7 @@ internal sealed class RolloutPlanner
     /// <param name="limit">The hold that the wave's concurrency limit imposes, if any.</param>
     private RolloutHold? FindHold(RolloutMember member, string place, RolloutHold? earlier, RolloutHold? limit)
     {
-        if (member.SkipsWaves)
+        if (member.StartsImmediately)
         {
             return null;
         }

@@ -14,10 +14,10 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// base REVISION
 /// seen REVISION
 /// revision REVISION
-/// CLUSTER FROM SPEC SECONDS [done] [settled] [failed] [origin=REVISION] [skipped=RESOURCE,...]
+/// CLUSTER FROM SPEC SECONDS [done] [settled] [failed] [origin=REVISION]
 /// former CLUSTER SPEC
 /// change ID
-/// part WAVE COMMIT,... FIELD=VALUE=RESULT,... CLUSTER...
+/// part WAVE COMMIT,... FIELD=VALUE=RESULT[=REPLACED],... CLUSTER...
 /// </code>
 /// <c>FROM</c> equals <c>SPEC</c> during a rollback, and is otherwise the newest former spec, or a dash if there is none.
 /// </remarks>
@@ -25,7 +25,6 @@ internal static class RolloutRecord
 {
     private const string NoSpec = "-";
     private const string OriginFlag = "origin=";
-    private const string SkippedFlag = "skipped=";
     private const int FormerLength = 10;
 
     public static string Write(Rollout rollout) =>
@@ -92,7 +91,6 @@ internal static class RolloutRecord
                     {
                         HasFailed = flags.Contains("failed"),
                         Origin = FindFlag(flags, OriginFlag),
-                        Skipped = FindFlag(flags, SkippedFlag)?.Split(',', StringSplitOptions.RemoveEmptyEntries).ToImmutableArray(),
                     };
                     if (from != spec && from != NoSpec)
                     {
@@ -136,7 +134,6 @@ internal static class RolloutRecord
         };
         flags += entry.HasFailed ? " failed" : "";
         flags += entry.Origin is { } origin ? $" {OriginFlag}{origin}" : "";
-        flags += entry is { Kind: EntryKind.Started, Skipped: { } skipped } ? $" {SkippedFlag}{string.Join(',', skipped)}" : "";
         return string.Create(CultureInfo.InvariantCulture, $"{cluster} {from} {entry.Spec} {entry.At.ToUnixTimeSeconds()}{flags}");
     }
 
@@ -153,14 +150,14 @@ internal static class RolloutRecord
 
     private static string WritePart(ChangePart part)
     {
-        var edits = string.Join(',', part.Edits.Select(edit => $"{edit.Field}={edit.Value}={edit.Result}"));
+        var edits = string.Join(',', part.Edits.Select(edit => $"{edit.Field}={edit.Value}={edit.Result}={edit.Replaces}".TrimEnd('=')));
         return string.Create(CultureInfo.InvariantCulture, $"part {part.Wave} {string.Join(',', part.Commits)} {edits}");
     }
 
     /// <summary>A damaged edit counts as withdrawn, so that it never releases a later wave.</summary>
     private static FieldEdit ReadEdit(string text) =>
-        text.Split('=') is [var name, var value, var result] && Enum.TryParse<EditResult>(result, out var parsed)
-            ? new(name, value, parsed)
+        text.Split('=') is [var name, var value, var result, .. var rest] && Enum.TryParse<EditResult>(result, out var parsed)
+            ? new(name, value, parsed) { Replaces = rest.FirstOrDefault() }
             : FieldEdit.Withdrawn;
 
     private static void AddParts(ImmutableSortedDictionary<ClusterKey, ChangePart>.Builder parts, string[] names, ChangePart part)

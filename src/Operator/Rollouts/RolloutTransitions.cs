@@ -106,9 +106,6 @@ internal static class RolloutTransitions
         var entry = new RolloutEntry(input.Target.Revision, member.Wanted!.Spec, EntryKind.Started, input.Now)
         {
             Origin = member.Entry?.SettledRevision,
-
-            // The resources that an unfinished change made the cluster skip are not earlier problems.
-            Skipped = member.Entry is { Kind: EntryKind.Started } unfinished ? unfinished.Skipped : member.Skipped,
         };
         if (member.IsRollback)
         {

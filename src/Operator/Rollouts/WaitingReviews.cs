@@ -18,7 +18,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     /// <summary>The plans, keyed by the digest of their manifest.</summary>
     private Dictionary<string, ReviewedPlan> _plans = [];
 
-    /// <summary>False until a write succeeds, because an earlier read may have been denied.</summary>
+    /// <summary>False until the API server has allowed a read.</summary>
     private bool _isRead;
 
     /// <summary>Stores the plans of the given manifests, and forgets all other plans.</summary>
@@ -27,7 +27,13 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     {
         if (!_isRead)
         {
-            _plans = Parse(await records.ReadAsync(_key, cancellationToken));
+            var (text, isDenied) = await records.TryReadAsync(_key, cancellationToken);
+            if (isDenied)
+            {
+                return;
+            }
+
+            (_plans, _isRead) = (Parse(text), true);
         }
 
         _plans = Index(
@@ -37,7 +43,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
             select (ComputeDigest(document.Document), plan)
         );
         var groups = _plans.GroupBy(entry => entry.Value, entry => entry.Key).Select(group => new PlanGroup(group.Key, [.. group]));
-        _isRead |= await records.StoreAsync(_key, JsonSerializer.Serialize(groups), cancellationToken) == RecordWrite.Stored;
+        await records.StoreAsync(_key, JsonSerializer.Serialize(groups), cancellationToken);
     }
 
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>

@@ -55,16 +55,13 @@ internal sealed class WaveEvidence(
 )
 {
     /// <summary>Clusters with the same edited fields get the same answer, so the work is linear in the size of a fleet.</summary>
-    private readonly Dictionary<
-        (string Change, string Domain, int Wave, string Awaited, string Dropped, bool IsRetry),
-        List<MissingEvidence>
-    > _answers = [];
+    private readonly Dictionary<(int Change, string Domain, int Wave, string Fields, bool IsRetry), List<MissingEvidence>> _answers = [];
 
     /// <summary>Returns the evidence that is missing for a pending cluster to start.</summary>
     public List<MissingEvidence> FindMissing(RolloutMember member)
     {
         List<MissingEvidence> missing = [];
-        foreach (var change in changes)
+        foreach (var (index, change) in changes.Index())
         {
             if (change.Parts.GetValueOrDefault(member.Key) is not { } part)
             {
@@ -73,11 +70,13 @@ internal sealed class WaveEvidence(
 
             var awaited = FieldsOf(part, edit => member.MayWant(edit) && member.Running.Value?.Has(edit) != true);
             var dropped = FieldsOf(part, edit => !member.MayWant(edit));
+            var restored = FieldsOf(part, edit => member.Settled?.Has(edit) == true);
             var isRetry = member.HasFailed || part.Edits.Any(edit => edit.Result == EditResult.Failed);
-            var key = (change.Id, member.Key.Domain, member.WaveIndex, string.Join(',', awaited), string.Join(',', dropped), isRetry);
+            var fields = $"{string.Join(',', awaited)} {string.Join(',', dropped)} {string.Join(',', restored)}";
+            var key = (index, member.Key.Domain, member.WaveIndex, fields, isRetry);
             if (!_answers.TryGetValue(key, out var answer))
             {
-                _answers[key] = answer = FindMissing(change, member.Key.Domain, member.WaveIndex, awaited, dropped, isRetry);
+                _answers[key] = answer = FindMissing(change, member.Key.Domain, member.WaveIndex, awaited, dropped, restored, isRetry);
             }
 
             missing.AddRange(answer);
@@ -92,6 +91,7 @@ internal sealed class WaveEvidence(
     /// <param name="domain">The product of the waiting cluster. Other products count only in a wave that has no part of this one.</param>
     /// <param name="awaited">The fields in which the waiting cluster would receive the change.</param>
     /// <param name="dropped">The fields in which a later commit has replaced the change for the waiting cluster.</param>
+    /// <param name="restored">The fields that return to a value that the cluster has run. No other field stands for them.</param>
     /// <param name="isRetry">Whether the waiting cluster has failed itself. The failures of other clusters then do not hold it.</param>
     private List<MissingEvidence> FindMissing(
         RolloutChange change,
@@ -99,6 +99,7 @@ internal sealed class WaveEvidence(
         int ownWave,
         List<string> awaited,
         List<string> dropped,
+        List<string> restored,
         bool isRetry
     )
     {
@@ -115,7 +116,11 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var testsByField = awaited.ConvertAll(name => Judge(SelectTests(parts, domain, name, dropped)));
+            var testsByField = awaited.ConvertAll(name =>
+                Judge(
+                    SelectTests(parts, domain, name, dropped).FindAll(test => test.Part.Edits[0].Field == name || !restored.Contains(name))
+                )
+            );
             untested.AddRange(
                 testsByField
                     .Where(tests => parts.Key < ownWave && !tests.IsEmpty && tests.All(test => test.State != TestState.Passed))

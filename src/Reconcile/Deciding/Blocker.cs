@@ -37,6 +37,13 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// <summary>True if the operator rejected the newest manifest in Git. In that case, only a new commit can clear this blocker.</summary>
     public bool RefusesDocument { get; init; }
 
+    /// <summary>
+    /// True if this blocker holds a newer manifest that may withdraw a change in the cluster's current manifest. The cluster then begins no
+    /// disruptive change, as if its maintenance window were closed.
+    /// </summary>
+    [JsonIgnore]
+    public bool SupersedesManifest { get; init; }
+
     /// <summary>The stable ID of the rule, in kebab-case.</summary>
     public string Rule => Kind.Id;
 
@@ -45,7 +52,9 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// already contains the same annotations and commands.
     /// </summary>
     public bool Equals(Blocker? other) =>
-        other is not null && (Kind, Reason, Remediation, Approval) == (other.Kind, other.Reason, other.Remediation, other.Approval);
+        other is not null
+        && (Kind, Reason, Remediation, Approval) == (other.Kind, other.Reason, other.Remediation, other.Approval)
+        && SupersedesManifest == other.SupersedesManifest;
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Kind, Reason, Remediation, Approval);

@@ -38,6 +38,11 @@ public sealed record StepRequest(ClusterKey Cluster, bool Disruptive, bool Urgen
     /// live state does not show this. The step then continues a change if the cluster still holds the disruption slot for that change.
     /// </summary>
     public bool? HasBegun { get; init; }
+
+    /// <summary>
+    /// The answer for a step that would begin a disruptive change, if Git may have withdrawn that change. Null for all other manifests.
+    /// </summary>
+    public Denied? Superseded { get; init; }
 }
 
 /// <summary>The reason why a step must wait.</summary>

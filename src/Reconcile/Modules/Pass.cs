@@ -17,6 +17,9 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
 
     public bool IsPostponed => Postponed is not null;
 
+    /// <summary>True if the step waits for a newer manifest, whose plan will replace the remaining steps.</summary>
+    public bool WaitsForNewer => IsPostponed && Target.Newer is { } newer && Decision.Blocker?.Kind == newer.Kind;
+
     /// <summary>The outcome of the step, or null if no step was executed.</summary>
     public StepOutcome? Outcome { get; init; }
 

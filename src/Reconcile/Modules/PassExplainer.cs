@@ -23,7 +23,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
         var plan = domain.PlanWithNote(target.Desired, last.Live);
         if (target.Newer is { } newer)
         {
-            plan = plan.NotNewest(newer);
+            plan = (last.WaitsForNewer ? plan.WithoutChanges() : plan).NotNewest(newer);
         }
 
         var view = PlanView.Create(plan, source);

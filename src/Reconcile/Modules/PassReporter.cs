@@ -34,7 +34,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     {
         _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.NotYet, pass.Target.Desired.Commit);
         var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.NotYet) with { Drifts = DriftsOf(pass) };
-        if (pass.IsPostponed || pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress)
+        if (pass is { IsPostponed: true, WaitsForNewer: false } || pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress)
         {
             report = WithRemainingSteps(report, pass);
         }

@@ -18,6 +18,9 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     where TLive : class
     where TStep : class, IStep<TLive>
 {
+    private const string SupersededNote =
+        "Until the newer commit is applied, the operator starts no planned disruptive change, because that commit may withdraw it";
+
     private readonly DomainServices _services = domain.Services;
 
     /// <summary>
@@ -82,7 +85,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     /// </summary>
     private Pass<TDesired, TLive, TStep> CheckAdmission(Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Admit(Request(pass.Live, step)) is { } denied)
+        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Admit(Request(pass, step)) is { } denied)
         {
             pass = Postpone(pass, step, denied);
         }
@@ -95,11 +98,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     private Pass<TDesired, TLive, TStep> Postpone(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denied)
     {
         var meanwhile = step.Describe(pass.Live).IsDisruptive
-            ? domain.DecideWhilePostponed(
-                pass.Target.Desired,
-                pass.Live,
-                other => _services.Admission.Admit(Request(pass.Live, other)) is null
-            )
+            ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, other => _services.Admission.Admit(Request(pass, other)) is null)
             : null;
         if (meanwhile is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
         {
@@ -116,10 +115,16 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         return other;
     }
 
-    private StepRequest Request(TLive live, TStep step)
+    private StepRequest Request(Pass<TDesired, TLive, TStep> pass, TStep step)
     {
-        var (isUrgent, hasBegun) = domain.ClassifyForAdmission(live, step);
-        return new(cluster, step.Describe(live).IsDisruptive, isUrgent) { HasBegun = hasBegun };
+        var (isUrgent, hasBegun) = domain.ClassifyForAdmission(pass.Live, step);
+        return new(cluster, step.Describe(pass.Live).IsDisruptive, isUrgent)
+        {
+            HasBegun = hasBegun,
+            Superseded = pass.Target.Newer is { SupersedesManifest: true } newer
+                ? new(newer.Kind, newer.Reason, $"{newer.Remediation}. {SupersededNote}")
+                : null,
+        };
     }
 
     /// <param name="beside">A second blocker to report together with the reason for waiting, or null if there is no second blocker.</param>

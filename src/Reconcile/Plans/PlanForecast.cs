@@ -71,6 +71,10 @@ public sealed record PlanForecast(
             }
             : WithWarning($"a newer commit has not been applied yet: {newer.Reason}. {newer.Remediation}");
 
+    /// <summary>Returns the plan of a cluster that will not apply its current manifest.</summary>
+    internal PlanForecast WithoutChanges() =>
+        new(Cluster, Source, Commit, [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = Noun, LeftOut = LeftOut };
+
     internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }
 

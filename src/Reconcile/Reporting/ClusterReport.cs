@@ -13,6 +13,8 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// </summary>
 public sealed record ClusterReport
 {
+    private const string UpToDate = "UpToDate";
+
     public required ClusterKey Cluster { get; init; }
 
     /// <summary>
@@ -245,14 +247,14 @@ public sealed record ClusterReport
             Phase = ClusterPhase.Blocked,
             CurrentStep = null,
             Remaining = [],
-            Conditions = AfterRefusal(why).ConditionsAtRest,
+            Conditions = AfterRefusal(why).ConditionsAtRest.RemoveAll(condition => condition.Type == UpToDate),
             Blocker = why,
         };
 
     /// <summary>
     /// Returns the report for a cluster that still uses an older commit because the newest commit is postponed. The report shows the
     /// postponement as the blocker if the older commit is fully applied. If the cluster has another blocker, the newest commit may be its
-    /// fix, so the remediation explains the postponement.
+    /// fix, so the remediation explains the postponement. A cluster without a blocker shows the postponement as a condition.
     /// </summary>
     public ClusterReport NotNewest(Blocker held)
     {
@@ -262,13 +264,26 @@ public sealed record ClusterReport
             return report with { Phase = ClusterPhase.Blocked, Conditions = report.ConditionsAtRest, Blocker = held };
         }
 
-        if (Blocker is not { } own || held.RefusesDocument || held.Kind == ReconcileBlockers.DocumentUnread)
+        if (Blocker?.Kind == held.Kind)
+        {
+            return report with { Blocker = Blocker with { Approval = Blocker.Approval ?? held.Approval } };
+        }
+
+        if (held.RefusesDocument || held.Kind == ReconcileBlockers.DocumentUnread)
         {
             return report;
         }
 
-        var remediation = $"{own.Remediation}. A newer commit has not been applied yet: {held.Reason}. {held.Remediation}";
-        return report with { Blocker = own with { Remediation = remediation } };
+        var note = $"A newer commit has not been applied yet: {held.Reason}. {held.Remediation}";
+        return Blocker is { } own
+            ? report with
+            {
+                Blocker = own with { Remediation = $"{own.Remediation}. {note}" },
+            }
+            : report with
+            {
+                Conditions = Conditions.Add(new(UpToDate, false, ConditionReason.FromRule(held.Rule), note)),
+            };
     }
 
     /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>

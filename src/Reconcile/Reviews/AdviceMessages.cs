@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
@@ -44,9 +45,10 @@ internal static class AdviceMessages
             ReviewVerdict.ReportOnly => "The cluster is in report mode, so the operator does not correct its drift.",
             ReviewVerdict.Unplanned =>
                 "A plan is shown only if the branch is pushed to this repository by a user who may view the live state.",
-            ReviewVerdict.Unknown when cluster.Plan?.Stop is { } failure => $"Cannot compute the plan: {Escape(failure.Reason, 500)}. "
-                + $"{Escape(failure.Remediation)}. If an administrator merges without a plan, the change is applied like a direct push, "
-                + "unless an earlier review showed a plan for the same manifest.",
+            ReviewVerdict.Unknown when cluster.Plan is { Verdict: PlanVerdict.Unknown, Stop: { } failure } =>
+                $"Cannot compute the plan: {Escape(failure.Reason, 500)}. "
+                    + $"{Escape(failure.Remediation)}. If an administrator merges without a plan, the change is applied like a direct "
+                    + "push, unless an earlier review showed a plan for the same manifest.",
             ReviewVerdict.Unknown => $"Cannot compute the plan: {Escape(cluster.Error ?? "", 500)}. "
                 + "The operator retries automatically.",
             ReviewVerdict.Refused when !cluster.IsForbidden => "Correct the skipped manifests that are listed under Warnings.",

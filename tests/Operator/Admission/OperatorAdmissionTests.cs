@@ -28,6 +28,22 @@ public sealed class OperatorAdmissionTests
         Assert.Equal(denied, Started(denied).Admit(Restart with { HasBegun = true }));
     }
 
+    [Fact]
+    public void Superseded_manifest_postpones_only_a_planned_disruption_that_has_not_begun()
+    {
+        _time.Advance(TimeSpan.FromHours(11));
+        var held = new Denied(AdmissionBlockers.WaveNotBegun, "the canary is not done", "Wait");
+        var restart = Restart with { Superseded = held };
+
+        Assert.Equal(held, Started().Admit(restart));
+        Assert.Null(Started().Admit(restart with { HasBegun = true }));
+        Assert.Null(Started().Admit(restart with { Urgent = true }));
+        Assert.Null(Started().Admit(restart with { Disruptive = false }));
+        var changing = Started();
+        Assert.Null(changing.Admit(Restart));
+        Assert.Null(changing.Admit(restart));
+    }
+
     private OperatorAdmission Started(Denied? stopped = null)
     {
         var changes = new ChangeSignal();

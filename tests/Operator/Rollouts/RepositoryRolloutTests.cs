@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.TestKit.Git;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
@@ -20,7 +19,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     private readonly TestRepository _git = new();
     private readonly RecordingDomain _domain = new() { Domain = "prometheus" };
-    private readonly FakeTimeProvider _recordsTime = new();
     private bool _isStopped;
     private KeptRecords _records = null!;
     private OperatorLife _life = null!;
@@ -327,14 +325,29 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task No_cluster_counts_as_begun_during_the_emergency_stop()
+    public async Task Revert_reaches_a_cluster_during_the_emergency_stop()
     {
+        await UpgradeAsync();
         _isStopped = true;
 
-        await UpgradeAsync();
+        await RevertAsync();
 
         Assert.Equal("v3.4.0", VersionOf(Canary));
-        Assert.Equal([0, 0], _repository.Follower.Report.Rollout!.Waves.Select(wave => wave.Begun));
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Revert_reaches_a_cluster_and_stays_in_effect_while_the_record_cannot_be_written()
+    {
+        await UpgradeAsync();
+        _records.IsDenied = true;
+
+        await RevertAsync();
+        Assert.Equal("v3.4.0", VersionOf(Canary));
+        _git.Commit("A third version", ("canary.yaml", Prometheus("canary", "v3.6.0")));
+        await FollowAsync();
+
+        Assert.Equal(("v3.4.0", "rollout-stopped"), (VersionOf(Canary), _domain.Held[Canary].Rule));
     }
 
     [Theory]
@@ -406,7 +419,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
             "platform",
             _git,
             _life,
-            records: _records.Open(() => _isStopped, _recordsTime),
+            records: _records.Open(() => _isStopped),
             waves: new(
                 [new("canary", new(SpecNode.Parse("""{"matchLabels": {"tier": "canary"}}""")), ["*"], TimeSpan.Zero, 0)],
                 stopAfterFailures: 1
@@ -424,7 +437,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     private Task RestoreAccessAsync()
     {
         _records.IsDenied = false;
-        _recordsTime.Advance(TimeSpan.FromMinutes(5));
         return FollowAsync();
     }
 
@@ -435,6 +447,12 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
             ("canary.yaml", Prometheus("canary", "v3.5.0")),
             ("production.yaml", Prometheus("production", "v3.5.0"))
         );
+        return FollowAsync();
+    }
+
+    private Task RevertAsync()
+    {
+        _git.Commit("Revert", ("canary.yaml", Prometheus("canary")), ("production.yaml", Prometheus("production")));
         return FollowAsync();
     }
 

@@ -298,23 +298,12 @@ public sealed class WaveEvidenceTests
     }
 
     [Fact]
-    public void Canary_does_not_pass_a_change_that_makes_it_skip_an_unedited_resource()
+    public void Broken_monitor_that_the_change_does_not_edit_holds_no_wave()
     {
-        _fleet.Skip(0, "broken-before");
-        _fleet.Set("spec.scrapeClasses[0].name", "renamed").Commit().Pass();
-        _fleet.Skip(0, "broken-before", "web");
-        Assert.Empty(_fleet.CompleteWave().Begins);
-
-        // A second commit must not make the skipped resource count as an earlier problem.
+        _fleet.Skip(0);
         _fleet.Push("new");
-        _fleet.Skip(0, "broken-before", "web");
-        Assert.EndsWith(
-            "c00 has selected an invalid resource",
-            _fleet.CompleteWave().Held[Key(1)].Blocker.Reason,
-            StringComparison.Ordinal
-        );
+        _fleet.Skip(0, "of-another-team");
 
-        _fleet.Skip(0, "broken-before");
         Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
     }
 
