@@ -112,6 +112,12 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
                 var owed = All.Where(other => waveOf[other] < waveOf[cluster] && tree.Value(other, field) == tree.Value(cluster, field))
                     .Where(other => (world.Clusters[other].Unproven & (1 << field)) != 0)
                     .Aggregate(0, (bits, other) => bits | ModelCluster.Bit(field, waveOf[other]));
+                if (field == ModelTree.List && ModelTree.IsExtended(tree.Spec(cluster), before.Spec(cluster)))
+                {
+                    // Removing the appended item leaves the first item, so an approval of that item remains valid.
+                    owed &= state.Owed;
+                }
+
                 var isKept = field == ModelTree.List && ModelTree.IsExtended(before.Spec(cluster), tree.Spec(cluster));
                 var replaced = isKept ? 0 : ModelCluster.Bits(field);
                 state = state with { Owed = (state.Owed & ~replaced) | owed, Unproven = state.Unproven | (1 << field) };
