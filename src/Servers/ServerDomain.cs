@@ -55,9 +55,6 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
     /// <inheritdoc/>
     protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
-    /// <summary>Returns false, because a fault never makes every step urgent. The planner marks the steps that are repairs.</summary>
-    protected sealed override bool IsUrgent(TLive live) => false;
-
     /// <inheritdoc/>
     protected sealed override (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, ServerStep step) =>
         ServerAdmission.Classify(live, step);

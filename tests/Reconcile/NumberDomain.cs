@@ -107,8 +107,6 @@ internal sealed class NumberDomain(DomainServices services)
         CancellationToken cancellationToken
     ) => Execute(step.Sentence, cancellationToken);
 
-    protected internal override bool IsUrgent(NumberLive live) => false;
-
     protected internal override TimeSpan? DueIn(NumberLive live) => Due(live.Number);
 
     protected internal override ClusterReport Report(NumberDesired desired, NumberLive live, Decision<NumberStep> decision, string? note) =>

@@ -178,9 +178,6 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         );
 
     /// <inheritdoc/>
-    protected override bool IsUrgent(EtcdLive live) => EtcdAdmission.IsDegraded(live);
-
-    /// <inheritdoc/>
     protected override (bool Urgent, bool? HasBegun) ClassifyForAdmission(EtcdLive live, EtcdStep step) =>
         EtcdAdmission.Classify(live, step);
 

@@ -169,15 +169,9 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     );
 
     /// <summary>
-    /// Returns true if the cluster is degraded. The steps of a degraded cluster do not wait for changes to other clusters.
+    /// Returns <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasBegun"/> for a step. By default, no step is urgent.
     /// </summary>
-    protected internal abstract bool IsUrgent(TLive live);
-
-    /// <summary>
-    /// Returns <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasBegun"/> for a step. By default, every step of a degraded
-    /// cluster counts as a repair.
-    /// </summary>
-    protected internal virtual (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, TStep step) => (IsUrgent(live), null);
+    protected internal virtual (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, TStep step) => (false, null);
 
     /// <summary>
     /// Returns how long it takes until the cluster's next timer expires, such as the wait for the cluster to stabilize. Returns null if no

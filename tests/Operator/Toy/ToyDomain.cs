@@ -140,8 +140,6 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         return Task.FromResult<StepOutcome>(new StepOutcome.Done());
     }
 
-    protected override bool IsUrgent(ToyLive live) => false;
-
     protected override ClusterReport Report(ToyDesired desired, ToyLive live, Decision<ToyStep> decision, string? note) =>
         new()
         {

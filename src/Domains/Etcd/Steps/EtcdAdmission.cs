@@ -24,7 +24,7 @@ internal static class EtcdAdmission
         };
 
     /// <summary>Returns true if another failure could cause a loss of quorum, or if an alarm blocks writes.</summary>
-    public static bool IsDegraded(EtcdLive live) =>
+    private static bool IsDegraded(EtcdLive live) =>
         live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member))
         || live.ForeignVoters.Any(member => !member.IsHealthy)
         || live.Alarms.Any();
