@@ -19,20 +19,12 @@ internal static class UnappliedManifest
             return forecast;
         }
 
-        if (VersionChangeRules.ChangeRefused(EtcdPlanner.Context(desired, forecast.End)) is { } refused)
+        var (verdict, stop) = VersionChangeRules.ChangeRefused(EtcdPlanner.Context(desired, forecast.End)) switch
         {
-            return forecast with { Verdict = PlanVerdict.Refused, Stop = refused.By };
-        }
-
-        if (!isHibernating)
-        {
-            return forecast with { Verdict = PlanVerdict.Waits };
-        }
-
-        return forecast with
-        {
-            Verdict = PlanVerdict.Suspended,
-            Stop = HibernationRules.ChangeDeferred,
+            { } refused => (PlanVerdict.Refused, refused.By),
+            null when isHibernating => (PlanVerdict.Suspended, HibernationRules.ChangeDeferred),
+            null => (PlanVerdict.Waits, forecast.Stop),
         };
+        return forecast with { Verdict = verdict, Stop = stop };
     }
 }
