@@ -196,7 +196,9 @@ internal static class FileRules
             entry.Shard.Set is null && entry.Replica.TemplateHash == context.TemplateHash(entry.Shard.Index)
         );
 
-        var judges = context.Current.Concat(orphans);
+        // During an upgrade, the files are generated for the new version, so a shard on the old version may be unable to load them.
+        var upgraded = context.Active.Where(shard => shard.Set!.Version == context.DesiredVersion).Select(shard => shard.Index).ToHashSet();
+        var judges = context.Current.Where(entry => upgraded.Count == 0 || upgraded.Contains(entry.Shard.Index)).Concat(orphans);
         foreach (var (shard, replica) in judges.Where(entry => !context.RunsPublished(entry.Shard, entry.Replica)))
         {
             if (ErrorOf(context, replica, files) is { } error)

@@ -24,12 +24,7 @@ public static class ReplicaRules
                 entry.Replica is { Running: false, StartError: not null, MadeAfterFiles: false }
                 && entry.Shard.ConfigurationDigest is not null
             )
-            .Select(entry => new Act(
-                context.Restart(entry.Shard, entry.Replica) with
-                {
-                    Purpose = entry.Shard.Replicas.Any(ServerComparison.Serves) ? StepPurpose.Continuation : StepPurpose.Repair,
-                }
-            ))
+            .Select(entry => new Act(context.Restart(entry.Shard, entry.Replica) with { Purpose = StepPurpose.Repair }))
             .FirstOrDefault();
 
     internal static Decision<ServerStep>? RestartOutdated(ServerComparison context)

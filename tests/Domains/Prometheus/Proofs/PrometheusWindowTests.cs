@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Servers.Tests.Proofs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
@@ -78,6 +79,42 @@ public sealed class PrometheusWindowTests
         Assert.NotEqual(good, bad);
         Assert.Equal(bad, run.Live.Rejected?.Digest);
         Assert.Equal(good, run.Live.PublishedDigest);
+    }
+
+    [Fact]
+    public async Task Shard_on_the_old_version_cannot_reject_the_configuration_of_an_upgrade()
+    {
+        var run = await Windows.StartAsync("{replicas: 1, shards: 2, retention: 30d}");
+        var old = run.Live.PublishedDigest;
+        run.SetWindow(isOpen: true);
+        run.Commit("{version: v3.11.0}");
+        for (var pass = 0; pass < 25 && run.Live.PublishedDigest == old; pass++)
+        {
+            await run.PassAsync();
+        }
+
+        var upgraded = run.Live.PublishedDigest!;
+        Assert.NotEqual(old, upgraded);
+        Assert.NotEqual(run.Live.Shards[0].Set!.Version, run.Live.Shards[1].Set!.Version);
+        run.Change((1, 0), replica => replica with { Refusal = new(upgraded, "unknown field") });
+        for (var pass = 0; pass < 40; pass++)
+        {
+            await run.PassAsync();
+            Assert.Null(run.Live.Rejected);
+        }
+
+        Assert.IsType<Decision<ServerStep>.Converged>(await run.PassAsync());
+    }
+
+    [Fact]
+    public async Task Replica_with_a_configuration_error_restarts_while_another_replica_serves()
+    {
+        var run = await Windows.StartAsync("{replicas: 2}");
+        run.Change((0, 1), replica => SimulatedShards.Fail(replica) with { StartError = "invalid configuration", MadeAfterFiles = false });
+
+        await run.PassAsync();
+
+        Assert.Equal([false, true], run.Replicas.Select(entry => entry.Replica.Terminating));
     }
 
     [Theory]
