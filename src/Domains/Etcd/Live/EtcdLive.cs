@@ -226,6 +226,19 @@ public sealed record EtcdLive
     /// </summary>
     [JsonIgnore]
     public TimeSpan? SettlesIn { get; init; }
+
+    /// <summary>
+    /// Returns the size that defragmentation would leave in a member's database. After a compaction, only the member that served the
+    /// request updates its size in use. The others do so with their next write, which a NOSPACE alarm prevents. Members at the same
+    /// revision store the same keys, so the smallest figure applies to all of them.
+    /// </summary>
+    public long GetBytesInUse(EndpointStatus member) =>
+        Voters
+            .Select(MemberHealth.Status)
+            .OfType<EndpointStatus>()
+            .Where(other => other.Revision > 0 && other.Revision == member.Revision)
+            .Append(member)
+            .Min(status => status.DbSizeInUseBytes);
 }
 
 /// <param name="ByIndex">The hashes from the voters that responded, by member index.</param>

@@ -52,6 +52,27 @@ public sealed class AlarmTests
         Assert.All(disarmed.Voters, voter => Assert.InRange(MemberHealth.Status(voter)!.DbSizeBytes, 0, 1 << 20));
     }
 
+    /// <summary>After a compaction, only the member that served the request reports how much data is left.</summary>
+    [Theory]
+    [InlineData(7, true)]
+    [InlineData(6, false)]
+    public void Outdated_size_in_use_is_replaced_by_the_size_of_a_member_at_the_same_revision(long otherRevision, bool isDisarmed)
+    {
+        var full = Enumerable
+            .Range(0, 3)
+            .Aggregate(
+                Scene.Running(3),
+                (live, index) =>
+                    Alarmed(live, MemberAlarm.NoSpace, index)
+                        .With(index, m => Answering(m, status => status with { Revision = otherRevision }))
+            )
+            .With(0, m => Answering(m, status => status with { Revision = 7, DbSizeBytes = 1, DbSizeInUseBytes = 1 }));
+
+        var after = Scene.Until(Scene.Desired(3), full, live => Scene.Next(Scene.Desired(3), live) is not Decision<EtcdStep>.Act);
+
+        Assert.Equal(isDisarmed, !after.Alarms.Any());
+    }
+
     [Fact]
     public void Rolling_restart_continues_during_a_NOSPACE_alarm()
     {

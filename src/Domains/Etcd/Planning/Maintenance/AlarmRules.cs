@@ -212,7 +212,7 @@ internal static class AlarmRules
 
     /// <summary>Returns whether defragmentation would leave the member's database well below the quota.</summary>
     public static bool WouldHaveSpace(EtcdPlanningContext context, MemberLive member) =>
-        MemberHealth.Status(member) is { } status && status.DbSizeInUseBytes < QuotaOf(context) * WorthIt;
+        MemberHealth.Status(member) is { } status && context.Live.GetBytesInUse(status) < QuotaOf(context) * WorthIt;
 
     /// <summary>Returns the effective quota in bytes. A larger quota takes effect only after all members have restarted.</summary>
     private static long QuotaOf(EtcdPlanningContext context)

@@ -75,7 +75,7 @@ public abstract partial record EtcdStep
                     MemberHealth.Status(member) is { } status
                         ? member with
                         {
-                            Endpoint = new EndpointLive.Reachable(status with { DbSizeBytes = status.DbSizeInUseBytes }),
+                            Endpoint = new EndpointLive.Reachable(status with { DbSizeBytes = live.GetBytesInUse(status) }),
                         }
                         : member
             );
