@@ -9,6 +9,9 @@ namespace GitOpsOperator.Specs.Configuration;
 /// </summary>
 public static partial class ConfigWriter
 {
+    /// <summary>YAML parsers reject a longer key unless it starts with the explicit key indicator <c>?</c>.</summary>
+    private const int LongestImplicitKey = 1024;
+
     public static string Write(ConfigMapping configuration)
     {
         var text = new StringBuilder();
@@ -20,10 +23,16 @@ public static partial class ConfigWriter
     {
         foreach (var (key, value) in mapping)
         {
-            text.Append(' ', startsInLine ? 0 : indent).Append(Scalar(key)).Append(':');
+            text.Append(' ', startsInLine ? 0 : indent).Append(Key(key, indent)).Append(':');
             startsInLine = false;
             WriteValue(text, value, indent);
         }
+    }
+
+    private static string Key(string key, int indent)
+    {
+        var scalar = Scalar(key);
+        return scalar.Length <= LongestImplicitKey ? scalar : $"? {scalar}\n{new string(' ', indent)}";
     }
 
     /// <summary>Writes the value that follows <c>key:</c>. List items have the same indentation as their key.</summary>

@@ -57,6 +57,20 @@ public sealed class ConfigWriterTests
     }
 
     [Theory]
+    [InlineData(1024)]
+    [InlineData(1025)]
+    [InlineData(70_000)]
+    public void Long_keys_round_trip_at_any_depth(int length)
+    {
+        var key = new string('k', length);
+        var inner = new ConfigMapping { { key, "value" } };
+        var item = new ConfigMapping { { key, inner } };
+        var written = ConfigWriter.Write(new() { { key, new ConfigSequence([item]) } });
+
+        Assert.Equal("value", ((YamlScalarNode)YamlComparison.Root(written)[key][0][key][key]).Value);
+    }
+
+    [Theory]
     [InlineData("$(SHARD);|.+;.+")]
     [InlineData("(Failed|Succeeded)")]
     [InlineData("/etc/prometheus/certs/0_default_tls_ca")]

@@ -163,6 +163,7 @@ public sealed class StartsForRealTests
         var cancellationToken = TestContext.Current.CancellationToken;
         var rendered = await RenderAsync(desired.Document, promtool);
         Assert.True(rendered.Files is not null, rendered.Refusal);
+        Assert.All(rendered.Selection, selected => Assert.True(selected.IsIn, $"{selected.Name}: {selected.Fault ?? selected.Reason}"));
         await using var prometheus = new RenderedContainer(
             PrometheusRendering.StatefulSet(desired, 0, 1),
             "prometheus",
