@@ -7,11 +7,13 @@
 #   used RULE       one of those tests needed the rule
 set -euo pipefail
 
+# If several roles grant a permission, the audit log of kube-apiserver names an arbitrary one, so the permission counts for all of them.
 awk '
+  function without_role(rule) { return substr(rule, index(rule, ": ") + 2) }
   $1 == "sandbox" { sandboxes++ }
   $1 == "real" { real++ }
   $1 == "unused" { unused[substr($0, 8)]++ }
-  $1 == "used" { used[substr($0, 6)] }
+  $1 == "used" { used[without_role($0)] }
   END {
     if (!real) {
       print "skipped: kube-apiserver is missing, so unused permissions cannot be detected"
@@ -19,7 +21,7 @@ awk '
     }
     if (!sandboxes) print "skipped: no test used the API server of the sandbox, so unused permissions cannot be detected"
     for (rule in unused) {
-      if (unused[rule] == sandboxes && !(rule in used)) {
+      if (unused[rule] == sandboxes && !(without_role(rule) in used)) {
         print "deploy/ grants a permission that no end-to-end test needs: " rule
         found = 1
       }
