@@ -47,7 +47,8 @@ if [ -n "$is_local" ]; then
   } >"$results/images.log" 2>&1 || abort "Cannot build the images." "$results/images.log"
 
   # up.sh refuses to replace a cluster, so the cleanup below never deletes a cluster that another run has started.
-  export CLUSTER_STATE=$PWD/out/cluster
+  # shellcheck source=scripts/cluster/lib.sh
+  CLUSTER_STATE=$(. scripts/cluster/lib.sh && echo "$state")
   [ ! -e "$CLUSTER_STATE" ] || abort "A local cluster already exists. To delete it, run: scripts/cluster/down.sh"
   trap 'cp -r "$CLUSTER_STATE/logs" "$results/kubernetes-logs"; [ -n "${KEEP:-}" ] || scripts/cluster/down.sh' EXIT
   echo "Starting Kubernetes (log: $results/up.log)"

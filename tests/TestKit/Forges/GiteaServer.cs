@@ -278,7 +278,10 @@ public sealed class GiteaServer : IForgeStandIn
         Until(() => Try(HttpMethod.Get, $"repos/{owner}/clusters/branches/{branch}").Status == HttpStatusCode.OK);
 
     private void Until(Func<bool> condition) =>
-        Assert.True(SpinWait.SpinUntil(condition, Patience.Left), $"Gitea did not reach the expected state\n{Log}");
+        Eventually
+            .TrueAsync(condition, () => $"Gitea did not reach the expected state\n{Log}", TestContext.Current.CancellationToken)
+            .GetAwaiter()
+            .GetResult();
 
     private JsonNode? Ask(HttpMethod method, string path, object? body = null, string? author = null)
     {
