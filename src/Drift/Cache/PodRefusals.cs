@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
@@ -23,7 +22,7 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     /// </summary>
     private static readonly Backoff Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
 
-    private readonly ConcurrentDictionary<string, (string? Text, long At, int Same)> _said = [];
+    private readonly BackoffTable<string, string?> _errors = new(Pause, time);
 
     /// <returns>
     /// The StatefulSet controller's last error. The text has no trailing period. Null if no error exists or Events cannot be read. Repeated
@@ -31,19 +30,23 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     /// </returns>
     public async Task<string?> ReadAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
     {
-        var before = _said.GetValueOrDefault(statefulSetUid);
-        if (before.Same > 0 && time.GetElapsedTime(before.At) < Pause.After(before.Same))
+        if (_errors.FindActive(statefulSetUid) is { } recent)
         {
-            return before.Text;
+            return recent.Reason;
         }
 
         var text = await QueryAsync(@namespace, statefulSetUid, cancellationToken);
-        if (_said.Count >= MaxKept)
+        if (_errors.Count >= MaxKept)
         {
-            _said.Clear();
+            _errors.KeepOnly(_ => false);
         }
 
-        _said[statefulSetUid] = (text, time.GetTimestamp(), text == before.Text ? before.Same + 1 : 1);
+        if (text != _errors.FindLast(statefulSetUid)?.Reason)
+        {
+            _errors.Reset(statefulSetUid);
+        }
+
+        _errors.Record(statefulSetUid, text);
         return text;
     }
 

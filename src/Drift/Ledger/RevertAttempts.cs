@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Drift.Ledger;
 
@@ -13,26 +14,26 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// clock.
     /// </summary>
     private readonly Dictionary<(string Target, string Path), List<long>> _reverts = [];
-    private readonly Dictionary<string, Failure> _failures = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Fight> _fights = new(StringComparer.Ordinal);
+    private readonly BackoffTable<string, string> _failures = new(options.RevertRetry, time);
+
+    /// <summary>The objects that another field manager keeps changing, each with the highest number of reverts of one field.</summary>
+    private readonly BackoffTable<string, int> _fights = new(options.FightRetry, time);
+
+    /// <summary>The objects in <see cref="_fights"/> that the operator reverted again after their backoff expired.</summary>
+    private readonly HashSet<string> _retried = new(StringComparer.Ordinal);
 
     /// <summary>Starts or clears each object's revert backoff, based on the differences in a new observation.</summary>
     public void Observe(IReadOnlyCollection<DriftFact> facts)
     {
         ForgetOldReverts();
         var drifted = facts.Select(fact => fact.Target).ToHashSet(StringComparer.Ordinal);
-        foreach (var target in _failures.Keys.Where(target => !drifted.Contains(target)).ToList())
-        {
-            _failures.Remove(target);
-        }
+        _failures.KeepOnly(drifted.Contains);
 
         // A conflicting field manager can change the object again shortly after a revert. The conflict therefore counts as resolved only if
         // the object has no drift and was not reverted recently.
         var reverted = _reverts.Keys.Select(where => where.Target).ToHashSet(StringComparer.Ordinal);
-        foreach (var target in _fights.Keys.Where(target => !drifted.Contains(target) && !reverted.Contains(target)).ToList())
-        {
-            _fights.Remove(target);
-        }
+        _fights.KeepOnly(target => drifted.Contains(target) || reverted.Contains(target));
+        _retried.RemoveWhere(target => _fights.FindLast(target) is null);
 
         foreach (var differences in facts.Where(fact => fact.Reverts).GroupBy(fact => fact.Target))
         {
@@ -43,13 +44,13 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// <summary>Returns the reason and retry time of a postponed revert, or null if the object may be reverted now.</summary>
     public PostponedRevert? Postponed(DriftFact fact)
     {
-        if (_fights.TryGetValue(fact.Target, out var fight) && IsWithin(fight.Pause, fight.Since))
+        if (_fights.FindActive(fact.Target) is { } fight)
         {
-            return new(ActionOf(fact), $"retrying after {fight.Pause.TotalMinutes:0} min");
+            return new(ActionOf(fact), $"retrying after {fight.Delay.TotalMinutes:0} min");
         }
 
-        return _failures.TryGetValue(fact.Target, out var failure) && IsWithin(failure.Pause, failure.Since)
-            ? new($"could not be reverted: {failure.Reason}", $"retrying after {failure.Pause.TotalSeconds:0} s")
+        return _failures.FindActive(fact.Target) is { } failure
+            ? new($"could not be reverted: {failure.Reason}", $"retrying after {failure.Delay.TotalSeconds:0} s")
             : null;
     }
 
@@ -57,10 +58,10 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// <param name="fields">The fields of the object that differed.</param>
     public void NoteRevert(string target, IEnumerable<(string Target, string Path)> fields)
     {
-        _failures.Remove(target);
-        if (_fights.TryGetValue(target, out var fight))
+        _failures.Reset(target);
+        if (_fights.FindLast(target) is not null)
         {
-            _fights[target] = fight with { WasTriedAgain = true };
+            _retried.Add(target);
         }
 
         var now = time.GetTimestamp();
@@ -77,11 +78,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 
     /// <summary>Records a failed revert.</summary>
     /// <param name="reason">The cause of the failure. The text has no trailing period.</param>
-    public void NoteFailure(string target, string reason)
-    {
-        var attempts = (_failures.GetValueOrDefault(target)?.Attempts ?? 0) + 1;
-        _failures[target] = new(attempts, options.RevertRetry.After(attempts), time.GetTimestamp(), reason);
-    }
+    public void NoteFailure(string target, string reason) => _failures.Record(target, reason);
 
     /// <summary>
     /// Starts a backoff if another field manager has changed an object too often. The backoff grows each time that the drift returns after
@@ -90,13 +87,12 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// <param name="mostReverts">The highest number of recent reverts among the fields that currently differ.</param>
     private void ObserveFight(string target, int mostReverts)
     {
-        var fight = _fights.GetValueOrDefault(target);
-        var begins = fight is null && mostReverts >= options.FightLimit;
-        var goesOn = fight is { WasTriedAgain: true } && mostReverts > 0;
+        var begins = _fights.FindLast(target) is null && mostReverts >= options.FightLimit;
+        var goesOn = _retried.Contains(target) && mostReverts > 0;
         if (begins || goesOn)
         {
-            var attempts = (fight?.Attempts ?? 0) + 1;
-            _fights[target] = new(attempts, options.FightRetry.After(attempts), time.GetTimestamp());
+            _fights.Record(target, mostReverts);
+            _retried.Remove(target);
         }
     }
 
@@ -104,7 +100,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     {
         foreach (var (field, times) in _reverts.ToList())
         {
-            times.RemoveAll(at => !IsWithin(options.FightWindow, at));
+            times.RemoveAll(at => time.GetElapsedTime(at) >= options.FightWindow);
             if (times.Count == 0)
             {
                 _reverts.Remove(field);
@@ -117,16 +113,6 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         var owner = fact.Actor is { } actor ? $"field manager {actor.Manager}" : "an unknown client";
         return $"revert postponed: the operator reverted this field {options.FightLimit} times within "
             + $"{options.FightWindow.TotalMinutes:0} min, and {owner} changed it again each time";
-    }
-
-    private bool IsWithin(TimeSpan period, long since) => time.GetElapsedTime(since) < period;
-
-    private sealed record Failure(int Attempts, TimeSpan Pause, long Since, string Reason);
-
-    private sealed record Fight(int Attempts, TimeSpan Pause, long Since)
-    {
-        /// <summary>True if the operator reverted the object again after the backoff expired.</summary>
-        public bool WasTriedAgain { get; init; }
     }
 }
 

@@ -10,62 +10,35 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Refusal<GrowthFault>> _growths = new(StringComparer.Ordinal);
-    private readonly Dictionary<int, Refusal<DefragmentationFailure>> _defragmentations = [];
+    private readonly BackoffTable<string, GrowthFault> _growths = new(retry, time);
+    private readonly BackoffTable<int, DefragmentationFailure> _defragmentations = new(retry, time);
+
+    /// <summary>The rejection of the client Service, by the hash of the desired Service. The table has at most one entry.</summary>
+    private readonly BackoffTable<string, Blocker> _services = new(retry, time);
     private readonly HashSet<int> _sets = [];
     private (string File, string Reason)? _snapshot;
-    private (string Hash, Refusal<Blocker> Last)? _service;
+    private volatile string? _serviceHash;
 
     /// <summary>Records a failed volume expansion.</summary>
-    public void NoteGrowth(string claimUid, GrowthFault fault)
-    {
-        lock (_lock)
-        {
-            _growths[claimUid] = Again(_growths.GetValueOrDefault(claimUid), fault);
-        }
-    }
+    public void NoteGrowth(string claimUid, GrowthFault fault) => _growths.Record(claimUid, fault);
 
     /// <summary>Adds the last expansion error to a PVC's state, unless a retry is due.</summary>
-    public ClaimLive? WithExpansionError(ClaimLive? claim)
-    {
-        lock (_lock)
-        {
-            return claim is not null && _growths.TryGetValue(claim.Uid, out var last) && IsInForce(last)
-                ? claim with
-                {
-                    GrowthFault = last.Why,
-                }
-                : claim;
-        }
-    }
+    public ClaimLive? WithExpansionError(ClaimLive? claim) =>
+        claim is not null && _growths.FindActive(claim.Uid) is { } last ? claim with { GrowthFault = last.Reason } : claim;
 
     /// <summary>Records a failed defragmentation.</summary>
     /// <param name="claim">The member's current PVC.</param>
-    public void NoteDefragmentation(int index, ClaimLive? claim, string reason)
-    {
-        lock (_lock)
-        {
-            var fault = new DefragmentationFailure(claim?.Capacity ?? claim?.Size, reason);
-            _defragmentations[index] = Again(_defragmentations.GetValueOrDefault(index), fault);
-        }
-    }
+    public void NoteDefragmentation(int index, ClaimLive? claim, string reason) =>
+        _defragmentations.Record(index, new(claim?.Capacity ?? claim?.Size, reason));
 
     /// <summary>
     /// Returns the reason why a member could not be defragmented. Returns null if no error is known or a retry is due. Also returns null if
     /// the volume's capacity changed after the failure.
     /// </summary>
-    public string? FindDefragmentation(int index, ClaimLive? claim)
-    {
-        lock (_lock)
-        {
-            return
-                _defragmentations.TryGetValue(index, out var last)
-                && IsInForce(last)
-                && Equals(last.Why.Capacity, claim?.Capacity ?? claim?.Size)
-                ? last.Why.Reason
-                : null;
-        }
-    }
+    public string? FindDefragmentation(int index, ClaimLive? claim) =>
+        _defragmentations.FindActive(index)?.Reason is { } last && Equals(last.Capacity, claim?.Capacity ?? claim?.Size)
+            ? last.Reason
+            : null;
 
     /// <summary>Records that a requested snapshot could not be started.</summary>
     public void NoteSnapshot(string file, string reason)
@@ -103,31 +76,19 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     /// <param name="hash">The hash of the desired Service.</param>
     public void NoteClientService(string hash, Blocker why)
     {
-        lock (_lock)
-        {
-            _service = (hash, Again(_service is { } last && last.Hash == hash ? last.Last : null, why));
-        }
+        _services.KeepOnly(other => other == hash);
+        _services.Record(hash, why);
+        _serviceHash = hash;
     }
 
     /// <summary>Clears the recorded error after Kubernetes has accepted the client Service.</summary>
-    public void ForgetClientService()
-    {
-        lock (_lock)
-        {
-            _service = null;
-        }
-    }
+    public void ForgetClientService() => _services.KeepOnly(_ => false);
 
     /// <summary>
     /// Returns the rejection of the client Service by Kubernetes. Returns null if the Service was not rejected or a retry is due.
     /// </summary>
-    public RefusedService? FindClientService()
-    {
-        lock (_lock)
-        {
-            return _service is { } refused && IsInForce(refused.Last) ? new(refused.Hash, refused.Last.Why) : null;
-        }
-    }
+    public RefusedService? FindClientService() =>
+        _serviceHash is { } hash && _services.FindActive(hash) is { } last ? new(hash, last.Reason) : null;
 
     /// <summary>Records that Kubernetes rejected the attempt to recreate a member's StatefulSet.</summary>
     public void NoteSet(int index)
@@ -158,16 +119,10 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         lock (_lock)
         {
             _sets.IntersectWith(indexes);
-            _defragmentations.KeepOnly(indexes);
         }
+
+        _defragmentations.KeepOnly(indexes.Contains);
     }
-
-    private Refusal<T> Again<T>(Refusal<T>? before, T why) => new(why, (before?.Attempts ?? 0) + 1, time.GetTimestamp());
-
-    private bool IsInForce<T>(Refusal<T> last) => time.GetElapsedTime(last.Since) < retry.After(last.Attempts);
-
-    /// <param name="Attempts">The number of consecutive rejections.</param>
-    private sealed record Refusal<T>(T Why, int Attempts, long Since);
 
     /// <param name="Capacity">The volume's capacity at the time of the failure, or null if it is unknown.</param>
     private sealed record DefragmentationFailure(Quantity? Capacity, string Reason);

@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+
+namespace GitOpsOperator.Specs;
+
+/// <summary>
+/// Remembers the last failure for each key, and postpones the next attempt by a delay that grows with each consecutive failure. Delays are
+/// measured on the monotonic clock. This class is thread-safe.
+/// </summary>
+public sealed class BackoffTable<TKey, TReason>(Backoff backoff, TimeProvider time)
+    where TKey : notnull
+{
+    // Each cluster has several tables that are almost always empty, so they allocate as little as possible.
+    private readonly ConcurrentDictionary<TKey, BackoffEntry<TReason>> _entries = new(concurrencyLevel: 1, capacity: 0);
+
+    public int Count => _entries.Count;
+
+    /// <summary>Records a failure, and starts the next delay.</summary>
+    public void Record(TKey key, TReason reason) =>
+        _entries.AddOrUpdate(key, _ => Create(reason, failures: 1), (_, last) => Create(reason, last.Failures + 1));
+
+    /// <summary>Returns the last failure, even if its delay has expired. Returns null if no failure is known.</summary>
+    public BackoffEntry<TReason>? FindLast(TKey key) => _entries.GetValueOrDefault(key);
+
+    /// <summary>Returns the last failure, or null if no failure is known or the next attempt is due.</summary>
+    public BackoffEntry<TReason>? FindActive(TKey key) =>
+        FindLast(key) is { } last && time.GetElapsedTime(last.Since) < last.Delay ? last : null;
+
+    /// <summary>Forgets a key's failures, so that its next failure starts with the shortest delay.</summary>
+    public void Reset(TKey key) => _entries.TryRemove(key, out _);
+
+    public void KeepOnly(Func<TKey, bool> isKept)
+    {
+        foreach (var (key, _) in _entries.Where(entry => !isKept(entry.Key)))
+        {
+            Reset(key);
+        }
+    }
+
+    private BackoffEntry<TReason> Create(TReason reason, int failures) =>
+        new(reason, failures, backoff.After(failures), time.GetTimestamp());
+}
+
+/// <param name="Failures">The number of consecutive failures.</param>
+/// <param name="Since">The monotonic timestamp of the last failure.</param>
+public sealed record BackoffEntry<TReason>(TReason Reason, int Failures, TimeSpan Delay, long Since);

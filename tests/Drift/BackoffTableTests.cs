@@ -1,0 +1,42 @@
+using GitOpsOperator.Specs;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Drift.Tests;
+
+public sealed class BackoffTableTests
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly BackoffTable<string, string> _table;
+
+    public BackoffTableTests() => _table = new(new(Second, 60 * Second), _time);
+
+    [Fact]
+    public void Delay_doubles_for_the_failing_key_only()
+    {
+        _table.Record("a", "first");
+        _table.Record("a", "second");
+        _table.Record("b", "other");
+
+        _time.Advance(Second);
+        Assert.Equal(("second", null), (_table.FindActive("a")?.Reason, _table.FindActive("b")?.Reason));
+
+        _time.Advance(Second);
+        Assert.Null(_table.FindActive("a"));
+        Assert.Equal(2, _table.FindLast("a")!.Failures);
+    }
+
+    [Fact]
+    public void Discarded_key_starts_again_with_the_shortest_delay()
+    {
+        _table.Record("a", "first");
+        _table.Record("b", "first");
+
+        _table.KeepOnly(key => key == "b");
+        _table.Record("a", "second");
+        _table.Record("b", "second");
+
+        Assert.Equal((Second, 2 * Second), (_table.FindActive("a")!.Delay, _table.FindActive("b")!.Delay));
+    }
+}
