@@ -47,7 +47,7 @@ internal static class DriftBench
         };
 
     private static IEnumerable<V1StatefulSet> Render(EtcdDesired desired) =>
-        Enumerable.Range(0, Members).Select(index => EtcdRendering.StatefulSet(desired, index, voter: true));
+        Enumerable.Range(0, Members).Select(index => EtcdRendering.StatefulSet(desired.ToTarget(), index, voter: true));
 
     /// <summary>Adds the fields that the API server would set.</summary>
     private static V1StatefulSet AsRead(V1StatefulSet rendered)

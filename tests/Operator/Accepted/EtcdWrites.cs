@@ -44,18 +44,18 @@ internal static class EtcdWrites
     }
 
     /// <summary>Returns the desired state of the cluster after its members have adopted the manifest's TLS settings.</summary>
-    private static EtcdDesired Desired(EtcdClusterDocument document)
+    private static EtcdTarget Desired(EtcdClusterDocument document)
     {
         var source = new AcceptedSpec("0123abc", document.Location.Path, document.Location.Line, "blob", document.Spec);
         var tls = document.Spec.Tls;
-        return new(document.Key, new OwnerId("default"), "https://git.example/platform.git", source, Incarnation)
+        return new(document.Key, new OwnerId("default"), "https://git.example/platform.git", source)
         {
             Transport = tls is null
                 ? EtcdTransport.Plain
                 : new()
                 {
                     Trust = Authority.Certificate,
-                    TrustedKeys = TrustBundle.Read(Authority.Certificate)[0].KeyId,
+                    TrustedKeys = new([TrustBundle.Read(Authority.Certificate)[0].KeyId]),
                     HasPeerCertificates = true,
                     Clients = tls.Clients,
                     NewAreEncrypted = tls.Peers == TlsMode.Required,
@@ -63,7 +63,7 @@ internal static class EtcdWrites
         };
     }
 
-    private static V1ConfigMap Record(EtcdDesired desired) =>
+    private static V1ConfigMap Record(EtcdTarget desired) =>
         EtcdRecordStore.Render(
             desired.Cluster,
             desired.Owner,
@@ -77,7 +77,7 @@ internal static class EtcdWrites
             "shown"
         );
 
-    private static IEnumerable<V1Secret> Certificates(EtcdDesired desired, EtcdNames names)
+    private static IEnumerable<V1Secret> Certificates(EtcdTarget desired, EtcdNames names)
     {
         if (desired.Spec.Tls is null)
         {
@@ -106,7 +106,7 @@ internal static class EtcdWrites
     }
 
     /// <summary>Renders the objects for a backup, and for the snapshot that is used to test a new etcd version before an upgrade.</summary>
-    private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Snapshots(EtcdDesired desired)
+    private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Snapshots(EtcdTarget desired)
     {
         if (EtcdRendering.SnapshotClaim(desired) is { } claim)
         {
@@ -133,7 +133,7 @@ internal static class EtcdWrites
     /// <summary>
     /// Renders the objects for a restore from the manifest's restore source, and from one of the cluster's own snapshots.
     /// </summary>
-    private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Restore(EtcdDesired desired)
+    private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Restore(EtcdTarget desired)
     {
         if (desired.Spec.Storage is not EtcdStorage.Persistent)
         {

@@ -142,9 +142,9 @@ public sealed class WebIdentityTests : IDisposable
 
     private string PathOf(string name) => Path.Combine(_folder.FullName, name);
 
-    private static V1Pod Restore(EtcdDesired desired) => EtcdRendering.RestorePod(desired, 0, "uid", desired.Spec.Restore!, "operator");
+    private static V1Pod Restore(EtcdTarget desired) => EtcdRendering.RestorePod(desired, 0, "uid", desired.Spec.Restore!, "operator");
 
-    private static EtcdDesired Desired(string endpoint)
+    private static EtcdTarget Desired(string endpoint)
     {
         var manifest = $$"""
             apiVersion: gitops-operator.dev/v1alpha1
@@ -166,6 +166,6 @@ public sealed class WebIdentityTests : IDisposable
         var state = new DocumentReader(Modules.AllKinds).Read([new SourceFile("orders.yaml", "blob", Encoding.UTF8.GetBytes(manifest))]);
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
         var document = Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents));
-        return new(document.Key, new("default"), "url", new("commit", "orders.yaml", 1, "blob", document.Spec), "uid");
+        return new(document.Key, new("default"), "url", new("commit", "orders.yaml", 1, "blob", document.Spec));
     }
 }

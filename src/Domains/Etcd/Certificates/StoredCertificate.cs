@@ -7,12 +7,12 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 /// <summary>The public attributes of the certificate in a Secret.</summary>
 /// <param name="Issuer">The key ID of the issuing CA.</param>
 /// <param name="Names">The subject alternative names, in the format of <see cref="LeafRequest.AllNames"/>.</param>
-/// <param name="Trusted">The comma-separated key IDs of the CAs in the Secret's trust bundle.</param>
+/// <param name="Trusted">The CAs in the Secret's trust bundle.</param>
 internal sealed record StoredCertificate(
     string Serial,
     string Issuer,
     string Names,
-    string Trusted,
+    TrustSet Trusted,
     DateTimeOffset Begins,
     DateTimeOffset Expires
 )
@@ -47,7 +47,7 @@ internal sealed record StoredCertificate(
             certificate.SerialNumber,
             TrustBundle.IssuerOf(certificate, trust),
             NamesOf(certificate),
-            string.Join(',', TrustBundle.Read(trust).Select(one => one.KeyId)),
+            new([.. TrustBundle.Read(trust).Select(one => one.KeyId)]),
             certificate.NotBefore,
             certificate.NotAfter
         )

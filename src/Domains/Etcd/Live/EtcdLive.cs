@@ -24,18 +24,15 @@ public sealed record EtcdLive
     /// The last known details of a cluster record that has been deleted. Null if the record still exists or this operator process never
     /// observed the record.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DeletedRecord? RecordGone { get; init; }
 
     /// <summary>The reason why the cluster's record ConfigMap could not be parsed, or null if there was no error.</summary>
     public string? RecordFault { get; init; }
 
     /// <summary>Another operator that also writes the cluster's record ConfigMap, or null if there is no conflict.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OtherOperator? OtherWriter { get; init; }
 
     /// <summary>True if the cluster cannot be created because its namespace does not exist.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NamespaceMissing { get; init; }
 
     /// <summary>
@@ -48,7 +45,6 @@ public sealed record EtcdLive
     /// A Service or StatefulSet that has the same name as the cluster, in the format <c>Kind/name</c>. Null if there is no such object.
     /// Other etcd operators always create such an object, but this operator never does.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Namesake { get; init; }
 
     public SharedObjectsLive Shared { get; init; } = new(null, null, null);
@@ -57,7 +53,6 @@ public sealed record EtcdLive
     public bool ServesDisruptionBudgets { get; init; } = true;
 
     /// <summary>The state of the members' NetworkPolicy, or null if the operator does not manage NetworkPolicies.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NetworkPolicyLive? NetworkPolicy { get; init; }
 
     /// <summary>etcd's member list from a linearizable read, or null if no such read succeeded.</summary>
@@ -67,7 +62,6 @@ public sealed record EtcdLive
     /// One member's local copy of the etcd member list. The operator uses this copy only to look up peer URLs, never to determine
     /// membership. The value is set only if the cluster has lost quorum and uses TLS, which includes a migration to or from TLS.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MembershipLive? ListOfOne { get; init; }
 
     /// <summary>
@@ -80,7 +74,6 @@ public sealed record EtcdLive
     public ImmutableArray<MemberLive> Members { get; init; } = [];
 
     /// <summary>The state of the external etcd cluster that is being imported, or null if no import is in progress.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportLive? Import { get; init; }
 
     /// <summary>The original voters of the imported cluster. They count toward quorum like any other voter.</summary>
@@ -115,22 +108,18 @@ public sealed record EtcdLive
     public SnapshotLive? Snapshot { get; init; }
 
     /// <summary>The state of the restore pod, or null if the pod does not exist.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotLive? Restore { get; init; }
 
     /// <summary>True if the most recently stored snapshot is too old to serve as a rollback point for a change.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSnapshotOld { get; init; }
 
     /// <summary>
     /// True if the restore pod (<see cref="Restore"/>) has finished but the restored data is too old. The age limit is the same as for
     /// <c>IsSnapshotOld</c>.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestoreOld { get; init; }
 
     /// <summary>The certificates in the cluster's Secrets, or null if the operator does not watch Secrets.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificatesLive? Certificates { get; init; }
 
     /// <summary>
@@ -138,35 +127,29 @@ public sealed record EtcdLive
     /// manifest sets <c>spec.auth</c> or the cluster record is missing. The operator also queries the state if it has enabled
     /// authentication in the past.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuthLive? Auth { get; init; }
 
     /// <summary>The PVC that stores snapshots, or null before the first snapshot.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClaimLive? SnapshotClaim { get; init; }
 
     /// <summary>
     /// The details of the snapshot to restore, if that snapshot is on another cluster's snapshot PVC. The details come from the other
     /// cluster's record ConfigMap. Null if the manifest references no such snapshot or the other cluster's record does not list the file.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public KeptSnapshot? KeptElsewhere { get; init; }
 
     /// <summary>The file name of a snapshot that a user has requested or that is due on schedule. Null if no snapshot is needed.</summary>
     public string? AskedSnapshot { get; init; }
 
     /// <summary>The reason why the requested snapshot could not be started, or null if there is no known error.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AskedSnapshotFault { get; init; }
 
     /// <summary>
     /// The reason why the snapshot of a <see cref="VolumeRescue"/> could not be started or is overdue. Null if there is no known error.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RescueSnapshotFault { get; init; }
 
     /// <summary>The rejection of the client Service by Kubernetes. Null if Kubernetes accepted the Service or a retry is due.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RefusedService? RefusedClientService { get; init; }
 
     /// <summary>True if the backoff after failed joins has elapsed, so the operator may try to add a member again.</summary>
@@ -176,31 +159,26 @@ public sealed record EtcdLive
     /// The missing connections between voters, or null if no connection is known to be missing. The operator checks connections only if
     /// etcd keeps rejecting a new member while all voters are healthy.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MissingConnections? MissingConnections { get; init; }
 
     /// <summary>The hashes of the voters' data. Null unless a <c>CORRUPT</c> alarm is active.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberHashes? Hashes { get; init; }
 
     /// <summary>
     /// True if etcd stores old revisions that compaction would discard. The operator checks this only during a <c>NOSPACE</c> alarm. The
     /// value is false at other times, or if no member responds.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasHistory { get; init; }
 
     /// <summary>
     /// A description of the key prefixes that contain the most keys, or null if the description is unavailable. The operator queries the
     /// prefixes only during a <c>NOSPACE</c> alarm that compaction cannot resolve.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MostKeys { get; init; }
 
     /// <summary>
     /// The scheduled start time of the maintenance that is currently due. Null if no maintenance is due or the maintenance is complete.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? MaintenanceDue { get; init; }
 
     /// <summary>All active alarms, including those of removed members. Any alarm blocks all writes.</summary>
@@ -265,7 +243,6 @@ public sealed record DeletedRecord(string Incarnation, int NextIndex)
     /// if the cluster is hibernating or deleted. A rebuild is also impossible if a restore is about to replace the cluster, or if the
     /// record lists the volumes of an earlier cluster with the same name.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRecord? Whole { get; init; }
 }
 

@@ -43,10 +43,10 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     public EtcdIntent? Intent => Record.Intent;
 
     /// <summary>The desired state from the last manifest that the operator accepted.</summary>
-    public EtcdDesired Accepted { get; } = Desired.InForce(Live);
+    public EtcdTarget Accepted { get; } = Desired.InForce(Live);
 
     /// <summary>The spec that members run while they wait for their restart, or the accepted spec if no member is waiting.</summary>
-    public EtcdSpec PreviousSpec => Record.Waiting is { } waiting ? Desired.Ran(waiting) : Accepted.Spec;
+    public EtcdSpec PreviousSpec => Accepted.PreviousSpec;
 
     /// <summary>
     /// The target number of voters. The target is zero while an import is being reverted, because the operator's members must then leave

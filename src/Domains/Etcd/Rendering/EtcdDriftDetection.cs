@@ -42,7 +42,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         return [.. facts.Where(fact => !PruneProtection.Concerns(fact.Path))];
     }
 
-    private IEnumerable<DriftFact> Shared(EtcdDesired inForce, EtcdLive live, EtcdHashes hashes)
+    private IEnumerable<DriftFact> Shared(EtcdTarget inForce, EtcdLive live, EtcdHashes hashes)
     {
         var minAvailable = VoterBudget.MinAvailable(inForce, live, hashes);
         return
@@ -55,11 +55,11 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         ];
     }
 
-    private ImmutableArray<DriftFact> NetworkPolicy(EtcdDesired inForce) =>
+    private ImmutableArray<DriftFact> NetworkPolicy(EtcdTarget inForce) =>
         view.NetworkPolicies is { } policies ? ObjectDrift.DetectDrift(EtcdRendering.NetworkPolicy(inForce), policies, "reapplied") : [];
 
     private IEnumerable<DriftFact> Member(
-        EtcdDesired inForce,
+        EtcdTarget inForce,
         EtcdLive live,
         MemberLive member,
         EtcdNames names,
@@ -98,17 +98,17 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
     }
 
     /// <summary>Returns whether the operator has deleted the member's StatefulSet in order to change its immutable PVC template.</summary>
-    private static bool IsRecreatedForExpansion(EtcdDesired inForce, MemberLive member, EtcdRecord record) =>
+    private static bool IsRecreatedForExpansion(EtcdTarget inForce, MemberLive member, EtcdRecord record) =>
         member is { StatefulSet: null or { Terminating: true }, Pod.Terminating: false }
         && record.Waiting is { } waiting
         && waiting.Indexes.Contains(member.Index)
-        && inForce.Ran(waiting).Storage != inForce.Spec.Storage;
+        && inForce.PreviousSpec.Storage != inForce.Spec.Storage;
 
     /// <summary>
     /// Reports a PVC that was expanded manually. The member keeps working, but a replacement member would get the smaller size from the
     /// manifest. During a change of the size, a PVC may have the size of either its StatefulSet or the accepted manifest.
     /// </summary>
-    private static IEnumerable<DriftFact> Volume(EtcdDesired own, EtcdDesired inForce, MemberLive member, EtcdNames names)
+    private static IEnumerable<DriftFact> Volume(EtcdTarget own, EtcdTarget inForce, MemberLive member, EtcdNames names)
     {
         if (
             (own.Spec.Storage, inForce.Spec.Storage)

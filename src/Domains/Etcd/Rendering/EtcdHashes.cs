@@ -18,9 +18,9 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// PodDisruptionBudget is omitted.
 /// </param>
 public sealed record EtcdHashes(
-    Func<EtcdDesired, int, string> StatefulSet,
-    Func<EtcdDesired, int, string> Desired,
-    Func<EtcdDesired, int?, SharedObjectsLive> Shared
+    Func<EtcdTarget, int, string> StatefulSet,
+    Func<EtcdTarget, int, string> Desired,
+    Func<EtcdTarget, int?, SharedObjectsLive> Shared
 )
 {
     public static readonly EtcdHashes Rendered = new(EtcdRendering.StatefulSetHash, EtcdRendering.DesiredHash, EtcdRendering.SharedHashes);
@@ -60,7 +60,7 @@ public sealed record EtcdHashes(
         int? Index
     )
     {
-        public static MemberInputs Create(EtcdDesired desired, int index) =>
+        public static MemberInputs Create(EtcdTarget desired, int index) =>
             new(
                 desired.Cluster,
                 desired.Owner,

@@ -8,14 +8,14 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>Renders the boot ConfigMap with which the first member creates a new single-member cluster.</summary>
-    public static V1ConfigMap NewClusterBoot(EtcdDesired desired, int index, string incarnation) =>
+    public static V1ConfigMap NewClusterBoot(EtcdTarget desired, int index, string incarnation) =>
         Boot(desired, index, "new", Alone(desired, index), incarnation);
 
     /// <summary>
     /// Renders the boot ConfigMap for a learner's first start. <c>ETCD_INITIAL_CLUSTER</c> must exactly match the member list that
     /// MemberAdd returned, including the new member. Otherwise, etcd exits with "member count is unequal".
     /// </summary>
-    public static V1ConfigMap JoiningBoot(EtcdDesired desired, int index, ImmutableArray<MemberEntry> members, string incarnation)
+    public static V1ConfigMap JoiningBoot(EtcdTarget desired, int index, ImmutableArray<MemberEntry> members, string incarnation)
     {
         var names = new EtcdNames(desired.Cluster);
         var initialCluster = members
@@ -47,10 +47,10 @@ public static partial class EtcdRendering
     /// lost its data would rejoin under its old ID with no memory of its Raft votes. Likewise, a first member that lost its data would
     /// create a new, empty cluster and acknowledge writes.
     /// </summary>
-    public static V1ConfigMap SealedBoot(EtcdDesired desired, int index, string incarnation) =>
+    public static V1ConfigMap SealedBoot(EtcdTarget desired, int index, string incarnation) =>
         Boot(desired, index, "existing", Alone(desired, index), incarnation);
 
-    private static V1ConfigMap Boot(EtcdDesired desired, int index, string state, string initialCluster, string incarnation) =>
+    private static V1ConfigMap Boot(EtcdTarget desired, int index, string state, string initialCluster, string incarnation) =>
         WithHash(
             new V1ConfigMap
             {
@@ -66,6 +66,6 @@ public static partial class EtcdRendering
             }
         );
 
-    private static string Alone(EtcdDesired desired, int index) =>
+    private static string Alone(EtcdTarget desired, int index) =>
         EtcdBoot.Alone(new EtcdNames(desired.Cluster), index, desired.Transport.IsEncrypted(index));
 }

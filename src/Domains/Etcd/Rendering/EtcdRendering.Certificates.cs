@@ -20,7 +20,7 @@ public static partial class EtcdRendering
     /// Returns the certificate request for a member. The member's own host name is listed first. etcd rejects a peer unless a name in the
     /// peer's certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
     /// </summary>
-    internal static LeafRequest MemberCertificate(EtcdDesired desired, int index)
+    internal static LeafRequest MemberCertificate(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         var tls = desired.Spec.Tls ?? new EtcdTls();
@@ -55,14 +55,14 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Returns the host names that every member certificate must cover, including externally issued certificates.</summary>
-    internal static ImmutableArray<string> NamesOfMember(EtcdDesired desired, int index)
+    internal static ImmutableArray<string> NamesOfMember(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         return [names.PodHost(index), .. FullName(desired, names.PodHost(index)), $"{names.ClientService}.{desired.Cluster.Namespace}.svc"];
     }
 
     /// <summary>Returns the fully qualified host name, or an empty sequence if that name is too long for a certificate.</summary>
-    private static IEnumerable<string> FullName(EtcdDesired desired, string host)
+    private static IEnumerable<string> FullName(EtcdTarget desired, string host)
     {
         var name = $"{host}.{(desired.Spec.Tls ?? new EtcdTls()).ClusterDomain}";
         return name.Length <= HostName.Longest ? [name] : [];
@@ -82,7 +82,7 @@ public static partial class EtcdRendering
 
     /// <param name="member">The member's index, or null if the Secret does not belong to a member.</param>
     internal static V1Secret CertificateSecretOf(
-        EtcdDesired desired,
+        EtcdTarget desired,
         string name,
         int? member,
         KeyPair pair,
@@ -101,7 +101,7 @@ public static partial class EtcdRendering
     /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
     /// </param>
     /// <param name="rotation">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if the field was not set.</param>
-    internal static V1Secret AuthoritySecret(EtcdDesired desired, KeyPair pair, string trust, KeyPair? former, string? rotation)
+    internal static V1Secret AuthoritySecret(EtcdTarget desired, KeyPair pair, string trust, KeyPair? former, string? rotation)
     {
         var secret = SecretOf(desired, new EtcdNames(desired.Cluster).Authority, ClusterLabels(desired));
         secret.Data = CertificateSecret.DataOf(pair, trust, former);
@@ -113,7 +113,7 @@ public static partial class EtcdRendering
         return secret;
     }
 
-    private static V1Secret SecretOf(EtcdDesired desired, string name, Dictionary<string, string> labels) =>
+    private static V1Secret SecretOf(EtcdTarget desired, string name, Dictionary<string, string> labels) =>
         new()
         {
             ApiVersion = "v1",
@@ -122,7 +122,7 @@ public static partial class EtcdRendering
             Type = CertificateSecret.Type,
         };
 
-    private static bool HasCertificates(EtcdDesired desired) => desired.Transport.Trust is not null;
+    private static bool HasCertificates(EtcdTarget desired) => desired.Transport.Trust is not null;
 
     private static IEnumerable<string> CertificateFlags(EtcdTransport transport) =>
         [.. transport.Clients == TlsMode.Disabled ? [] : Flags(""), .. transport.HasPeerCertificates ? Flags("peer-") : []];

@@ -11,10 +11,10 @@ public static partial class EtcdRendering
     /// maxUnavailable would depend on the current number of pods. With either of those settings, a node drain could break quorum during a
     /// member replacement.
     /// </summary>
-    public static V1PodDisruptionBudget DisruptionBudget(EtcdDesired desired, int minAvailable) =>
+    public static V1PodDisruptionBudget DisruptionBudget(EtcdTarget desired, int minAvailable) =>
         WithHash(BareDisruptionBudget(desired, minAvailable));
 
-    private static V1PodDisruptionBudget BareDisruptionBudget(EtcdDesired desired, int minAvailable) =>
+    private static V1PodDisruptionBudget BareDisruptionBudget(EtcdTarget desired, int minAvailable) =>
         new()
         {
             ApiVersion = "policy/v1",

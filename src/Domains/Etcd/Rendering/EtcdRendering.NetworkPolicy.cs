@@ -14,11 +14,11 @@ public static partial class EtcdRendering
     /// all, because the imported members lack the cluster's labels. The client port accepts the clients that the manifest lists, or all
     /// clients by default. The metrics port is always open for kubelets and Prometheus.
     /// </summary>
-    public static V1NetworkPolicy NetworkPolicy(EtcdDesired desired) => WithHash(BareNetworkPolicy(desired));
+    public static V1NetworkPolicy NetworkPolicy(EtcdTarget desired) => WithHash(BareNetworkPolicy(desired));
 
-    public static string NetworkPolicyHash(EtcdDesired desired) => HashOf(BareNetworkPolicy(desired));
+    public static string NetworkPolicyHash(EtcdTarget desired) => HashOf(BareNetworkPolicy(desired));
 
-    private static V1NetworkPolicy BareNetworkPolicy(EtcdDesired desired)
+    private static V1NetworkPolicy BareNetworkPolicy(EtcdTarget desired)
     {
         // The cluster label selects both the members and the snapshot pod.
         var own = Pods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
@@ -52,7 +52,7 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Selects the snapshot pod by its name if the pod may lack the cluster label (see <see cref="SchedulableLabels"/>).</summary>
-    private static V1NetworkPolicyPeer[] SnapshotPeers(EtcdDesired desired) =>
+    private static V1NetworkPolicyPeer[] SnapshotPeers(EtcdTarget desired) =>
         MayOmitClusterLabel(desired) ? [Pods(new() { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).SnapshotPod })] : [];
 
     private static V1NetworkPolicyPeer[] Peers(string clients) => KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(clients);

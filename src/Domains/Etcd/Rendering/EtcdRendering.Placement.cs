@@ -17,7 +17,7 @@ public static partial class EtcdRendering
     /// Renders the default pod anti-affinity. The rule is preferred rather than required, so that all members can be scheduled even if
     /// there are fewer nodes than members.
     /// </summary>
-    private static V1Affinity ApartFromEachOther(EtcdDesired desired) =>
+    private static V1Affinity ApartFromEachOther(EtcdTarget desired) =>
         new()
         {
             PodAntiAffinity = new V1PodAntiAffinity
@@ -26,7 +26,7 @@ public static partial class EtcdRendering
             },
         };
 
-    private static V1WeightedPodAffinityTerm PreferApart(EtcdDesired desired, string topologyKey, int weight) =>
+    private static V1WeightedPodAffinityTerm PreferApart(EtcdTarget desired, string topologyKey, int weight) =>
         new()
         {
             Weight = weight,
@@ -41,7 +41,7 @@ public static partial class EtcdRendering
     /// Adds a preference for different zones. The scheduler's built-in zone spreading has no effect, because it counts only the pods of one
     /// StatefulSet. The preference is omitted if the manifest has its own rule for zones, or if it disables pod anti-affinity.
     /// </summary>
-    private static void SpreadAcrossZones(EtcdDesired desired, V1PodSpec pod)
+    private static void SpreadAcrossZones(EtcdTarget desired, V1PodSpec pod)
     {
         var apart = ListAntiAffinityTerms(pod).ToArray();
         var near = pod.Affinity?.PodAffinity;
@@ -69,7 +69,7 @@ public static partial class EtcdRendering
     /// Narrows each anti-affinity term and spread constraint that would select a snapshot or restore pod. Such a pod would otherwise be
     /// kept away from the members, and it would count as a member when the scheduler places a real one.
     /// </summary>
-    private static void IgnoreToolPods(EtcdDesired desired, V1PodSpec pod)
+    private static void IgnoreToolPods(EtcdTarget desired, V1PodSpec pod)
     {
         var tool = ToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
         var rules = ListAntiAffinityTerms(pod)
@@ -98,7 +98,7 @@ public static partial class EtcdRendering
     /// Returns the labels with which a snapshot or restore pod can be scheduled beside the running members. Members from an earlier
     /// operator release have selectors that were not narrowed, so the pod omits the labels that those selectors match.
     /// </summary>
-    private static Dictionary<string, string> SchedulableLabels(EtcdDesired desired, string name, ToolPodContext context)
+    private static Dictionary<string, string> SchedulableLabels(EtcdTarget desired, string name, ToolPodContext context)
     {
         var selectors = context.Pods.SelectMany(pod => EtcdLabels.ListRepelling(pod.Spec, desired.Cluster.Namespace));
         var needsClusterLabel = desired.Spec.Clients is not null && !MayOmitClusterLabel(desired);
@@ -106,7 +106,7 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Returns true if the manifest has a rule because of which the snapshot pod may lack the cluster label.</summary>
-    private static bool MayOmitClusterLabel(EtcdDesired desired) =>
+    private static bool MayOmitClusterLabel(EtcdTarget desired) =>
         !EtcdLabels
             .Avoid(
                 ToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod),

@@ -21,7 +21,7 @@ public static partial class EtcdRendering
 
     private const string DataMount = "/var/lib/etcd";
 
-    private static V1PodSpec PodSpec(EtcdDesired desired, EtcdNames names, int index)
+    private static V1PodSpec PodSpec(EtcdTarget desired, EtcdNames names, int index)
     {
         var pod = RequestedPodSpec(desired, names, index);
         if (desired.Defaults.HasZonePlacement)
@@ -34,7 +34,7 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Renders the pod with the manifest's pod settings and pod template.</summary>
-    private static V1PodSpec RequestedPodSpec(EtcdDesired desired, EtcdNames names, int index)
+    private static V1PodSpec RequestedPodSpec(EtcdTarget desired, EtcdNames names, int index)
     {
         // The manifest uses the PodSpec field names, so its pod settings deserialize as a partial PodSpec.
         var given = KubernetesJson.Deserialize<V1PodSpec>(desired.Spec.Pods.Spec);
@@ -60,7 +60,7 @@ public static partial class EtcdRendering
             );
     }
 
-    private static V1PodSpec BarePodSpec(EtcdDesired desired, EtcdNames names, int index) =>
+    private static V1PodSpec BarePodSpec(EtcdTarget desired, EtcdNames names, int index) =>
         new()
         {
             AutomountServiceAccountToken = false,
@@ -80,9 +80,9 @@ public static partial class EtcdRendering
         };
 
     /// <summary>Returns null if the platform assigns the IDs. OpenShift rejects any ID outside the range of the namespace.</summary>
-    private static long? UserId(EtcdDesired desired) => desired.Defaults.AssignsUserIds ? NonRoot : null;
+    private static long? UserId(EtcdTarget desired) => desired.Defaults.AssignsUserIds ? NonRoot : null;
 
-    private static List<V1Volume> Volumes(EtcdDesired desired, EtcdNames names, int index) =>
+    private static List<V1Volume> Volumes(EtcdTarget desired, EtcdNames names, int index) =>
         [
             .. desired.Spec.Storage is EtcdStorage.Ephemeral
                 ? [new V1Volume { Name = DataVolume, EmptyDir = new V1EmptyDirVolumeSource() }]
@@ -90,9 +90,9 @@ public static partial class EtcdRendering
             .. HasCertificates(desired) ? [Certificates(names.MemberCertificate(index))] : Array.Empty<V1Volume>(),
         ];
 
-    private static string Programs(EtcdDesired desired) => (desired.Spec.ImageDetails ?? EtcdImage.Own).Programs;
+    private static string Programs(EtcdTarget desired) => (desired.Spec.ImageDetails ?? EtcdImage.Own).Programs;
 
-    private static V1Container Container(EtcdDesired desired, EtcdNames names, int index) =>
+    private static V1Container Container(EtcdTarget desired, EtcdNames names, int index) =>
         new()
         {
             Name = EtcdContainer,
@@ -135,7 +135,7 @@ public static partial class EtcdRendering
     /// <c>--snapshot-count</c> is always set, because its default differs between etcd versions. The data directory is a subdirectory of
     /// the volume, because etcd requires mode 0700 and the volume's root may contain lost+found.
     /// </summary>
-    private static string[] Arguments(EtcdDesired desired, EtcdNames names, int index)
+    private static string[] Arguments(EtcdTarget desired, EtcdNames names, int index)
     {
         var spec = desired.Spec;
         var transport = desired.Transport;

@@ -21,7 +21,7 @@ public static partial class EtcdRendering
     /// Returns whether the peer URL in the restored data uses TLS. The restored member starts alone, so the result depends only on the
     /// manifest, even if the current members are still migrating to or from TLS.
     /// </summary>
-    private static bool IsSeedEncrypted(EtcdDesired desired) => desired.Spec.Tls?.Peers == TlsMode.Required;
+    private static bool IsSeedEncrypted(EtcdTarget desired) => desired.Spec.Tls?.Peers == TlsMode.Required;
 
     /// <summary>Returns whether the release's restore tool supports <c>--bump-revision</c>.</summary>
     private static bool RaisesRevisions(EtcdVersion version) =>
@@ -31,7 +31,7 @@ public static partial class EtcdRendering
     /// Renders the PVC for the first member of a restored cluster. The PVC is identical to the one that the member's StatefulSet would
     /// create.
     /// </summary>
-    public static V1PersistentVolumeClaim RestoredClaim(EtcdDesired desired, int index)
+    public static V1PersistentVolumeClaim RestoredClaim(EtcdTarget desired, int index)
     {
         var storage =
             desired.Spec.Storage as EtcdStorage.Persistent
@@ -52,7 +52,7 @@ public static partial class EtcdRendering
     /// cluster does not require client certificates, the pod also uses this image to disable etcd authentication.
     /// </param>
     public static V1Pod RestorePod(
-        EtcdDesired desired,
+        EtcdTarget desired,
         int index,
         string incarnation,
         EtcdRestore from,
@@ -138,7 +138,7 @@ public static partial class EtcdRendering
     /// Renders a container that runs a temporary etcd server on the restored data. The server listens only on the loopback interface and
     /// authenticates clients by certificate.
     /// </summary>
-    private static V1Container ServeRestored(EtcdDesired desired, int index) =>
+    private static V1Container ServeRestored(EtcdTarget desired, int index) =>
         Tool(
             SnapshotLive.ServingContainer,
             desired.Spec.Image,
@@ -162,7 +162,7 @@ public static partial class EtcdRendering
     private static V1Container Open(string own) =>
         OwnTool(SnapshotLive.ProvingContainer, own, null, ["open-restored", LoopbackUrl, LoopbackKeysMount], KeysMount());
 
-    private static V1Container Copy(EtcdDesired desired, ExternalEtcd other, string path) =>
+    private static V1Container Copy(EtcdTarget desired, ExternalEtcd other, string path) =>
         Tool(
             "copy",
             desired.Spec.Image,

@@ -12,10 +12,10 @@ public static partial class EtcdRendering
     /// Renders the headless Service that gives each member a DNS name. It includes unready pods, because a member cannot become ready until
     /// its peers can reach it.
     /// </summary>
-    public static V1Service PeerService(EtcdDesired desired) => WithHash(BarePeerService(desired));
+    public static V1Service PeerService(EtcdTarget desired) => WithHash(BarePeerService(desired));
 
     /// <summary>Renders the client Service. It selects only voters, because a learner rejects client requests.</summary>
-    public static V1Service ClientService(EtcdDesired desired)
+    public static V1Service ClientService(EtcdTarget desired)
     {
         var rendered = BareClientService(desired);
         rendered.Metadata = Metadata(desired, rendered.Metadata.Name, ClusterLabels(desired), Clients(desired).Annotations);
@@ -23,16 +23,16 @@ public static partial class EtcdRendering
         return rendered;
     }
 
-    private static EtcdClientService Clients(EtcdDesired desired) => desired.Spec.ClientService ?? EtcdClientService.Default;
+    private static EtcdClientService Clients(EtcdTarget desired) => desired.Spec.ClientService ?? EtcdClientService.Default;
 
     /// <remarks><c>HashOf</c> ignores annotations, so any annotations from the manifest are added to the hash separately.</remarks>
-    private static string ClientServiceHash(EtcdDesired desired)
+    private static string ClientServiceHash(EtcdTarget desired)
     {
         var hash = HashOf(BareClientService(desired));
         return Clients(desired).Annotations == EtcdPodSettings.Nothing ? hash : Hash($"{hash} {Clients(desired).Annotations}");
     }
 
-    private static V1Service BarePeerService(EtcdDesired desired)
+    private static V1Service BarePeerService(EtcdTarget desired)
     {
         var names = new EtcdNames(desired.Cluster);
         return Service(
@@ -48,7 +48,7 @@ public static partial class EtcdRendering
         );
     }
 
-    private static V1Service BareClientService(EtcdDesired desired)
+    private static V1Service BareClientService(EtcdTarget desired)
     {
         var names = new EtcdNames(desired.Cluster);
         return Service(
@@ -63,7 +63,7 @@ public static partial class EtcdRendering
         );
     }
 
-    private static V1Service Service(EtcdDesired desired, string name, V1ServiceSpec spec) =>
+    private static V1Service Service(EtcdTarget desired, string name, V1ServiceSpec spec) =>
         new()
         {
             ApiVersion = "v1",

@@ -17,7 +17,7 @@ public static partial class EtcdRendering
     /// Renders the snapshot PVC, or returns null for ephemeral storage. The snapshot PVC is at least as large as a member's PVC. It has
     /// room for all retained snapshots plus a new one, even if the database reaches its quota.
     /// </summary>
-    public static V1PersistentVolumeClaim? SnapshotClaim(EtcdDesired desired)
+    public static V1PersistentVolumeClaim? SnapshotClaim(EtcdTarget desired)
     {
         if (desired.Spec.Storage is not EtcdStorage.Persistent storage)
         {
@@ -30,7 +30,7 @@ public static partial class EtcdRendering
         return claim;
     }
 
-    private static Quantity SnapshotRoom(EtcdDesired desired, EtcdStorage.Persistent storage)
+    private static Quantity SnapshotRoom(EtcdTarget desired, EtcdStorage.Persistent storage)
     {
         var needed = Quantity.FromMebibytes(
             ((desired.Spec.KeptSnapshots + 1) * desired.Quota + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte
@@ -54,7 +54,7 @@ public static partial class EtcdRendering
     /// temporary etcd server.
     /// </param>
     public static V1Pod SnapshotPod(
-        EtcdDesired desired,
+        EtcdTarget desired,
         string file,
         string place,
         int index,
@@ -121,7 +121,7 @@ public static partial class EtcdRendering
     /// Renders a container that runs a temporary etcd server on the restored snapshot. The server exposes all of the cluster's data, so it
     /// has no peers and listens only on the loopback interface.
     /// </summary>
-    private static V1Container Serve(EtcdDesired desired, SnapshotVerifierSettings prover, V1VolumeMount scratch) =>
+    private static V1Container Serve(EtcdTarget desired, SnapshotVerifierSettings prover, V1VolumeMount scratch) =>
         Tool(
             SnapshotLive.ServingContainer,
             prover.Etcd,
@@ -136,7 +136,7 @@ public static partial class EtcdRendering
             scratch
         );
 
-    private static V1Container RenderVerifyContainer(EtcdDesired desired, SnapshotVerifierSettings prover, string path, string purpose)
+    private static V1Container RenderVerifyContainer(EtcdTarget desired, SnapshotVerifierSettings prover, string path, string purpose)
     {
         string[] stored = desired.Spec.Backup is { Store: not null } backup
             ?

@@ -15,7 +15,7 @@ public static partial class EtcdRendering
     /// its own spec. Kubernetes still recreates pods while the operator is down. The OnDelete update strategy ensures that a template
     /// change does not restart the pod until the operator decides to.
     /// </summary>
-    public static V1StatefulSet StatefulSet(EtcdDesired desired, int index, bool voter)
+    public static V1StatefulSet StatefulSet(EtcdTarget desired, int index, bool voter)
     {
         var rendered = BareStatefulSet(desired, index);
         var hash = StatefulSetHash(desired, rendered);
@@ -37,13 +37,13 @@ public static partial class EtcdRendering
         if (desired.Transport.Trust is { } trust)
         {
             rendered.Spec.Template.Metadata.Annotations[EtcdNames.TrustAnnotation] = trust;
-            rendered.Spec.Template.Metadata.Annotations[EtcdNames.TrustedKeysAnnotation] = desired.Transport.TrustedKeys;
+            rendered.Spec.Template.Metadata.Annotations[EtcdNames.TrustedKeysAnnotation] = desired.Transport.TrustedKeys?.ToString();
         }
 
         return rendered;
     }
 
-    private static V1StatefulSet BareStatefulSet(EtcdDesired desired, int index)
+    private static V1StatefulSet BareStatefulSet(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         return new()
@@ -76,7 +76,7 @@ public static partial class EtcdRendering
 
     private static Dictionary<string, string> Mapping(string json) => KubernetesJson.Deserialize<Dictionary<string, string>>(json);
 
-    private static V1PersistentVolumeClaim ClaimTemplate(EtcdDesired desired, int index, EtcdStorage.Persistent storage) =>
+    private static V1PersistentVolumeClaim ClaimTemplate(EtcdTarget desired, int index, EtcdStorage.Persistent storage) =>
         new()
         {
             ApiVersion = "v1",

@@ -31,14 +31,14 @@ public static partial class EtcdRendering
     /// Returns the path of the tool that inspects and restores snapshots. If the image is known to lack the tool, the pod still tries
     /// etcdutl and reports the failure.
     /// </summary>
-    private static string SnapshotTool(EtcdDesired desired, string image, EtcdVersion version) =>
+    private static string SnapshotTool(EtcdTarget desired, string image, EtcdVersion version) =>
         $"{Programs(desired)}/{EtcdImage.SnapshotTool(image, version) ?? "etcdutl"}";
 
     /// <summary>
     /// Returns the timeout flag for saving a snapshot. Without this flag, etcdctl waits forever for an unreachable member. The timeout
     /// assumes a transfer rate of 10 MiB per second and a database that has reached its quota.
     /// </summary>
-    private static string SaveLimit(EtcdDesired desired)
+    private static string SaveLimit(EtcdTarget desired)
     {
         const long BytesPerMinute = 600 * EtcdVolumeSizing.Mebibyte;
         return string.Create(CultureInfo.InvariantCulture, $"--command-timeout={5 + (desired.Quota / BytesPerMinute)}m");
@@ -79,7 +79,11 @@ public static partial class EtcdRendering
             },
             Name = name,
             Image = image,
-            Args = [.. arguments, .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store)]],
+            Args =
+            [
+                .. arguments,
+                .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store, StoredJson.Compact)],
+            ],
             Env = [new V1EnvVar { Name = "DOTNET_EnableDiagnostics", Value = "0" }],
             EnvFrom = store?.Secret is { } secret ? [new V1EnvFromSource { SecretRef = new V1SecretEnvSource { Name = secret } }] : null,
             VolumeMounts = [mount],
@@ -97,7 +101,7 @@ public static partial class EtcdRendering
     /// <paramref name="programs"/> becomes the pod's main container.
     /// </param>
     private static V1Pod ToolPod(
-        EtcdDesired desired,
+        EtcdTarget desired,
         string name,
         int index,
         V1Container[] programs,
@@ -185,9 +189,9 @@ public static partial class EtcdRendering
         }
     }
 
-    private static Dictionary<string, string> ToolLabels(EtcdDesired desired, string name) =>
+    private static Dictionary<string, string> ToolLabels(EtcdTarget desired, string name) =>
         EtcdLabels.OfTool(desired.Cluster.Name, desired.Owner.Label, name);
 
-    private static Dictionary<string, string> ToolPodLabels(EtcdDesired desired, string name) =>
+    private static Dictionary<string, string> ToolPodLabels(EtcdTarget desired, string name) =>
         EtcdLabels.WithPodLabels(desired.Spec, ToolLabels(desired, name));
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Comparison;
@@ -10,7 +9,7 @@ internal static class EtcdStateDrift
 {
     private const string Members = "etcd/members";
 
-    public static IEnumerable<DriftFact> Member(EtcdDesired inForce, MemberLive member, EtcdNames names, EtcdHashes hashes)
+    public static IEnumerable<DriftFact> Member(EtcdTarget inForce, MemberLive member, EtcdNames names, EtcdHashes hashes)
     {
         var version = inForce.Spec.Version.ToString();
         if (MemberHealth.Status(member) is { } status && status.Version != version)
@@ -50,7 +49,7 @@ internal static class EtcdStateDrift
         }
     }
 
-    public static IEnumerable<DriftFact> Membership(EtcdDesired inForce, EtcdLive live, EtcdNames names, EtcdRecord record)
+    public static IEnumerable<DriftFact> Membership(EtcdTarget inForce, EtcdLive live, EtcdNames names, EtcdRecord record)
     {
         if (live.Membership is not { } membership)
         {
@@ -112,7 +111,7 @@ internal static class EtcdStateDrift
     /// Returns the differences between the users and roles in the manifest and those in etcd. The comparison runs only after the operator
     /// has enabled authentication.
     /// </summary>
-    public static IEnumerable<DriftFact> Authentication(EtcdDesired inForce, EtcdLive live)
+    public static IEnumerable<DriftFact> Authentication(EtcdTarget inForce, EtcdLive live)
     {
         if (inForce.Spec.Auth is not { } wanted || live is not { Auth: { } auth, Record.HasAuth: true })
         {
@@ -122,7 +121,7 @@ internal static class EtcdStateDrift
         return
         [
             .. auth.IsOn ? [] : new[] { Fact("", "on", "off", "re-enabled") },
-            .. Differences("user", auth.ListApplicableUsers(wanted).ToImmutableArray(), auth.Granted.Users, user => user.Name, Describe),
+            .. Differences("user", auth.ListApplicableUsers(wanted).ToArray(), auth.Granted.Users, user => user.Name, Describe),
             .. Differences(
                 "role",
                 wanted.Roles,
@@ -143,8 +142,8 @@ internal static class EtcdStateDrift
 
         static IEnumerable<DriftFact> Differences<T>(
             string kind,
-            ImmutableArray<T> git,
-            ImmutableArray<T> etcd,
+            IReadOnlyList<T> git,
+            IReadOnlyList<T> etcd,
             Func<T, string> name,
             Func<T, string> rights
         ) =>

@@ -11,14 +11,14 @@ internal static class MemberDefaults
     /// Returns the desired state with the defaults that produce the given hash. Returns null if no known defaults produce the hash, for
     /// example because the manifest has changed.
     /// </summary>
-    public static EtcdDesired? Find(EtcdDesired desired, int index, string? specHash, EtcdHashes hashes) =>
+    public static EtcdTarget? Find(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes) =>
         desired
             .Defaults.ListKnown()
             .Select(desired.WithDefaults)
             .FirstOrDefault(candidate => hashes.StatefulSet(candidate, index) == specHash);
 
     /// <summary>Renders a member's StatefulSet with the defaults and the trusted CAs with which the operator last applied it.</summary>
-    public static V1StatefulSet RenderAsApplied(EtcdDesired desired, int index, bool voter, V1StatefulSet live)
+    public static V1StatefulSet RenderAsApplied(EtcdTarget desired, int index, bool voter, V1StatefulSet live)
     {
         var trusting = desired.Trusting(live);
         var applied = Find(trusting, index, live.GetAnnotation(ObjectLabels.SpecHashAnnotation), EtcdHashes.Rendered);
@@ -26,7 +26,7 @@ internal static class MemberDefaults
     }
 
     /// <summary>Returns true if a changed default is the only possible reason why the hash differs from the current hash.</summary>
-    public static bool IsSameManifest(EtcdDesired desired, int index, string? specHash, EtcdHashes hashes) =>
+    public static bool IsSameManifest(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes) =>
         desired
             .Defaults.ListKnown()
             // A pod template can also remove the user IDs. A commit that deletes such a template must restart the members.
@@ -34,7 +34,7 @@ internal static class MemberDefaults
             .Any(known => hashes.StatefulSet(desired.WithDefaults(known), index) == specHash);
 
     /// <summary>Infers <see cref="EtcdRecord.FitsQuota"/> from the members, for a cluster whose record must be rebuilt.</summary>
-    public static bool HaveFittedQuota(EtcdDesired desired, IEnumerable<MemberLive> members, EtcdHashes hashes)
+    public static bool HaveFittedQuota(EtcdTarget desired, IEnumerable<MemberLive> members, EtcdHashes hashes)
     {
         var fitted = desired.WithDefaults(desired.Defaults with { FitsQuota = true });
         return members.Any(member =>

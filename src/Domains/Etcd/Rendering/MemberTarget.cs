@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// Neither reverting drift, recreating a StatefulSet nor repairing the member may apply the accepted manifest early.
 /// </summary>
 /// <param name="Accepted">The desired state from the accepted manifest.</param>
-internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live, int Index, EtcdHashes Hashes)
+internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live, int Index, EtcdHashes Hashes)
 {
     private MemberLive Member { get; } = Live.Members.FirstOrDefault(member => member.Index == Index) ?? new MemberLive(Index);
 
@@ -16,7 +16,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
     /// The manifest and the defaults from which the member's StatefulSet was rendered. The accepted manifest and the current defaults take
     /// their place if they are unknown.
     /// </summary>
-    public EtcdDesired Current
+    public EtcdTarget Current
     {
         get
         {
@@ -42,16 +42,16 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
         (Member.Pod is { } pod && pod.DesiredHash != Member.StatefulSet?.DesiredHash ? FindPodManifest() : Known)?.Spec;
 
     /// <summary>The manifest from which the operator creates the member's StatefulSet if the StatefulSet is missing.</summary>
-    public EtcdDesired OnCreation => WithoutDowngrade(Intent is { IsRepair: true } ? Repaired : Planned);
+    public EtcdTarget OnCreation => WithoutDowngrade(Intent is { IsRepair: true } ? Repaired : Planned);
 
     /// <summary>The manifest with which the operator restarts the member at its turn.</summary>
-    public EtcdDesired OnRestart => Intent is { IsRepair: true } ? Repaired : Accepted;
+    public EtcdTarget OnRestart => Intent is { IsRepair: true } ? Repaired : Accepted;
 
     /// <summary>
     /// The manifest for a repair while the rollout is postponed. It consists of the member's manifest and those pending settings that may
     /// cure the member. A repair changes neither the member's version nor its peer URL.
     /// </summary>
-    public EtcdDesired Repaired
+    public EtcdTarget Repaired
     {
         get
         {
@@ -114,7 +114,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
     /// A member that waits for its restart keeps the previous manifest. A new member uses the accepted manifest, but runs the release of
     /// the other members until the rollout of the new release has started.
     /// </summary>
-    private EtcdDesired Planned
+    private EtcdTarget Planned
     {
         get
         {
@@ -125,7 +125,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
 
             if (IsNew(waiting))
             {
-                return IsReleaseToCome(waiting) ? WithPreviousRelease(waiting) : Accepted;
+                return IsReleaseToCome() ? WithPreviousRelease() : Accepted;
             }
 
             if (Intent is EtcdIntent.Update { Pod: null })
@@ -137,14 +137,14 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
             var previous = WithCures(source, QuotaCure(source));
 
             // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
-            return Member.IsSetRefused ? WithPreviousRelease(waiting).WithStorage(previous.Spec.Storage) : previous;
+            return Member.IsSetRefused ? WithPreviousRelease().WithStorage(previous.Spec.Storage) : previous;
         }
     }
 
     private bool IsNew(WaitingMembers waiting) => Intent is EtcdIntent.Add || !waiting.Indexes.Contains(Index);
 
     /// <param name="trust">The CA certificates with which to compare the hashes, or null for the current certificates.</param>
-    private EtcdDesired? FindSetManifest(StatefulSetLive set, string? trust)
+    private EtcdTarget? FindSetManifest(StatefulSetLive set, string? trust)
     {
         foreach (var candidate in ListCandidates().Prepend(Accepted).Select(desired => desired.WithVolumesOf(set)))
         {
@@ -183,7 +183,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
     }
 
     /// <summary>Lists every earlier manifest with every combination of cures that a member may have received.</summary>
-    private IEnumerable<EtcdDesired> ListCandidates()
+    private IEnumerable<EtcdTarget> ListCandidates()
     {
         foreach (var earlier in Waiting is { } waiting ? ListEarlier(waiting) : [])
         {
@@ -198,15 +198,15 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
     /// Returns an earlier manifest with the given cures. New storage settings apply immediately if they do not require a new volume, so
     /// that the volume can be expanded before the restart.
     /// </summary>
-    private EtcdDesired WithCures(AcceptedSpec earlier, Cures cures)
+    private EtcdTarget WithCures(AcceptedSpec earlier, Cures cures)
     {
         var spec = PendingCures.Apply(earlier.Spec, Accepted.Spec, cures);
         var storage = EtcdVolume.Keeps(Member.Claim, spec.Storage, Accepted.Spec.Storage) ? Accepted.Spec.Storage : spec.Storage;
-        return Accepted.Under(earlier with { Spec = spec with { Storage = storage } }, Live);
+        return Accepted.WithManifest(earlier with { Spec = spec with { Storage = storage } }, Live);
     }
 
     /// <summary>Returns the member's manifest with the cures that the member needs now.</summary>
-    private EtcdDesired Cured(WaitingMembers waiting)
+    private EtcdTarget Cured(WaitingMembers waiting)
     {
         var known = Known is { } own && own.Spec.Version == LastVersion ? own : null;
         var source = known ?? ChoosePrevious(waiting);
@@ -244,7 +244,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
     /// <summary>Lists the previous manifest, first with its own quota and then with the quota of each intermediate manifest.</summary>
     private List<AcceptedSpec> ListPrevious(WaitingMembers waiting)
     {
-        var (accepted, ran) = (Accepted, Accepted.Ran(waiting));
+        var (accepted, ran) = (Accepted, Accepted.PreviousSpec);
         var raised = (waiting.Intermediate ?? [])
             .Select(other => PendingCures.Apply(ran, other.Spec, Cures.Quota))
             .Where(spec => accepted.QuotaOf(spec) <= accepted.Quota);
@@ -253,35 +253,35 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
 
     /// <summary>Lists every manifest other than the accepted one that a member may have been created from, without later cures.</summary>
     private List<AcceptedSpec> ListEarlier(WaitingMembers waiting) =>
-        [.. ListPrevious(waiting), .. waiting.Intermediate ?? [], WithPreviousRelease(waiting).Source];
+        [.. ListPrevious(waiting), .. waiting.Intermediate ?? [], WithPreviousRelease().Source];
 
     /// <summary>
     /// Returns true if the rollout of the new release has not started, because the release is untested or restarts are postponed. Members
     /// with ephemeral storage are upgraded by replacing them, so their replacements use the new release. A member with the previous release
     /// may also be unable to join once a voter runs a newer minor release.
     /// </summary>
-    private bool IsReleaseToCome(WaitingMembers waiting)
+    private bool IsReleaseToCome()
     {
-        var (spec, previous) = (Accepted.Spec, Accepted.Ran(waiting).Version);
+        var (spec, previous) = (Accepted.Spec, Accepted.PreviousSpec.Version);
         var running = Live.Voters.Select(MemberHealth.VersionOf).ToArray();
         var isGrowing = spec.Storage is EtcdStorage.Persistent && running.Length < spec.Size && !running.Contains(spec.Version);
         return (Live.Record!.SnapshotDue || isGrowing) && !running.Any(version => version?.IsOfNewerMinorThan(previous) == true);
     }
 
-    private EtcdDesired WithPreviousRelease(WaitingMembers waiting) =>
-        Accepted.Ran(waiting) is var ran && ran.Version == Accepted.Spec.Version ? Accepted : With(Accepted, FormerRelease.FromSpec(ran));
+    private EtcdTarget WithPreviousRelease() =>
+        Accepted.PreviousSpec is var ran && ran.Version == Accepted.Spec.Version ? Accepted : With(Accepted, FormerRelease.FromSpec(ran));
 
     /// <summary>
     /// Keeps the newer release if a downgrade is pending and no voter has been downgraded yet. At that stage, the older release could
     /// neither open a member's data nor join the cluster.
     /// </summary>
-    private EtcdDesired WithoutDowngrade(EtcdDesired desired) =>
+    private EtcdTarget WithoutDowngrade(EtcdTarget desired) =>
         Live.Record?.DowngradedFrom is { } former
         && !Live.Voters.Any(voter => MemberHealth.VersionOf(voter) is { } runs && former.Version.IsOfNewerMinorThan(runs))
             ? With(desired, former)
             : desired;
 
-    private static EtcdDesired With(EtcdDesired desired, FormerRelease release) =>
+    private static EtcdTarget With(EtcdTarget desired, FormerRelease release) =>
         desired with
         {
             Source = desired.Source with { Spec = release.In(desired.Spec) },
@@ -293,8 +293,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
     private EtcdVersion? VersionInManifest(string image)
     {
         // The tag may have been reassigned to another version, so prefer the manifest that the member runs.
-        var accepted = Accepted.Spec;
-        var ran = Waiting is { } waiting ? Accepted.Ran(waiting) : accepted;
+        var (accepted, ran) = (Accepted.Spec, Accepted.PreviousSpec);
         EtcdSpec[] manifests = Waiting?.Indexes.Contains(Index) == true ? [ran, accepted] : [accepted, ran];
         return manifests.FirstOrDefault(manifest => manifest.Image == image)?.Version;
     }

@@ -13,7 +13,7 @@ internal static class OutdatedMember
     /// difference requires a restart only if <see cref="EtcdSpec.RolloutPolicy"/> is <c>Always</c>, or if Kubernetes refuses to create the
     /// pod. A manifest edit that does not change the rendered objects never requires a restart.
     /// </summary>
-    public static bool Is(EtcdDesired inForce, MemberLive member, EtcdHashes hashes)
+    public static bool Is(EtcdTarget inForce, MemberLive member, EtcdHashes hashes)
     {
         if (member.StatefulSet is not { Terminating: false } set)
         {

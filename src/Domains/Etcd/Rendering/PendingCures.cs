@@ -54,7 +54,7 @@ internal static class PendingCures
     /// Returns the cure for a full database, if the accepted manifest raises the quota. The cure is still needed after the alarm has been
     /// disarmed, because a member that starts with the previous quota would stop all writes again.
     /// </summary>
-    public static Cures NeededBy(EtcdLive live, EtcdSpec earlier, EtcdDesired accepted)
+    public static Cures NeededBy(EtcdLive live, EtcdSpec earlier, EtcdTarget accepted)
     {
         var quota = accepted.QuotaOf(earlier);
         var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.Status(member)?.DbSizeBytes >= quota);
@@ -62,12 +62,12 @@ internal static class PendingCures
     }
 
     /// <summary>Returns whether a NOSPACE alarm is active and the accepted quota is larger than that of a waiting member.</summary>
-    public static bool CanClearAlarm(EtcdLive live, EtcdDesired accepted) =>
+    public static bool CanClearAlarm(EtcdLive live, EtcdTarget accepted) =>
         IsOutOfSpace(live)
         && live.Record?.Waiting is { } waiting
         && (waiting.Intermediate ?? [])
             .Select(source => source.Spec)
-            .Prepend(accepted.Ran(waiting))
+            .Prepend(accepted.PreviousSpec)
             .Any(earlier => NeededBy(live, earlier, accepted) == Cures.Quota);
 
     private static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);

@@ -11,7 +11,7 @@ internal static class RevertedObject
     /// <summary>Returns the rendered object, or null if the object is no longer part of the cluster.</summary>
     /// <param name="target">The object's kind and name, as in <see cref="DriftFact.Target"/>.</param>
     /// <param name="index">The index of the member that the object belongs to. Null for a shared object.</param>
-    public static IKubernetesObject<V1ObjectMeta>? Render(EtcdDesired inForce, EtcdLive live, string target, int? index, int? minAvailable)
+    public static IKubernetesObject<V1ObjectMeta>? Render(EtcdTarget inForce, EtcdLive live, string target, int? index, int? minAvailable)
     {
         var names = new EtcdNames(live.Cluster);
         var member = live.Members.FirstOrDefault(member => member.Index == index);

@@ -11,7 +11,7 @@ internal static class VoterBudget
     /// voters is ignored while members need a restart or a scale-up is stalled. In those states, a higher minAvailable could block every
     /// restart and node drain. Returns null if the API server does not support PodDisruptionBudgets.
     /// </summary>
-    public static int? MinAvailable(EtcdDesired inForce, EtcdLive live, EtcdHashes hashes)
+    public static int? MinAvailable(EtcdTarget inForce, EtcdLive live, EtcdHashes hashes)
     {
         if (!live.ServesDisruptionBudgets)
         {

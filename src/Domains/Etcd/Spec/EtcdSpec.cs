@@ -19,7 +19,6 @@ public sealed record EtcdSpec
     public string ImageRepository { get; init; } = DefaultImageRepository;
 
     /// <summary>The image's tag, digest and binary path. Null if the image follows the official etcd conventions.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdImage? ImageDetails { get; init; }
 
     /// <summary>The full image reference for the etcd container.</summary>
@@ -37,35 +36,27 @@ public sealed record EtcdSpec
     public EtcdPodSettings Pods { get; init; } = EtcdPodSettings.None;
 
     /// <summary>The settings of the client Service. Null selects the defaults.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdClientService? ClientService { get; init; }
 
     /// <summary>The allowed clients, as a JSON list of NetworkPolicy peers. Null allows all clients.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Clients { get; init; }
 
     /// <summary>The TLS settings. Null if connections use plaintext.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdTls? Tls { get; init; }
 
     /// <summary>The users and roles. Null if authentication is disabled and every client has full access.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdAuth? Auth { get; init; }
 
     /// <summary>The settings for scheduled snapshots. If null, snapshots are taken only on request and before version changes.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdBackup? Backup { get; init; }
 
     /// <summary>The defragmentation schedule. If null, members are defragmented only when they reach the storage quota.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdSchedule? Maintenance { get; init; }
 
     /// <summary>The source of the cluster's initial data. Null if the cluster starts empty.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? Restore { get; init; }
 
     /// <summary>The running external etcd cluster to import. Null if no import is requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ExternalEtcd? ImportFrom { get; init; }
 
     /// <summary>The number of snapshots to keep.</summary>
@@ -76,32 +67,29 @@ public sealed record EtcdSpec
     /// The time for which a member may be unresponsive before it is considered lost. Null selects the value in the operator's
     /// configuration.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpan? Grace { get; init; }
 
     /// <summary>Whether the operator only observes the cluster and reports its status, without making changes.</summary>
+    [AlwaysStored]
     public bool Suspend { get; init; }
 
     /// <summary>Whether all members are stopped. Their volumes are kept.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Hibernate { get; init; }
 
     /// <summary>Whether drift is corrected or only reported. Null selects the mode in the repository's configuration.</summary>
+    [AlwaysStored]
     public DriftMode? Mode { get; init; }
 
     /// <summary>
     /// Whether a tombstone annotation in Git may delete the cluster. Deletion requires both this setting and the annotation. Removing the
     /// manifest leaves the cluster running.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayBeDeleted { get; init; }
 
     /// <summary>Whether the volumes are deleted with the cluster. By default they are kept.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool DeleteVolumes { get; init; }
 
     /// <summary>The policy that determines when members are restarted.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public RolloutPolicy RolloutPolicy { get; init; }
 }
 

@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using GitOpsOperator.Specs.Reading;
 
@@ -10,19 +9,10 @@ internal static class EtcdSpecSize
     /// <summary>The maximum size in bytes of the spec as serialized in the cluster record.</summary>
     public const int Most = 192 * 1024;
 
-    /// <summary>
-    /// The serializer options for the cluster record. Relaxed escaping is safe, because the record is never embedded in HTML.
-    /// </summary>
-    public static readonly JsonSerializerOptions AsInTheRecord = new()
-    {
-        WriteIndented = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     /// <summary>Returns whether further specs fit into a cluster record that already holds four specs of the maximum size.</summary>
     public static bool FitInSpareRoom(IEnumerable<EtcdSpec> specs) => specs.Sum(Measure) <= Most / 4;
 
-    private static int Measure(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, AsInTheRecord).Length;
+    private static int Measure(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, StoredJson.Record).Length;
 
     public static void Check(Fields spec, EtcdSpec read)
     {

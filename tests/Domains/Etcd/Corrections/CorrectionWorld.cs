@@ -207,14 +207,14 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             && ReferenceEquals(before.Certificates, after.Certificates)
         );
 
-    private string Made(EtcdDesired desired, string hash)
+    private string Made(EtcdTarget desired, string hash)
     {
         _made[hash] = desired.Spec;
         return hash;
     }
 
     /// <summary>Serializes all settings that determine a member's pod.</summary>
-    private static string Text(EtcdDesired desired) =>
+    private static string Text(EtcdTarget desired) =>
         JsonSerializer.Serialize(
             new
             {

@@ -83,7 +83,7 @@ public sealed class EtcdAuthoritiesTests
         var authority = Read(Secret(Second), tls, [Second, First], [Second], history);
 
         Assert.Equal(List(Second, First), authority.Bundle);
-        Assert.Equal(isOver ? former : null, authority.Leaving);
+        Assert.Equal(isOver ? [former] : [], authority.Leaving.Keys);
         Assert.Equal(isOver ? null : Now.AddDays(-10) + tls.TimeToChangeOver, authority.OverlapEnds);
         Assert.Equal(List(Second), Read(Secret(Second), tls, [Second, First], [Second], new() { Retired = [former] }).Bundle);
     }

@@ -145,15 +145,24 @@ public sealed class InjectedContainerTests
         var source = new EtcdRestore(null, "snapshot-1.db");
         return kind switch
         {
-            "snapshot" => EtcdRendering.SnapshotPod(desired, "why", source.File, 0, version, image, prover: new("operator", image, "uid")),
-            "snapshot without a test server" => EtcdRendering.SnapshotPod(desired, "why", source.File, 0, version, image),
+            "snapshot" => EtcdRendering.SnapshotPod(
+                desired.ToTarget(),
+                "why",
+                source.File,
+                0,
+                version,
+                image,
+                prover: new("operator", image, "uid")
+            ),
+            "snapshot without a test server" => EtcdRendering.SnapshotPod(desired.ToTarget(), "why", source.File, 0, version, image),
             "restore" => Restore(desired, source),
             "restore with TLS" => Restore(desired.Changed(spec => spec with { Tls = new() }), source),
             "restore from S3" => Restore(desired, source with { Store = new("backups") }),
             _ => Restore(desired, source with { Etcd = Scene.Shop }),
         };
 
-        static V1Pod Restore(EtcdDesired desired, EtcdRestore source) => EtcdRendering.RestorePod(desired, 3, "uid", source, "operator");
+        static V1Pod Restore(EtcdDesired desired, EtcdRestore source) =>
+            EtcdRendering.RestorePod(desired.ToTarget(), 3, "uid", source, "operator");
     }
 
     /// <summary>Returns the containers that exit when their work is done, in the order in which they run.</summary>

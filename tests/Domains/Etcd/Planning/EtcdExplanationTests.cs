@@ -36,7 +36,7 @@ public sealed class EtcdExplanationTests
     {
         var desired = Scene.Desired(5);
         var accepted = Scene.Running(3) with { Record = Scene.Running(3).Record! with { Accepted = desired.Source } };
-        var moving = accepted with { Shared = Scene.Hashes.Shared(desired, 3), Settled = false };
+        var moving = accepted with { Shared = Scene.Hashes.Shared(desired.ToTarget(), 3), Settled = false };
 
         var text = EtcdExplanation.Write(desired, moving, Scene.Hashes);
 

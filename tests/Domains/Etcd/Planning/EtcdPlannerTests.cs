@@ -572,9 +572,9 @@ public sealed class EtcdPlannerTests
             3,
             Scene.Running(3) with
             {
-                Shared = Scene.Hashes.Shared(Scene.Desired(3), 2) with { ClientServiceHash = "former" },
+                Shared = Scene.Hashes.Shared(Scene.Desired(3).ToTarget(), 2) with { ClientServiceHash = "former" },
                 RefusedClientService = new(
-                    Scene.Hashes.Shared(Scene.Desired(3), 2).ClientServiceHash!,
+                    Scene.Hashes.Shared(Scene.Desired(3).ToTarget(), 2).ClientServiceHash!,
                     new(ReconcileBlockers.WriteForbidden, "exceeded quota", "Change the quota")
                 ),
             },
@@ -1029,7 +1029,7 @@ public sealed class EtcdPlannerTests
     {
         var desired = Scene.Desired(size);
         var accepted = Recorded(Scene.Running(3), r => change(r with { Accepted = desired.Source }));
-        return accepted with { Shared = Scene.Hashes.Shared(desired, Quorum.Majority(Math.Max(3, size))) };
+        return accepted with { Shared = Scene.Hashes.Shared(desired.ToTarget(), Quorum.Majority(Math.Max(3, size))) };
     }
 
     /// <summary>Marks the member's pod as terminating while its etcd process still responds.</summary>
@@ -1121,7 +1121,7 @@ public sealed class EtcdPlannerTests
         member.HeldUp(pod => pod with { Phase = PodPhase.Pending, WaitingReason = "ErrImagePull" });
 
     /// <summary>Sets the disruption budget for the three existing voters, as the operator does when a new member cannot start.</summary>
-    private static EtcdLive HeldUp(EtcdLive live) => live with { Shared = Scene.Hashes.Shared(Scene.Desired(4), 2) };
+    private static EtcdLive HeldUp(EtcdLive live) => live with { Shared = Scene.Hashes.Shared(Scene.Desired(4).ToTarget(), 2) };
 
     /// <summary>Returns a three-member cluster that is adding a fourth member whose pod already exists.</summary>
     private static EtcdLive Joining(Func<MemberLive, MemberLive> newcomer) =>

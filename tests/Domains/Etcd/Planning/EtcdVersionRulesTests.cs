@@ -79,7 +79,7 @@ public sealed class EtcdVersionRulesTests
             var version = new EtcdVersion(release.Major, release.Minor, 99);
             var desired = Scene.Desired(1, version: version.ToString());
             var flags = EtcdRendering
-                .StatefulSet(desired, 0, voter: true)
+                .StatefulSet(desired.ToTarget(), 0, voter: true)
                 .Spec.Template.Spec.Containers[0]
                 .Args.Select(argument => argument.Split('=')[0]);
 

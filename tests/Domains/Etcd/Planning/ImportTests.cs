@@ -150,7 +150,7 @@ public sealed class ImportTests
     {
         var start = Steps(Three, Scene.Foreign(2), out _).OfType<EtcdStep.StartMember>().First();
 
-        var boot = EtcdRendering.JoiningBoot(Three, start.Index, start.InitialCluster, "incarnation-1");
+        var boot = EtcdRendering.JoiningBoot(Three.ToTarget(), start.Index, start.InitialCluster, "incarnation-1");
 
         Assert.Equal(
             "orders-0=http://orders-0-0.orders-peers.default.svc:2380,shop-0=http://shop-0.shop:2380,shop-1=http://shop-1.shop:2380",
@@ -199,7 +199,7 @@ public sealed class ImportTests
     [Fact]
     public void Import_forged_in_the_record_does_not_open_the_peer_port()
     {
-        var running = Scene.Running(3) with { NetworkPolicy = new(EtcdRendering.NetworkPolicyHash(Scene.Desired(3))) };
+        var running = Scene.Running(3) with { NetworkPolicy = new(EtcdRendering.NetworkPolicyHash(Scene.Desired(3).ToTarget())) };
         var forged = running with
         {
             Record = running.Record! with { Import = new(Scene.Shop, [new(0xf0, "shop-0", "http://shop-0:2380", "http://shop-0:2379")]) },
@@ -339,7 +339,7 @@ public sealed class ImportTests
         Assert.NotNull(PeersAllowed(Three.InForce(Scene.Running(3))));
     }
 
-    private static object? PeersAllowed(EtcdDesired desired) => EtcdRendering.NetworkPolicy(desired).Spec.Ingress[0].FromProperty;
+    private static object? PeersAllowed(EtcdTarget desired) => EtcdRendering.NetworkPolicy(desired).Spec.Ingress[0].FromProperty;
 
     private static EtcdLive Listed(Func<MemberEntry, MemberEntry> change) =>
         Scene.Foreign(1) is { Membership: { } list } live

@@ -106,7 +106,7 @@ public sealed class MaintenanceWindowTests
     {
         var desired = Scene.Desired(3, version: "3.5.34");
         var accepted = Scene.Accepting(desired, Scene.Running(3));
-        var updated = new EtcdModel(desired, Scene.Hashes).Set(desired, 1, voter: true);
+        var updated = new EtcdModel(desired, Scene.Hashes).Set(desired.ToTarget(), 1, voter: true);
 
         var stopped = accepted.With(
             1,

@@ -18,10 +18,10 @@ public sealed class NetworkPolicyTests
     public void Policy_is_created_before_the_first_member_and_follows_the_manifest()
     {
         var first = Scene.Until(Scene.Desired(3), Managed, live => live.Members.Length > 0);
-        Assert.Equal(EtcdRendering.NetworkPolicyHash(Scene.Desired(3)), first.NetworkPolicy!.Hash);
+        Assert.Equal(EtcdRendering.NetworkPolicyHash(Scene.Desired(3).ToTarget()), first.NetworkPolicy!.Hash);
 
         var end = Scene.AtRest(For(Shop), Scene.AtRest(Scene.Desired(3), Managed));
-        Assert.Equal(EtcdRendering.NetworkPolicyHash(For(Shop)), end.NetworkPolicy!.Hash);
+        Assert.Equal(EtcdRendering.NetworkPolicyHash(For(Shop).ToTarget()), end.NetworkPolicy!.Hash);
         Assert.NotEqual(first.NetworkPolicy.Hash, end.NetworkPolicy.Hash);
     }
 
@@ -38,7 +38,7 @@ public sealed class NetworkPolicyTests
     [Fact]
     public void Policy_restricts_the_peer_port_to_members_and_the_client_port_to_allowed_pods()
     {
-        var rules = EtcdRendering.NetworkPolicy(For(Shop)).Spec.Ingress.ToDictionary(rule => rule.Ports.Single().Port.Value);
+        var rules = EtcdRendering.NetworkPolicy(For(Shop).ToTarget()).Spec.Ingress.ToDictionary(rule => rule.Ports.Single().Port.Value);
 
         var peer = Assert.Single(rules["2380"].FromProperty);
         Assert.Equal("orders", Assert.Single(peer.PodSelector.MatchLabels).Value);
@@ -49,7 +49,10 @@ public sealed class NetworkPolicyTests
         );
         Assert.Null(rules["2381"].FromProperty);
         Assert.Null(
-            EtcdRendering.NetworkPolicy(Scene.Desired(3)).Spec.Ingress.Single(rule => rule.Ports[0].Port.Value == "2379").FromProperty
+            EtcdRendering
+                .NetworkPolicy(Scene.Desired(3).ToTarget())
+                .Spec.Ingress.Single(rule => rule.Ports[0].Port.Value == "2379")
+                .FromProperty
         );
     }
 
@@ -59,7 +62,7 @@ public sealed class NetworkPolicyTests
     {
         var desired = For(Shop) with { OperatorNamespace = "operators" };
 
-        Assert.Equal("operators", Operator(desired).NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]);
+        Assert.Equal("operators", Operator(desired.ToTarget()).NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]);
     }
 
     /// <summary>
@@ -91,7 +94,7 @@ public sealed class NetworkPolicyTests
         Assert.Null(Operator((For(Shop) with { OperatorNamespace = "" }).InForce(after)).NamespaceSelector.MatchLabels);
     }
 
-    private static V1NetworkPolicyPeer Operator(EtcdDesired desired) =>
+    private static V1NetworkPolicyPeer Operator(EtcdTarget desired) =>
         EtcdRendering
             .NetworkPolicy(desired)
             .Spec.Ingress.SelectMany(rule => rule.FromProperty ?? [])

@@ -29,20 +29,18 @@ internal static class Observable
 
     private static string? FaultOf(AuthorityLive authority)
     {
-        var keys = authority.Trusted.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        var keys = authority.Trusted.Keys;
         var bundled = authority.Bundle.Split(AuthorityLive.EndOfCertificate);
-        if (bundled.Length != keys.Length + 1 || bundled[^1] != "")
+        if (bundled.Length != keys.Count + 1 || bundled[^1] != "")
         {
             return $"the certificates of {authority.Trusted} are '{authority.Bundle}'";
         }
 
-        if (authority.KeyId != "" && keys.FirstOrDefault() != authority.KeyId)
+        if (authority.KeyId != "" && (keys is [] || keys[0] != authority.KeyId))
         {
             return $"{authority.KeyId} signs, and is not trusted first";
         }
 
-        return (authority.Leaving?.Split(',') ?? []).Except(keys).Any()
-            ? $"the trust in {authority.Leaving} ends, and nobody has it"
-            : null;
+        return authority.Leaving.Keys.Except(keys).Any() ? $"the trust in {authority.Leaving} ends, and nobody has it" : null;
     }
 }

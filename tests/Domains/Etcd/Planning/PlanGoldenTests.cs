@@ -69,7 +69,7 @@ public sealed class PlanGoldenTests
         var desired = Scene.Desired(3, version: "3.5.33");
         return desired with
         {
-            Source = desired.Source with { BlobId = $"{auth?.Users.Length}", Spec = desired.Spec with { Tls = new(), Auth = auth } },
+            Source = desired.Source with { BlobId = $"{auth?.Users.Count}", Spec = desired.Spec with { Tls = new(), Auth = auth } },
         };
     }
 

@@ -57,19 +57,19 @@ public sealed class ReportModeTests
         var live = Scene.Until(encrypted, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
         var both = Scene.Until(rotated, live, _ => false, EtcdHashes.Rendered);
         var former = live.Certificates!.Authority!.KeyId;
-        Assert.Contains(former, both.Certificates!.Authority!.Trusted, StringComparison.Ordinal);
+        Assert.Contains(former, both.Certificates!.Authority!.Trusted.Keys);
 
         var end = Scene.Until(
             rotated,
             both with
             {
-                Certificates = both.Certificates with { Authority = both.Certificates.Authority with { Leaving = former } },
+                Certificates = both.Certificates with { Authority = both.Certificates.Authority with { Leaving = new([former]) } },
             },
             _ => false,
             EtcdHashes.Rendered
         );
 
-        Assert.All(end.Members, member => Assert.Equal(end.Certificates!.Authority!.KeyId, member.Pod!.Trusted));
+        Assert.All(end.Members, member => Assert.Equal([end.Certificates!.Authority!.KeyId], member.Pod!.Trusted!.Keys));
         Assert.False(end.Record!.Unreached);
     }
 

@@ -127,14 +127,14 @@ public sealed class RolloutPolicyTests
                 }
         );
 
-        Assert.Equal(ofMembers, EtcdRendering.DesiredHash(desired, 0) != EtcdRendering.DesiredHash(changed, 0));
+        Assert.Equal(ofMembers, EtcdRendering.DesiredHash(desired.ToTarget(), 0) != EtcdRendering.DesiredHash(changed.ToTarget(), 0));
     }
 
     [Fact]
     public void Rendering_difference_is_only_reported_but_a_manual_edit_is_reverted()
     {
-        var rendered = EtcdRendering.StatefulSet(Scene.Desired(3), 0, voter: true);
-        var older = EtcdRendering.StatefulSet(Scene.Desired(3), 0, voter: true);
+        var rendered = EtcdRendering.StatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
+        var older = EtcdRendering.StatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
         older.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = "older";
         older.Spec.Template.Spec.TerminationGracePeriodSeconds = 7;
         older.Metadata.ManagedFields =

@@ -35,6 +35,14 @@ internal static class Scene
 
     public static readonly EtcdLive Nothing = new() { Cluster = Orders, Settled = true };
 
+    /// <summary>Returns the target for a manifest without consulting an observation, so the target has no TLS settings.</summary>
+    public static EtcdTarget ToTarget(this EtcdDesired desired) =>
+        new(desired.Cluster, desired.Owner, desired.Repository, desired.Source)
+        {
+            Defaults = desired.Defaults,
+            OperatorNamespace = desired.OperatorNamespace,
+        };
+
     public static EtcdDesired Desired(int size, bool ephemeral = false, string version = "3.5.16", bool suspend = false) =>
         new(
             Orders,

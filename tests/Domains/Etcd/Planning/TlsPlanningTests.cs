@@ -80,7 +80,7 @@ public sealed class TlsPlanningTests
 
         // The previous CA remains trusted for the configured overlap, because clients still use its certificates.
         var both = AtRest(desired, live);
-        Assert.Equal(2, both.Certificates!.Authority!.Trusted.Split(',').Length);
+        Assert.Equal(2, both.Certificates!.Authority!.Trusted.Keys.Count);
         Assert.All(both.Certificates.Members.Values, one => Assert.Equal(both.Certificates.Authority.KeyId, one.Issuer));
         var rotated = AtRest(
             desired,
@@ -88,16 +88,16 @@ public sealed class TlsPlanningTests
             {
                 Certificates = both.Certificates with
                 {
-                    Authority = both.Certificates.Authority with { Leaving = live.Certificates!.Authority!.KeyId },
+                    Authority = both.Certificates.Authority with { Leaving = new([live.Certificates!.Authority!.KeyId]) },
                 },
             }
         );
 
         var authority = rotated.Certificates!.Authority!;
         Assert.NotEqual(live.Certificates!.Authority!.KeyId, authority.KeyId);
-        Assert.Equal((authority.KeyId, null), (authority.Trusted, authority.Former));
+        Assert.Equal((authority.KeyId, null), ($"{authority.Trusted}", authority.Former));
         Assert.All(rotated.Certificates.Members.Values, one => Assert.Equal(authority.KeyId, one.Issuer));
-        Assert.All(rotated.Members, member => Assert.Equal(authority.KeyId, member.Pod!.Trusted));
+        Assert.All(rotated.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.Trusted}"));
         Assert.IsType<Decision<EtcdStep>.Converged>(Decide(desired, rotated).Decision);
     }
 
@@ -115,7 +115,7 @@ public sealed class TlsPlanningTests
         var before = first.Certificates!.Authority!;
         var authority = second.Certificates!.Authority!;
         Assert.NotEqual(before.KeyId, authority.KeyId);
-        Assert.Equal(overlap is null ? $"{authority.KeyId},{before.Trusted}" : authority.KeyId, authority.Trusted);
+        Assert.Equal(overlap is null ? $"{authority.KeyId},{before.Trusted}" : authority.KeyId, $"{authority.Trusted}");
         Assert.All(second.Certificates.Members.Values, one => Assert.Equal(authority.KeyId, one.Issuer));
     }
 
@@ -190,9 +190,9 @@ public sealed class TlsPlanningTests
         var changed = AtRest(Desired(3, own), AtRest(Desired(3, new()), Nothing));
 
         var authority = changed.Certificates!.Authority!;
-        Assert.Equal(authority.KeyId, authority.Trusted);
+        Assert.Equal(authority.KeyId, $"{authority.Trusted}");
         Assert.All(changed.Certificates.Members.Values, one => Assert.Equal(authority.KeyId, one.Issuer));
-        Assert.All(changed.Members, member => Assert.Equal(authority.KeyId, member.Pod!.Trusted));
+        Assert.All(changed.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.Trusted}"));
     }
 
     [Fact]
@@ -202,7 +202,7 @@ public sealed class TlsPlanningTests
 
         var changed = AtRest(Desired(3, given), AtRest(Desired(3, new()), Nothing));
         Assert.All(changed.Certificates!.Members.Values, one => Assert.Equal(changed.Certificates.Authority!.KeyId, one.Issuer));
-        Assert.Equal(changed.Certificates.Authority!.KeyId, changed.Certificates.Authority.Trusted);
+        Assert.Equal(changed.Certificates.Authority!.KeyId, $"{changed.Certificates.Authority.Trusted}");
 
         var back = AtRest(Desired(3, new()), changed);
         Assert.NotEqual(changed.Certificates.Authority.KeyId, back.Certificates!.Authority!.KeyId);
@@ -223,7 +223,7 @@ public sealed class TlsPlanningTests
                     "1",
                     "A0",
                     "*.orders-peers.default.svc,orders-0-0.orders-peers.default.svc.cluster.local,orders-client.default.svc",
-                    "A0"
+                    new(["A0"])
                 ),
             },
         };
@@ -353,7 +353,7 @@ public sealed class TlsPlanningTests
                 // Every running member must trust the issuer of every member certificate.
                 foreach (var issuer in now.Certificates?.Members.Values.Select(one => one.Issuer).Distinct() ?? [])
                 {
-                    Assert.All(listed, member => Assert.Contains(issuer, member.Pod?.Trusted ?? issuer, StringComparison.Ordinal));
+                    Assert.All(listed, member => Assert.Contains(issuer, member.Pod?.Trusted?.Keys ?? [issuer]));
                 }
 
                 return stop(now);

@@ -32,7 +32,10 @@ public sealed class WaitingMembersTests
             member => Assert.Equal(Running.Members[member.Index].StatefulSet!.DesiredHash, member.StatefulSet!.DesiredHash)
         );
         var end = Scene.Until(desired, back, _ => false, EtcdHashes.Rendered);
-        Assert.All(end.Members, member => Assert.Equal(EtcdRendering.DesiredHash(desired, member.Index), member.Pod!.DesiredHash));
+        Assert.All(
+            end.Members,
+            member => Assert.Equal(EtcdRendering.DesiredHash(desired.ToTarget(), member.Index), member.Pod!.DesiredHash)
+        );
         Assert.Null(end.Record!.Waiting);
     }
 
@@ -95,7 +98,7 @@ public sealed class WaitingMembersTests
 
         var ran = Scene.Desired(3).Spec;
         var corrected = desired with { Source = desired.Source with { Spec = desired.Spec with { Version = ran.Version } } };
-        Assert.Equal(EtcdRendering.DesiredHash(corrected, 1), back.Members[1].StatefulSet!.DesiredHash);
+        Assert.Equal(EtcdRendering.DesiredHash(corrected.ToTarget(), 1), back.Members[1].StatefulSet!.DesiredHash);
     }
 
     /// <summary>Members cannot start with a spec that Kubernetes rejects, so the corrected manifest must not wait for quorum.</summary>

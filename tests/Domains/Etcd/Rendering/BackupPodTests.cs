@@ -13,7 +13,15 @@ public sealed class BackupPodTests
             .Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) { Store = new("backups") { Secret = "store" } } });
         var prover = new SnapshotVerifierSettings("operator", desired.Spec.Image, "incarnation-1");
 
-        var pod = EtcdRendering.SnapshotPod(desired, "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image, prover: prover);
+        var pod = EtcdRendering.SnapshotPod(
+            desired.ToTarget(),
+            "why",
+            "snapshot-1.db",
+            0,
+            desired.Spec.Version,
+            desired.Spec.Image,
+            prover: prover
+        );
 
         Assert.Equal(desired.Cluster.Namespace, pod.Metadata.NamespaceProperty);
         Assert.False(pod.Spec.AutomountServiceAccountToken);

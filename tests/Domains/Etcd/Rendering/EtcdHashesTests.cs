@@ -44,7 +44,7 @@ public sealed class EtcdHashesTests
     [Fact]
     public void Cached_hashes_match_fresh_hashes_for_different_inputs()
     {
-        var plain = Scene.Desired(3);
+        var plain = Scene.Desired(3).ToTarget();
         var encrypted = plain with
         {
             Transport = new()
@@ -54,7 +54,7 @@ public sealed class EtcdHashesTests
                 NewAreEncrypted = true,
             },
         };
-        EtcdDesired[] all =
+        EtcdTarget[] all =
         [
             plain,
             plain with
@@ -103,6 +103,6 @@ public sealed class EtcdHashesTests
             }
         }
 
-        EtcdDesired With(EtcdSpec spec) => plain with { Source = plain.Source with { Spec = spec } };
+        EtcdTarget With(EtcdSpec spec) => plain with { Source = plain.Source with { Spec = spec } };
     }
 }

@@ -21,7 +21,7 @@ public sealed class HandEditTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private static EtcdDesired Desired => Of("3.5.16");
+    private static EtcdTarget Desired => Of("3.5.16");
 
     [Fact]
     public async Task Every_manual_edit_to_a_shared_object_is_reverted_or_reported()
@@ -71,21 +71,21 @@ public sealed class HandEditTests
             Token
         );
 
-        static EtcdDesired Trusting(string authority) =>
+        static EtcdTarget Trusting(string authority) =>
             Desired with
             {
                 Transport = new()
                 {
                     Trust = authority,
-                    TrustedKeys = authority,
+                    TrustedKeys = new([authority]),
                     HasPeerCertificates = true,
                 },
             };
     }
 
-    private static EtcdDesired Of(string version)
+    private static EtcdTarget Of(string version)
     {
-        var desired = Scene.Desired(3, version: version);
+        var desired = Scene.Desired(3, version: version).ToTarget();
         return desired with
         {
             Source = desired.Source with

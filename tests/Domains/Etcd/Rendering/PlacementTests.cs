@@ -122,7 +122,7 @@ public sealed class PlacementTests
 
         var pod = ToolPods(desired, Member(Released(apart)))[0];
 
-        var clients = EtcdRendering.NetworkPolicy(desired).Spec.Ingress[1].FromProperty;
+        var clients = EtcdRendering.NetworkPolicy(desired.ToTarget()).Spec.Ingress[1].FromProperty;
         Assert.Contains(clients, peer => Selects(peer.PodSelector, pod));
         Assert.Equal(isRuleInManifest, pod.GetLabel(ObjectLabels.Cluster) is null);
     }
@@ -132,7 +132,7 @@ public sealed class PlacementTests
     [InlineData(false, null)]
     public void Pods_satisfy_restricted_Pod_Security_with_and_without_fixed_IDs(bool assignsUserIds, long? id)
     {
-        var desired = Scene.Desired(3).WithDefaults(EtcdDefaults.Latest with { AssignsUserIds = assignsUserIds });
+        var desired = Scene.Desired(3) with { Defaults = EtcdDefaults.Latest with { AssignsUserIds = assignsUserIds } };
 
         foreach (var pod in ToolPods(desired, Member(desired)).Append(Member(desired)).Select(pod => pod.Spec))
         {
@@ -167,11 +167,11 @@ public sealed class PlacementTests
         "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
         + $"[{{labelSelector: {selector}, topologyKey: {topologyKey}}}]}}}}";
 
-    private static EtcdDesired Released(EtcdDesired desired) => desired.WithDefaults(new() { AssignsUserIds = true });
+    private static EtcdDesired Released(EtcdDesired desired) => desired with { Defaults = new() { AssignsUserIds = true } };
 
     private static V1Pod Member(EtcdDesired desired)
     {
-        var template = EtcdRendering.StatefulSet(desired, 0, voter: true).Spec.Template;
+        var template = EtcdRendering.StatefulSet(desired.ToTarget(), 0, voter: true).Spec.Template;
         return new() { Metadata = template.Metadata, Spec = template.Spec };
     }
 
@@ -180,8 +180,18 @@ public sealed class PlacementTests
         var (spec, context) = (desired.Spec, new ToolPodContext(members, DatabaseBytes: null));
         return
         [
-            EtcdRendering.SnapshotPod(desired, "why", "a.db", 0, spec.Version, spec.Image, false, new("own", spec.Image, "uid"), context),
-            EtcdRendering.RestorePod(desired, 3, "uid", SizingTests.Restore("file: a.db"), "own", context),
+            EtcdRendering.SnapshotPod(
+                desired.ToTarget(),
+                "why",
+                "a.db",
+                0,
+                spec.Version,
+                spec.Image,
+                false,
+                new("own", spec.Image, "uid"),
+                context
+            ),
+            EtcdRendering.RestorePod(desired.ToTarget(), 3, "uid", SizingTests.Restore("file: a.db"), "own", context),
         ];
     }
 }

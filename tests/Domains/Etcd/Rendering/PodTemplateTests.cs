@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
@@ -43,7 +44,7 @@ public sealed class PodTemplateTests
             "podTemplate: {spec: {securityContext: {runAsUser: 1000}, serviceAccountName: etcd, runtimeClassName: gvisor}}"
         );
 
-        var pod = EtcdRendering.SnapshotPod(desired, "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image).Spec;
+        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image).Spec;
 
         Assert.Equal((1000, "etcd", "gvisor"), (pod.SecurityContext.RunAsUser, pod.ServiceAccountName, pod.RuntimeClassName));
     }
@@ -62,7 +63,7 @@ public sealed class PodTemplateTests
     {
         var desired = Desired(image, version);
 
-        var pod = EtcdRendering.SnapshotPod(desired, "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image).Spec;
+        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image).Spec;
 
         Assert.Equal($"/usr/local/bin/{tool}", pod.InitContainers.Single(container => container.Name == "status").Command[0]);
         Assert.Contains("--command-timeout=8m", pod.InitContainers.Single(container => container.Name == "save").Command);
@@ -83,7 +84,7 @@ public sealed class PodTemplateTests
         var desired = Desired("options: {extraFlags: {max-txn-ops: 4096, auth-token: 'jwt,pub-key=/keys/pub,sign-method=RS256'}}");
         var prover = new SnapshotVerifierSettings("operator", "etcd:new", "one") { IsTrial = isTrial };
 
-        var pod = EtcdRendering.SnapshotPod(desired, "why", "snapshot-1.db", 0, new(3, 5, 16), "etcd:old", prover: prover).Spec;
+        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, new(3, 5, 16), "etcd:old", prover: prover).Spec;
 
         var served = pod.Containers.Single(container => container.Name == "serve");
         Assert.Equal(isTrial, served.Command.Contains("--max-txn-ops=4096"));
@@ -128,7 +129,7 @@ public sealed class PodTemplateTests
     )]
     public void Image_reference_and_command_follow_the_image_settings(string image, string expected, string command)
     {
-        var etcd = EtcdRendering.StatefulSet(Desired(image), 0, voter: true).Spec.Template.Spec.Containers[0];
+        var etcd = EtcdRendering.StatefulSet(Desired(image).ToTarget(), 0, voter: true).Spec.Template.Spec.Containers[0];
 
         Assert.Equal((expected, command), (etcd.Image, Assert.Single(etcd.Command)));
     }
@@ -139,20 +140,23 @@ public sealed class PodTemplateTests
         var plain = Desired("");
         var desired = Desired("clientService: {type: LoadBalancer, annotations: {example.com/internal: \"true\"}}");
 
-        var service = EtcdRendering.ClientService(desired);
+        var service = EtcdRendering.ClientService(desired.ToTarget());
 
         Assert.Equal(("LoadBalancer", "true"), (service.Spec.Type, service.GetAnnotation("example.com/internal")));
-        Assert.Equal(EtcdRendering.SharedHashes(desired, 2).ClientServiceHash, service.GetAnnotation(ObjectLabels.SpecHashAnnotation));
-        Assert.NotEqual(EtcdRendering.SharedHashes(plain, 2), EtcdRendering.SharedHashes(desired, 2));
+        Assert.Equal(
+            EtcdRendering.SharedHashes(desired.ToTarget(), 2).ClientServiceHash,
+            service.GetAnnotation(ObjectLabels.SpecHashAnnotation)
+        );
+        Assert.NotEqual(EtcdRendering.SharedHashes(plain.ToTarget(), 2), EtcdRendering.SharedHashes(desired.ToTarget(), 2));
 
         // A change to the client Service must not restart any member.
-        Assert.Equal(EtcdRendering.DesiredHash(plain, 0), EtcdRendering.DesiredHash(desired, 0));
+        Assert.Equal(EtcdRendering.DesiredHash(plain.ToTarget(), 0), EtcdRendering.DesiredHash(desired.ToTarget(), 0));
     }
 
     private static V1PodSpec Pod(string template) =>
         EtcdRendering
             .StatefulSet(
-                Desired($"podTemplate:\n    spec:\n      {template.Replace("\n", "\n      ", StringComparison.Ordinal)}"),
+                Desired($"podTemplate:\n    spec:\n      {template.Replace("\n", "\n      ", StringComparison.Ordinal)}").ToTarget(),
                 0,
                 voter: true
             )

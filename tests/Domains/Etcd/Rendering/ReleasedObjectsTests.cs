@@ -37,8 +37,7 @@ public sealed class ReleasedObjectsTests
     public void Released_member_is_not_restarted_and_keeps_its_pod_spec(string name, bool assignsUserIds)
     {
         var released = Read<V1StatefulSet>(name, "statefulset");
-        var manifest = RenderingGoldenTests.Cases[name];
-        var desired = manifest.WithDefaults(manifest.Defaults with { AssignsUserIds = assignsUserIds });
+        var desired = Manifest(name) with { Defaults = EtcdDefaults.Latest with { AssignsUserIds = assignsUserIds } };
         var live = RunReleased(desired);
 
         var member = live.Members[Index];
@@ -83,7 +82,7 @@ public sealed class ReleasedObjectsTests
         var refused = Scene
             .Until(desired, Scene.Nothing, live => live.Members.Any(member => member.StatefulSet is not null), EtcdHashes.Rendered)
             .With(0, member => member.HeldUp() with { StatefulSet = member.StatefulSet! with { PodRefusal = "runAsUser is invalid" } });
-        var corrected = desired.WithDefaults(desired.Defaults with { AssignsUserIds = false });
+        var corrected = desired with { Defaults = desired.Defaults with { AssignsUserIds = false } };
 
         Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdPlanner.Decide(desired, refused, EtcdHashes.Rendered).Decision);
         var next = Assert.IsType<Decision<EtcdStep>.Act>(EtcdPlanner.Decide(corrected, refused, EtcdHashes.Rendered).Decision);
@@ -103,7 +102,7 @@ public sealed class ReleasedObjectsTests
     [Fact]
     public async Task Released_objects_are_protected_from_pruning_without_drift_or_other_changes()
     {
-        var desired = RenderingGoldenTests.Cases["etcd-with-claims"];
+        var desired = Manifest("etcd-with-claims");
         var live = RunReleased(desired);
         var set = Read<V1StatefulSet>("etcd-with-claims", "statefulset");
         await using var api = await HandEdits.StartAsync(Owner, Token);
@@ -114,9 +113,9 @@ public sealed class ReleasedObjectsTests
         await AddAsync(kinds.Services, Read<V1Service>("shared", "service-client"));
         await AddAsync(kinds.ConfigMaps, Read<V1ConfigMap>("shared", "boot-sealed"));
         await AddAsync(kinds.DisruptionBudgets, Read<V1PodDisruptionBudget>("shared", "disruption-budget"));
-        await AddAsync(kinds.NetworkPolicies, Unprotected(EtcdRendering.NetworkPolicy(desired)));
-        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.RestoredClaim(desired, Index)));
-        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.SnapshotClaim(desired)!));
+        await AddAsync(kinds.NetworkPolicies, Unprotected(EtcdRendering.NetworkPolicy(desired.ToTarget())));
+        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.RestoredClaim(desired.ToTarget(), Index)));
+        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.SnapshotClaim(desired.ToTarget())!));
         await AddAsync(
             kinds.Secrets,
             new V1Secret
@@ -193,7 +192,7 @@ public sealed class ReleasedObjectsTests
         V1ConfigMap[] skipped =
         [
             Unprotected(EtcdRecordStore.Render(desired.Cluster, Owner, Scene.Running(1).Record!, "writer")),
-            Unprotected(EtcdRendering.SealedBoot(desired with { Owner = new("other") }, 0, "token")),
+            Unprotected(EtcdRendering.SealedBoot((desired with { Owner = new("other") }).ToTarget(), 0, "token")),
         ];
         foreach (var map in skipped)
         {
@@ -237,7 +236,7 @@ public sealed class ReleasedObjectsTests
     public async Task Report_mode_keeps_a_manual_removal_from_a_released_member()
     {
         const string Removal = """[{"op": "remove", "path": "/spec/template/spec/containers/0/readinessProbe"}]""";
-        var desired = Scene.Desired(3);
+        var desired = Scene.Desired(3).ToTarget();
         var set = EtcdRendering.StatefulSet(desired.WithDefaults(desired.Defaults with { HasZonePlacement = false }), Index, voter: true);
         await using var api = await HandEdits.StartAsync(Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
@@ -276,14 +275,20 @@ public sealed class ReleasedObjectsTests
     /// <summary>The operator caches only the names of other PVCs, so it would see neither their annotations nor their size.</summary>
     [Fact]
     public void Snapshot_PVC_is_cached_in_full() =>
-        Assert.True(EtcdNames.MayBeClaim(EtcdRendering.SnapshotClaim(Scene.Desired(3))!.Metadata));
+        Assert.True(EtcdNames.MayBeClaim(EtcdRendering.SnapshotClaim(Scene.Desired(3).ToTarget())!.Metadata));
 
     /// <summary>Returns the running cluster that the released operator would have created from the manifest.</summary>
     internal static EtcdLive RunReleased(EtcdDesired desired)
     {
-        var released = desired.WithDefaults(new() { AssignsUserIds = true });
+        var released = desired with { Defaults = new() { AssignsUserIds = true } };
         var founded = Scene.Until(released, Scene.Nothing, live => live.Record is not null, EtcdHashes.Rendered);
         return Scene.Until(released, founded with { Record = founded.Record! with { FitsQuota = false } }, _ => false, EtcdHashes.Rendered);
+    }
+
+    private static EtcdDesired Manifest(string name)
+    {
+        var target = RenderingGoldenTests.Cases[name];
+        return new(target.Cluster, target.Owner, target.Repository, target.Source, "unused");
     }
 
     private static PruneProtector Protector(HandEdits api) =>

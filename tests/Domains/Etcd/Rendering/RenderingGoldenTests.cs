@@ -16,7 +16,7 @@ public sealed class RenderingGoldenTests
     private static readonly EtcdNames Names = new(new ClusterKey("etcd", "default", "orders"));
 
     /// <summary>The manifest of each golden folder.</summary>
-    internal static readonly Dictionary<string, EtcdDesired> Cases = new()
+    internal static readonly Dictionary<string, EtcdTarget> Cases = new()
     {
         ["etcd-with-claims"] = Desired(new EtcdStorage.Persistent(Size("8Gi"), "fast")),
         ["etcd-ephemeral"] = Desired(
@@ -139,7 +139,7 @@ public sealed class RenderingGoldenTests
             item => Assert.Null(item.Object.Metadata.OwnerReferences)
         );
 
-    private static EtcdDesired Desired(EtcdStorage storage, Func<EtcdSpec, EtcdSpec>? change = null)
+    private static EtcdTarget Desired(EtcdStorage storage, Func<EtcdSpec, EtcdSpec>? change = null)
     {
         var spec = new EtcdSpec
         {
@@ -151,12 +151,11 @@ public sealed class RenderingGoldenTests
             Names.Cluster,
             new OwnerId("default"),
             "https://git.example/platform.git",
-            new AcceptedSpec("0123abc", "etcd/orders.yaml", 1, "blob", change is null ? spec : change(spec)),
-            "unused"
+            new AcceptedSpec("0123abc", "etcd/orders.yaml", 1, "blob", change is null ? spec : change(spec))
         );
     }
 
-    private static ImmutableArray<(string File, IKubernetesObject<V1ObjectMeta> Object)> Objects(EtcdDesired desired, bool voter) =>
+    private static ImmutableArray<(string File, IKubernetesObject<V1ObjectMeta> Object)> Objects(EtcdTarget desired, bool voter) =>
         [
             ("service-peers", EtcdRendering.PeerService(desired)),
             ("service-client", EtcdRendering.ClientService(desired)),

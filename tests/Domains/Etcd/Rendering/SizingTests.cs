@@ -108,7 +108,7 @@ public sealed class SizingTests
         var desired = Manifests.Desired(fields);
         var (spec, context) = (desired.Spec, new ToolPodContext([], mebibytes << 20));
 
-        var pod = EtcdRendering.SnapshotPod(desired, "why", "a.db", 0, spec.Version, spec.Image, context: context);
+        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "a.db", 0, spec.Version, spec.Image, context: context);
 
         var resources = Assert.Single(pod.Spec.Containers).Resources;
         Assert.Equal((request, limit), (Scratch(resources.Requests), Scratch(resources.Limits)));
@@ -120,7 +120,7 @@ public sealed class SizingTests
     [InlineData("endpoint: 'http://shop.default.svc:2379'")]
     public void Restore_pod_requests_no_scratch_space(string source)
     {
-        var pod = EtcdRendering.RestorePod(Manifests.Desired(""), 0, "uid", Restore(source), "own");
+        var pod = EtcdRendering.RestorePod(Manifests.Desired("").ToTarget(), 0, "uid", Restore(source), "own");
 
         Assert.All(pod.Spec.Containers, container => Assert.Null(Scratch(container.Resources?.Requests)));
     }

@@ -14,19 +14,27 @@ public sealed class EtcdSpecJsonTests
     public void Spec_round_trips_through_JSON(string document)
     {
         var spec = Documents.SpecOf(document);
-        var json = JsonSerializer.Serialize(spec);
+        var json = JsonSerializer.Serialize(spec, StoredJson.Compact);
 
         var back = JsonSerializer.Deserialize<EtcdSpec>(json)!;
 
         Assert.Equal(spec, back);
         Assert.Equal(spec.GetHashCode(), back.GetHashCode());
-        Assert.Equal(json, JsonSerializer.Serialize(back));
+        Assert.Equal(json, JsonSerializer.Serialize(back, StoredJson.Compact));
+    }
+
+    [Fact]
+    public void Default_value_is_stored_if_the_property_is_initialized_to_another_value()
+    {
+        var tls = new EtcdTls { Peers = TlsMode.Disabled, Clients = TlsMode.Disabled };
+
+        Assert.Equal(tls, JsonSerializer.Deserialize<EtcdTls>(JsonSerializer.Serialize(tls, StoredJson.Compact)));
     }
 
     [Fact]
     public void Serialized_spec_contains_every_field()
     {
-        var json = JsonSerializer.Serialize(Documents.SpecOf(Documents.Valid));
+        var json = JsonSerializer.Serialize(Documents.SpecOf(Documents.Valid), StoredJson.Compact);
         Assert.Equal(
             """
             {"Size":3,"Version":"3.5.33","ImageRepository":"registry.example:5000/etcd",

@@ -115,7 +115,8 @@ public sealed partial class GeneratedDocumentTests
             count / 4,
             document =>
             {
-                var desired = Desired(document);
+                var target = Desired(document);
+                var desired = new EtcdDesired(target.Cluster, target.Owner, target.Repository, target.Source, "incarnation-1");
                 _ = EtcdForecast.Unfold(desired, Scene.Nothing with { Cluster = desired.Cluster, Certificates = new() });
                 return null;
             }
@@ -183,7 +184,7 @@ public sealed partial class GeneratedDocumentTests
             .Select(pair => $"{pair.First}\nis rendered, and then\n{pair.Second}")
             .FirstOrDefault();
 
-    private static ImmutableArray<IKubernetesObject<V1ObjectMeta>> Objects(EtcdDesired desired) =>
+    private static ImmutableArray<IKubernetesObject<V1ObjectMeta>> Objects(EtcdTarget desired) =>
         [
             EtcdRendering.PeerService(desired),
             EtcdRendering.ClientService(desired),
@@ -210,15 +211,14 @@ public sealed partial class GeneratedDocumentTests
         return back?.Accepted ?? throw new InvalidOperationException(fault);
     }
 
-    private static EtcdDesired Desired(AcceptedDocument document)
+    private static EtcdTarget Desired(AcceptedDocument document)
     {
         var cluster = (EtcdClusterDocument)document.Cluster;
         return new(
             cluster.Key,
             new OwnerId("default"),
             "https://git.example/desired.git",
-            new("c0ffee", cluster.Location.Path, cluster.Location.Line, "b10b", cluster.Spec),
-            "incarnation-1"
+            new("c0ffee", cluster.Location.Path, cluster.Location.Line, "b10b", cluster.Spec)
         );
     }
 

@@ -120,5 +120,10 @@ public sealed class GatewayProcessTests
     }
 
     private KeyPair Issue(CertificateHolder holder) =>
-        CertificateAuthority.Issue(_authority, holder.Wanted(Scene.Desired(1)), TimeSpan.FromDays(1), TimeProvider.System.GetUtcNow());
+        CertificateAuthority.Issue(
+            _authority,
+            holder.Wanted(Scene.Desired(1).ToTarget()),
+            TimeSpan.FromDays(1),
+            TimeProvider.System.GetUtcNow()
+        );
 }

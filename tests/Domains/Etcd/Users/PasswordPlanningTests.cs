@@ -148,7 +148,7 @@ public sealed class PasswordPlanningTests
         var old = AtRest(DesiredAt("3.5.32"), Nothing) with { Auth = AuthLive.Untouched };
         var rolling = Scene.Until(Desired(Client), old, now => now.Members.Any(IsUpgraded), EtcdHashes.Rendered);
         Assert.Equal(Client, Assert.Single(rolling.Auth!.Granted.Users));
-        Assert.Empty(EtcdStateDrift.Authentication(Desired(Client), rolling));
+        Assert.Empty(EtcdStateDrift.Authentication(Desired(Client).ToTarget(), rolling));
         var desired = Desired(Client, WithPassword);
 
         // The model resets a member's revision when the member restarts.
@@ -176,8 +176,8 @@ public sealed class PasswordPlanningTests
         var desired = Desired(Client, WithPassword);
         var live = AtRest(Desired(Client), Open);
 
-        Assert.Single(EtcdStateDrift.Authentication(desired, live));
-        Assert.Empty(EtcdStateDrift.Authentication(desired, WithoutSecret(live)));
+        Assert.Single(EtcdStateDrift.Authentication(desired.ToTarget(), live));
+        Assert.Empty(EtcdStateDrift.Authentication(desired.ToTarget(), WithoutSecret(live)));
     }
 
     [Fact]

@@ -188,11 +188,11 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         foreach (var user in (await UsersAsync(cancellationToken)).Where(user => user != EtcdAuth.Root))
         {
             var has = await RolesOfAsync(user, cancellationToken);
-            users.Add(new(user, has.Remove(PasswordRole)) { Password = has.Contains(PasswordRole) ? EtcdPassword.Other : null });
+            users.Add(new(user, [.. has.Remove(PasswordRole)]) { Password = has.Contains(PasswordRole) ? EtcdPassword.Other : null });
         }
 
         // If the marker role was granted a permission manually, report the role, so that the operator deletes and recreates it.
-        return EtcdAuth.Create(users, roles.Where(role => role is not { Name: PasswordRole, Permissions.IsEmpty: true }));
+        return EtcdAuth.Create(users, roles.Where(role => role is not { Name: PasswordRole, Permissions: [] }));
     }
 
     private async Task<IEnumerable<string>> RolesAsync(CancellationToken cancellationToken) =>

@@ -5,11 +5,13 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>The desired state of one cluster and the location of its manifest in Git.</summary>
+/// <summary>
+/// What Git requests for one cluster, including approvals and a requested deletion. The operator may not have accepted this manifest yet,
+/// so objects are never rendered from it directly. They are rendered from an <see cref="EtcdTarget"/>.
+/// </summary>
 /// <param name="NewIncarnation">
 /// The random ID to assign to the cluster if the operator must create a cluster record. The caller generates the ID, because the planner is
 /// a pure function and cannot generate random values.
@@ -96,23 +98,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
 
     public EtcdSpec Spec => Source.Spec;
 
-    /// <summary>
-    /// The TLS configuration that members should use now. During a migration to or from TLS, this configuration can differ from the
-    /// manifest, because the migration has several stages.
-    /// </summary>
-    public EtcdTransport Transport { get; init; } = EtcdTransport.Plain;
-
-    /// <summary>The defaults with which new and restarted members are rendered.</summary>
+    /// <summary>The defaults from the operator's release and configuration.</summary>
     public EtcdDefaults Defaults { get; init; } = EtcdDefaults.Latest;
-
-    /// <summary>The database size in bytes at which members reject writes.</summary>
-    [JsonIgnore]
-    public long Quota => QuotaOf(Spec);
-
-    /// <summary>Returns the quota that this cluster would have with the given spec.</summary>
-    public long QuotaOf(EtcdSpec spec) => EtcdVolumeSizing.QuotaOf(spec, Defaults.FitsQuota);
-
-    public EtcdDesired WithDefaults(EtcdDefaults defaults) => Defaults == defaults ? this : this with { Defaults = defaults };
 
     /// <summary>The running etcd cluster to import, or null if the manifest does not request an import.</summary>
     [JsonIgnore]
@@ -128,79 +115,35 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// The namespace of the operator's pods. An empty string matches any namespace. Null means that the namespace is unknown. If the
     /// namespace is unknown, the operator keeps the namespace that the existing NetworkPolicy specifies.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OperatorNamespace { get; init; }
-
-    /// <summary>
-    /// True while an import is in progress, so the imported cluster's original members must be able to reach the operator's members.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasForeignPeers { get; init; }
 
     /// <summary>
     /// The cutoff time of a requested restart. Pods that were created before this time are restarted. Null if the manifest does not request
     /// a restart.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? RestartBefore { get; init; }
 
     /// <summary>
-    /// Returns the desired state according to the manifest that the operator last accepted. A newer commit takes effect only after the
-    /// operator accepts that commit in a separate step.
+    /// Returns the target for the manifest that the operator last accepted. A newer commit takes effect only after the operator accepts
+    /// that commit in a separate step.
     /// </summary>
-    public EtcdDesired InForce(EtcdLive live) =>
-        Under(live.Record?.Accepted ?? Source, live) with
+    public EtcdTarget InForce(EtcdLive live) => Under(live.Record?.Accepted ?? Source, live);
+
+    /// <summary>Returns the target that would apply if the operator had accepted the given manifest.</summary>
+    public EtcdTarget Under(AcceptedSpec source, EtcdLive live) =>
+        new(Cluster, Owner, Repository, source)
         {
-            HasForeignPeers = live.Record?.Import is { } import && RequestsImport(import),
-            OperatorNamespace = OperatorNamespace ?? live.NetworkPolicy?.OperatorNamespace,
-        };
-
-    /// <summary>
-    /// Returns the previous spec, which members run while they wait for their rolling restart. Prefers the spec from Git over the copy in
-    /// the cluster record.
-    /// </summary>
-    public EtcdSpec Ran(WaitingMembers waiting) =>
-        // A user who can edit ConfigMaps could change the cluster record to inject an image or flags that no policy has checked.
-        SpecOf(waiting.Run.BlobId) ?? waiting.Run.Spec;
-
-    /// <summary>
-    /// Returns a copy that uses the storage settings of an existing StatefulSet, because those settings are immutable. Changing the storage
-    /// class or shrinking the volume requires a replacement member.
-    /// </summary>
-    public EtcdDesired WithVolumesOf(StatefulSetLive set) => WithStorage(set.Storage);
-
-    public EtcdDesired WithStorage(EtcdStorage storage) =>
-        Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
-
-    /// <summary>Returns the desired state that applies after the member's peer URL has switched between plain text and TLS.</summary>
-    public EtcdDesired Moved(int index) =>
-        ReferenceEquals(Transport.Moved(index), Transport) ? this : this with { Transport = Transport.Moved(index) };
-
-    /// <summary>Returns a copy that uses the trust bundle from a member's StatefulSet.</summary>
-    public EtcdDesired Trusting(V1StatefulSet made)
-    {
-        var template = made.Spec.Template.Metadata;
-        return this with
-        {
-            Transport = Transport with
-            {
-                Trust = EtcdObjects.Annotation(template, EtcdNames.TrustAnnotation),
-                TrustedKeys = EtcdObjects.Annotation(template, EtcdNames.TrustedKeysAnnotation),
-            },
-        };
-    }
-
-    /// <summary>
-    /// Returns the desired state for the specified manifest. The result includes the TLS configuration for the next stage of any migration
-    /// to that manifest's TLS settings.
-    /// </summary>
-    public EtcdDesired Under(AcceptedSpec source, EtcdLive live) =>
-        this with
-        {
-            Source = source,
             Transport = EtcdTransport.Choose(source.Spec, live),
             Defaults = Defaults with { FitsQuota = live.Record is { FitsQuota: true } },
+            HasForeignPeers = live.Record?.Import is { } import && RequestsImport(import),
+            OperatorNamespace = OperatorNamespace ?? live.NetworkPolicy?.OperatorNamespace,
+            KeepsChanges = KeepsChanges(source.Spec, live),
+            PreviousSpec = live.Record?.Waiting is { } waiting ? Ran(waiting) : source.Spec,
         };
+
+    private EtcdSpec Ran(WaitingMembers waiting) =>
+        // A user who can edit ConfigMaps could change the cluster record to inject an image or flags that no policy has checked.
+        SpecOf(waiting.Run.BlobId) ?? waiting.Run.Spec;
 
     /// <summary>The repository's default drift mode, which applies to manifests that do not set a mode.</summary>
     public DriftMode RepositoryMode { get; init; } = DriftMode.Correct;
@@ -243,5 +186,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// Returns true if the operator must report drift without correcting it. This applies if the cluster is in <c>report</c> mode and its
     /// manifest has been fully applied.
     /// </summary>
-    public bool KeepsChanges(EtcdLive live) => Mode == DriftMode.Report && live.Record is { ClusterId: not null, Unreached: false };
+    public bool KeepsChanges(EtcdLive live) => KeepsChanges(Spec, live);
+
+    private bool KeepsChanges(EtcdSpec spec, EtcdLive live) =>
+        (spec.Mode ?? RepositoryMode) == DriftMode.Report && live.Record is { ClusterId: not null, Unreached: false };
 }

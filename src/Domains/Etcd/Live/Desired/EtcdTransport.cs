@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Approvals;
 
@@ -22,8 +23,8 @@ public sealed record EtcdTransport
     [JsonIgnore]
     public string? TrustDigest => DigestOf(Trust);
 
-    /// <summary>The key IDs of the trusted CAs, in the format of <see cref="AuthorityLive.Trusted"/>.</summary>
-    public string? TrustedKeys { get; init; }
+    /// <summary>The key IDs of the trusted CAs.</summary>
+    public TrustSet? TrustedKeys { get; init; }
 
     /// <summary>True if members have peer certificates. Members can have these certificates before their peer URLs use TLS.</summary>
     public bool HasPeerCertificates { get; init; }
@@ -80,7 +81,7 @@ public sealed record EtcdTransport
         return new()
         {
             Trust = live.Certificates?.Authority?.Bundle ?? "",
-            TrustedKeys = live.Certificates?.Authority?.Trusted ?? "",
+            TrustedKeys = live.Certificates?.Authority?.Trusted ?? TrustSet.Empty,
             HasPeerCertificates = peers != TlsMode.Disabled || anyEncrypted,
             Clients = clients,
             Addresses = addresses,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using GitOpsOperator.Domains.Etcd.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -13,11 +14,9 @@ public sealed record CertificatesLive
     /// The CA for the restored cluster that will replace this cluster. Null if no replacement is pending or the replacement does not use
     /// TLS.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuthorityLive? OfSuccessor { get; init; }
 
     /// <summary>The CA that the operator generated, or null if that CA is missing or unusable.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoredAuthority? Stored { get; init; }
 
     /// <summary>
@@ -44,22 +43,20 @@ public sealed record CertificatesLive
     /// The externally provided certificate for members. Null if the operator issues the certificates, or if the provided certificate is
     /// unusable.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificateLive? GivenToMembers { get; init; }
 
     /// <summary>
     /// The externally provided client certificate for the operator. Null if the operator issues the certificates, or if the provided
     /// certificate is unusable. See also <see cref="GivenToMembers"/>.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificateLive? GivenToOperator { get; init; }
 }
 
 /// <summary>The CA that signs the cluster's certificates.</summary>
 /// <param name="KeyId">The hexadecimal ID of the CA's key.</param>
-/// <param name="Trusted">The comma-separated key IDs of all CAs that members should trust, starting with this CA.</param>
+/// <param name="Trusted">All CAs that members should trust, starting with this CA.</param>
 /// <param name="Bundle">The PEM certificates of the trusted CAs, in the same order.</param>
-public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
+public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle)
 {
     /// <summary>The last line of each certificate in <see cref="Bundle"/>.</summary>
     internal const string EndOfCertificate = "-----END CERTIFICATE-----\n";
@@ -68,35 +65,28 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     internal const string NotNamed = "the manifest in Git no longer specifies a CA";
 
     /// <summary>
-    /// The comma-separated key IDs of previous CAs whose overlap period (<c>spec.tls.overlap</c>) has ended. Null if there are no such CAs.
-    /// Such a CA remains trusted only while a certificate that it signed is still in use.
+    /// The previous CAs whose overlap period (<c>spec.tls.overlap</c>) has ended. Such a CA remains trusted only while a certificate that
+    /// it signed is still in use.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Leaving { get; init; }
+    public TrustSet Leaving { get; init; } = TrustSet.Empty;
 
     /// <summary>The time at which each previous CA was replaced, by key ID. Contains only CAs that are still trusted.</summary>
     public ImmutableSortedDictionary<string, DateTimeOffset> Replaced { get; init; } =
         ImmutableSortedDictionary<string, DateTimeOffset>.Empty;
 
-    /// <summary>
-    /// The comma-separated key IDs of CAs that were removed from the trust bundle, or null if there are no such CAs. Members that have not
-    /// restarted yet still trust these CAs.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Retired { get; init; }
+    /// <summary>The CAs that were removed from the trust bundle. Members that have not restarted yet still trust these CAs.</summary>
+    public TrustSet Retired { get; init; } = TrustSet.Empty;
 
     /// <summary>
     /// The earliest time at which the overlap period of a previous CA ends, or null if no overlap period is in progress. At that time, the
     /// operator restarts the members so that they stop trusting that CA.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? OverlapEnds { get; init; }
 
     /// <summary>
     /// The reason why the CA cannot sign certificates, or null if the CA can sign. Members keep their current certificates until the error
     /// is fixed.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
 
     public DateTimeOffset Expires { get; init; }
@@ -105,36 +95,32 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     public DateTimeOffset Renews { get; init; }
 
     /// <summary>The value that <c>spec.tls.rotate</c> had when the CA was created, or null if the field was not set.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotation { get; init; }
 
     /// <summary>
     /// True if the CA is due for renewal, because two thirds of its lifetime have passed or its validity period has not started.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDue { get; init; }
 
     /// <summary>True if the operator has yet to create its own CA for a cluster whose members currently trust other CAs.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAbsent { get; init; }
 
     /// <summary>
     /// The key ID of a previous CA that can still sign certificates, or null if there is no such CA. Until all existing members trust the
     /// current CA, the previous CA signs the certificates of new members.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Former { get; init; }
 
     /// <summary>Returns a copy with the specified CAs removed from the trust bundle.</summary>
     internal AuthorityLive Without(IReadOnlyCollection<string> keys)
     {
         var certificates = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
-        var left = Trusted.Split(',').Zip(certificates).Where(one => !keys.Contains(one.First)).ToArray();
+        var left = Trusted.Keys.Zip(certificates).Where(one => !keys.Contains(one.First)).ToArray();
         return this with
         {
-            Trusted = string.Join(',', left.Select(one => one.First)),
+            Trusted = new([.. left.Select(one => one.First)]),
             Bundle = string.Concat(left.Select(one => one.Second + EndOfCertificate)),
-            Leaving = null,
+            Leaving = TrustSet.Empty,
             Replaced = Replaced.RemoveRange(keys),
             Former = Former is { } former && keys.Contains(former) ? null : Former,
         };
@@ -150,8 +136,8 @@ public sealed record StoredAuthority(string KeyId, string Certificate, string? R
 /// <param name="Serial">The hexadecimal serial number.</param>
 /// <param name="Issuer">The <see cref="AuthorityLive.KeyId"/> of the signing CA.</param>
 /// <param name="Names">The sorted, comma-separated DNS names and IP addresses for which the certificate is valid.</param>
-/// <param name="Trusted">The CAs in the trust bundle of the same Secret, in the format of <see cref="AuthorityLive.Trusted"/>.</param>
-public sealed record CertificateLive(string Serial, string Issuer, string Names, string Trusted)
+/// <param name="Trusted">The CAs in the trust bundle of the same Secret.</param>
+public sealed record CertificateLive(string Serial, string Issuer, string Names, TrustSet Trusted)
 {
     public DateTimeOffset Expires { get; init; }
 
@@ -159,17 +145,14 @@ public sealed record CertificateLive(string Serial, string Issuer, string Names,
     public DateTimeOffset Renews { get; init; }
 
     /// <summary>Whether the certificate should be renewed, because two thirds of its lifetime have passed or it is unusable.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDue { get; init; }
 
     /// <summary>True if the certificate contains no user name. Set only for the certificates of etcd users.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAnonymous { get; init; }
 
     /// <summary>
     /// A copy of <see cref="AuthorityLive.Rotation"/>, in case the CA's Secret is lost. Set only for the operator's certificate.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotation { get; init; }
 
     /// <summary>

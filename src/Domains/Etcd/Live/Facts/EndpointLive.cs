@@ -75,34 +75,28 @@ public sealed record EndpointStatus(
     public ImmutableArray<MemberAlarm> OtherAlarms { get; init; } = [];
 
     /// <summary>The portion of <see cref="DbSizeBytes"/> that contains data. Defragmentation releases the remainder.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long DbSizeInUseBytes { get; init; }
 
     /// <summary>The latest etcd revision on this member.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Revision { get; init; }
 
     /// <summary>The serial number of the certificate that the member presented, or null for a plain-text connection.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Certificate { get; init; }
 
     /// <summary>
     /// True if authentication is enabled and the operator has no etcd user. Without a user, the operator can observe the cluster but cannot
     /// change it.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsUser { get; init; }
 
     /// <summary>
     /// The minor etcd release whose storage format the member uses. Older releases cannot start with this member's data. Null before etcd
     /// 3.6, or if the data does not record a storage version yet.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdVersion? StorageVersion { get; init; }
 
     /// <summary>
     /// The minor release to which the cluster is being downgraded. Null if no downgrade is enabled, and always null before etcd 3.6.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdVersion? DowngradeTarget { get; init; }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Specs;
 
@@ -22,11 +23,9 @@ public sealed record MemberLive(int Index)
     public EndpointLive Endpoint { get; init; } = new EndpointLive.Unreachable(false);
 
     /// <summary>Whether the member's StatefulSet is missing and Kubernetes rejected the attempt to recreate it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSetRefused { get; init; }
 
     /// <summary>The etcd error message from a recent failed defragmentation, or null if there is no known error.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? DefragmentationFault { get; init; }
 }
 
@@ -43,24 +42,18 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     public string? Image { get; init; }
 
     /// <summary>Whether the pod template configures peer certificates.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPeerCertificates { get; init; }
 
     /// <summary>The TLS mode for client connections in the pod template.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TlsMode Clients { get; init; }
 
-    /// <summary>
-    /// The CAs that the pod template trusts, in the format of <see cref="AuthorityLive.Trusted"/>. Null if the template does not use TLS.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Trusted { get; init; }
+    /// <summary>The CAs that the pod template trusts. Null if the template does not use TLS.</summary>
+    public TrustSet? Trusted { get; init; }
 
     /// <summary>
     /// The digest of the CA certificates that <see cref="Trusted"/> identifies. Unlike the key IDs, the digest changes when a CA
     /// certificate is renewed with the same key.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TrustDigest { get; init; }
 
     /// <summary>The PEM certificates of the CAs that the pod template trusts, or null if the template does not use TLS.</summary>
@@ -68,13 +61,11 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     public string? Trust { get; init; }
 
     /// <summary>The size that the PVC template requests, or null if there is no PVC template.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? ClaimSize { get; init; }
 
     /// <summary>
     /// The storage class that the PVC template requests. Null if there is no PVC template or it does not specify a class.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StorageClass { get; init; }
 
     [JsonIgnore]
@@ -97,7 +88,6 @@ public sealed record BootLive(bool Sealed, string InitialCluster)
     /// <summary>
     /// The value of ETCD_INITIAL_CLUSTER_TOKEN, which equals <c>EtcdRecord.Incarnation</c>. Null if the variable is not set.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Token { get; init; }
 }
 
@@ -133,7 +123,6 @@ public sealed record PodLive(
     public DateTime? Made { get; init; }
 
     /// <summary>True if a user requested a restart after the pod was created.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestartDue { get; init; }
 
     /// <summary>The hash of the manifest settings from which the pod was created, or null if the hash annotation is missing.</summary>
@@ -143,17 +132,12 @@ public sealed record PodLive(
     public string? Image { get; init; }
 
     /// <summary>Whether the pod has peer certificates.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPeerCertificates { get; init; }
 
-    /// <summary>
-    /// The CAs that the pod trusted at startup, in the format of <see cref="AuthorityLive.Trusted"/>. Null if the pod does not use TLS.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Trusted { get; init; }
+    /// <summary>The CAs that the pod trusted at startup. Null if the pod does not use TLS.</summary>
+    public TrustSet? Trusted { get; init; }
 
     /// <summary>True if the pod accepts TLS connections from clients. The pod may also accept plain-text connections.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ServesTls { get; init; }
 
     /// <summary>
@@ -163,7 +147,6 @@ public sealed record PodLive(
     public string? Fault { get; init; }
 
     /// <summary>Whether the kernel ended the etcd container's last run because the container or the node was out of memory.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasOomKilled { get; init; }
 
     /// <summary>Whether the etcd container is running, but has not responded since it started. etcd may be loading its database.</summary>
@@ -188,11 +171,9 @@ public sealed record PodLive(
     public string? Node { get; init; }
 
     /// <summary>Whether the pod has been without a node for longer than an autoscaler needs to add a node.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnscheduledForLong { get; init; }
 
     /// <summary>The zone of the pod's node. Null if the zone is unknown, or if the cluster is too small to tolerate any failure.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Zone { get; init; }
 
     /// <summary>
@@ -202,7 +183,6 @@ public sealed record PodLive(
     public string? NodeNotReadyReason { get; init; }
 
     /// <summary>An identifier for the current outage of the pod's node. Null if the node is ready or its state is unknown.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Outage { get; init; }
 
     /// <summary>
@@ -223,23 +203,18 @@ public enum PodPhase
 public sealed record ClaimLive(string Uid, bool Terminating)
 {
     /// <summary>Whether the PVC is in phase <c>Lost</c>, which means that its PersistentVolume no longer exists.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsLost { get; init; }
 
     /// <summary>The size that the PVC requests, or null if the size was not observed.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? Size { get; init; }
 
     /// <summary>The actual capacity of the volume, or null if Kubernetes does not report it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? Capacity { get; init; }
 
     /// <summary>The volume's immutable storage class, or null if it has no class.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StorageClass { get; init; }
 
     /// <summary>The reason why the volume cannot be expanded, or null if there is no known error.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GrowthFault? GrowthFault { get; init; }
 
     /// <summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
 using k8s.Models;
 
@@ -39,58 +38,46 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     internal const string ProvingContainer = "prove";
 
     /// <summary>The name of the snapshot file on the PVC, or null if that name equals <see cref="File"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 
     /// <summary>The snapshot's name in the object store, or null if it was not uploaded.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Object { get; init; }
 
     /// <inheritdoc cref="KeptSnapshot.Store"/>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
     /// <summary>The result of querying the test etcd server, or null if no test server was started from the snapshot.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TestRestoreResult? Served { get; init; }
 
     /// <summary>Whether the snapshot was restored but the test etcd server exited or could not start.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsNotServed { get; init; }
 
     /// <summary>
     /// The image that restores the snapshot, as specified in the manifest. The pod's actual image may differ, because an admission webhook
     /// can change it. Null if the pod does not restore a snapshot.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RestoredBy { get; init; }
 
     /// <summary>
     /// The Git commit of the manifest from which the restore pod was created, or null if the pod has no commit annotation.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Commit { get; init; }
 
     /// <summary>
     /// The time at which the pod's first command finished, according to the node's clock. Null if that command has not finished.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Taken { get; init; }
 
     /// <summary>The reason why Kubernetes is not running the pod, or null if the pod is running. The text has no trailing period.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitingReason { get; init; }
 
     /// <summary>Whether the pod has been waiting to start, or has been terminating, for longer than the grace period.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool CannotStart { get; init; }
 
     /// <summary>Whether the pod has been waiting for a node, a volume or an image for less than the provisioning limit.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsProvisioning { get; init; }
 
     /// <summary>The operator's running init container and its start time, or null if no such container is running.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RunningTool? Running { get; init; }
 
     internal static SnapshotLive Read(V1Pod pod)

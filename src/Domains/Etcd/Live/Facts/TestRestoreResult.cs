@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -10,7 +9,6 @@ public sealed record TestRestoreResult(int Seconds)
     /// <summary>
     /// A summary of the data on the test server. Null if the query was rejected because the snapshot has authentication enabled.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TestRestoreContent? Content { get; init; }
 }
 
@@ -25,6 +23,5 @@ public sealed record TestRestoreContent(EtcdVersion By, long Revision, long Keys
 internal sealed record SnapshotVerification(TestRestoreResult Served, string? Object)
 {
     /// <inheritdoc cref="KeptSnapshot.Store"/>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 }

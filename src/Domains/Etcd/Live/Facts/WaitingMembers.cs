@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// that is recreated from the previous manifest. In that case, the operator uses the accepted manifest but keeps the member's previous etcd
 /// version. A member therefore never runs a new version before the operator has taken a snapshot and tested that version.
 /// </remarks>
-public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes)
+public sealed record WaitingMembers(AcceptedSpec Run, ValueList<int> Indexes)
 {
     /// <summary>
     /// The other manifests that waiting members run, as a result of an interrupted rollout or a repair. A further repair adds its cure to
@@ -21,14 +21,5 @@ public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes
     /// because any user who can edit ConfigMaps can change this list. Other members inherit at most the quota. Null if there are no such
     /// manifests, or if they are too large to store.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<AcceptedSpec>? Intermediate { get; init; }
-
-    public bool Equals(WaitingMembers? other) =>
-        other is not null
-        && Run == other.Run
-        && Indexes.SequenceEqual(other.Indexes)
-        && (Intermediate ?? []).SequenceEqual(other.Intermediate ?? []);
-
-    public override int GetHashCode() => HashCode.Combine(Run.BlobId, Indexes.Count);
+    public ValueList<AcceptedSpec>? Intermediate { get; init; }
 }

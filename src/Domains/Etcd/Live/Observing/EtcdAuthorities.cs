@@ -171,11 +171,11 @@ internal sealed class EtcdAuthorities
         var overlap = _tls?.TimeToChangeOver ?? EtcdTls.DefaultDuration;
         var leaving = replaced.Where(one => one.Value + overlap <= _now).Select(one => one.Key).ToArray();
         (string KeyId, string Pem)[] trusted = [.. current, .. former];
-        return new(current.Select(one => one.KeyId).FirstOrDefault(""), Joined(trusted.Select(one => one.KeyId)) ?? "", Pem(trusted))
+        return new(current.Select(one => one.KeyId).FirstOrDefault(""), new([.. trusted.Select(one => one.KeyId)]), Pem(trusted))
         {
             Replaced = replaced,
-            Leaving = Joined(leaving),
-            Retired = Joined(others.Except(former).Select(one => one.KeyId)),
+            Leaving = new([.. leaving]),
+            Retired = new([.. others.Except(former).Select(one => one.KeyId)]),
             OverlapEnds = replaced.Count == leaving.Length ? null : replaced.RemoveRange(leaving).Values.Min() + overlap,
         };
     }
@@ -215,8 +215,6 @@ internal sealed class EtcdAuthorities
     }
 
     private static string KeyOf(KeyPair pair) => TrustBundle.Read(pair.Certificate).Select(one => one.KeyId).FirstOrDefault("");
-
-    private static string? Joined(IEnumerable<string> keys) => string.Join(',', keys) is { Length: > 0 } text ? text : null;
 
     private static string Pem(IEnumerable<(string KeyId, string Pem)> authorities) =>
         string.Concat(authorities.Select(one => one.Pem + "\n"));

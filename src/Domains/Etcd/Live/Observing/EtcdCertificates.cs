@@ -127,7 +127,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     {
         if (StoredCertificate.Read(secret) is not { } certificate)
         {
-            return new("", "", "", "") { IsDue = true };
+            return new("", "", "", TrustSet.Empty) { IsDue = true };
         }
 
         return new(certificate.Serial, certificate.Issuer, certificate.Names, certificate.Trusted)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs;
@@ -137,7 +138,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
                 StorageClass = item.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
                 HasPeerCertificates = EtcdPod.HasPeerCertificates(item.Spec.Template.Spec),
                 Clients = EtcdPod.ClientsOf(item.Spec.Template.Spec),
-                Trusted = Annotation(item.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation),
+                Trusted = TrustSet.Parse(Annotation(item.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
                 TrustDigest = EtcdTransport.DigestOf(Annotation(item.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
                 Trust = Annotation(item.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
             }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
 using k8s.Models;
@@ -80,7 +81,7 @@ internal static class EtcdPod
             DesiredHash = pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
             Image = ImageOf(pod.Spec),
             HasPeerCertificates = HasPeerCertificates(pod.Spec),
-            Trusted = pod.GetAnnotation(EtcdNames.TrustedKeysAnnotation),
+            Trusted = TrustSet.Parse(pod.GetAnnotation(EtcdNames.TrustedKeysAnnotation)),
             ServesTls = ClientsOf(pod.Spec) != TlsMode.Disabled,
             Fault = ready ? null : FindError(container, ImageOf(pod.Spec)),
             WasOomKilled = (container?.State?.Terminated ?? container?.LastState?.Terminated) is { Reason: "OOMKilled" },

@@ -98,7 +98,10 @@ internal sealed class PasswordVerifier
 
         return state with
         {
-            Granted = state.Granted with { Users = state.Granted.Users.Replace(user, user with { Password = source }) },
+            Granted = state.Granted with
+            {
+                Users = [.. state.Granted.Users.Select(one => one == user ? user with { Password = source } : one)],
+            },
         };
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -9,27 +10,16 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// leave.
 /// </summary>
 /// <param name="Members">The original members that have not left yet.</param>
-public sealed record ImportedCluster(ExternalEtcd From, IReadOnlyList<ForeignMember> Members)
+public sealed record ImportedCluster(ExternalEtcd From, ValueList<ForeignMember> Members)
 {
     /// <summary>The etcd ID of the original member that is about to be removed, or null if no removal is pending.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ulong? Leaving { get; init; }
 
     /// <summary>
     /// True if a tombstone annotation (deletion request) has canceled the import. The operator removes its own members from the etcd
     /// cluster, and the original members remain.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsGivenBack { get; init; }
-
-    public bool Equals(ImportedCluster? other) =>
-        other is not null
-        && From == other.From
-        && Leaving == other.Leaving
-        && IsGivenBack == other.IsGivenBack
-        && Members.SequenceEqual(other.Members);
-
-    public override int GetHashCode() => HashCode.Combine(From, Members.Count, Leaving);
 }
 
 /// <summary>An original member of an imported cluster, as listed by etcd. The operator identifies the member only by its ID.</summary>
@@ -45,14 +35,12 @@ public sealed record ImportLive(ImmutableArray<ForeignMemberLive> Members)
     /// <summary>
     /// The reason why the imported cluster cannot be queried, or null if there is no error. The text has no trailing period.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
 
     /// <summary>
     /// True if the operator will not query the imported cluster until the manifest is merged. For a pull request, the operator connects
     /// only to addresses that the operator configuration allows.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAskedAfterMerge { get; init; }
 }
 

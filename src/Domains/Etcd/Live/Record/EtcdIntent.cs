@@ -16,7 +16,6 @@ public abstract record EtcdIntent(int Index)
     /// True if the change repairs the cluster while the rollout of the accepted manifest is postponed. The member then runs the previous
     /// manifest, with only those pending settings that may cure the problem.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRepair { get; init; }
 
     /// <summary>
@@ -29,31 +28,26 @@ public abstract record EtcdIntent(int Index)
         /// The UID of the first member's PVC, if that member never started and is being recreated. Null otherwise. The operator may delete
         /// this PVC, so the UID must never identify a PVC that has held other etcd data.
         /// </summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? EmptyClaim { get; init; }
 
         /// <summary>The snapshot from which the first member starts, or null if the member starts empty.</summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public EtcdRestore? From { get; init; }
 
         /// <summary>
         /// True if the snapshot has been restored to the first member's volume. The member never starts before the restore is complete.
         /// </summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsRestored { get; init; }
 
         /// <summary>
         /// True if the first member has run while the operator could not query it. The operator keeps the member's volume, because the
         /// volume may contain data.
         /// </summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool HasRun { get; init; }
 
         /// <summary>
         /// True if the member is the first member of a restored cluster that replaces an existing cluster. A user has approved the source
         /// of the restored data, so a subsequent commit cannot change that source.
         /// </summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsSuccessor { get; init; }
     }
 
@@ -71,7 +65,6 @@ public abstract record EtcdIntent(int Index)
         /// True if a user has approved replacing the member even though the member's node may recover. With this approval, the operator
         /// stops waiting for the kubelet to terminate the pod.
         /// </summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool GivenUp { get; init; }
     }
 
@@ -89,7 +82,6 @@ public abstract record EtcdIntent(int Index)
         /// The UID of an up-to-date pod that is restarted only to reestablish its peer connections. Null if the restart applies a spec
         /// change.
         /// </summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Pod { get; init; }
     }
 }

@@ -1,6 +1,6 @@
-using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -35,6 +35,7 @@ public sealed record EtcdRecord
     /// The etcd cluster ID, recorded when the cluster's first member responds for the first time. If the operator later observes a
     /// different ID, it stops changing the cluster.
     /// </summary>
+    [AlwaysStored]
     public ulong? ClusterId { get; init; }
 
     /// <summary>The index of the next member to create. Indexes are never reused.</summary>
@@ -44,149 +45,132 @@ public sealed record EtcdRecord
     /// The number of voters after the last join or intentional scale-down. If the cluster has fewer voters than this, some lost members
     /// have not been replaced yet.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Voters { get; init; }
 
     /// <summary>
     /// True if the automatic quota leaves room for a second copy of the database. The value is false for a cluster from an earlier operator
     /// release, and for a cluster that started with restored or imported data, because the lower quota could stop its writes.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FitsQuota { get; init; }
 
     /// <summary>The desired state that was last accepted from Git.</summary>
+    [AlwaysStored]
     public AcceptedSpec? Accepted { get; init; }
 
     /// <summary>The members that have not been updated to <see cref="Accepted"/> yet, or null if no member is waiting.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WaitingMembers? Waiting { get; init; }
 
     /// <summary>
     /// True if a manifest was accepted in <c>report</c> mode and is not fully applied yet. In <c>report</c> mode, the operator applies
     /// changes from Git but does not correct drift. This flag lets the operator distinguish the two.
     /// </summary>
+    [AlwaysStored]
     public bool Unreached { get; init; }
 
     /// <summary>
     /// True if the operator has started to restart or remove members in order to apply the accepted manifest. Once this rollout has
     /// started, it continues even after the maintenance window closes.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasBegun { get; init; }
 
     /// <summary>True if the operator has enabled etcd authentication, or was about to enable it when this record was written.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasAuth { get; init; }
 
     /// <summary>
     /// A reviewed change from Git that is on hold, because the current plan is riskier than the plan that reviewers saw. Null if no change
     /// is on hold.
     /// </summary>
+    [AlwaysStored]
     public HeldChange? Held { get; init; }
 
     /// <summary>The change that the operator was about to make when it last wrote the cluster record.</summary>
+    [AlwaysStored]
     public EtcdIntent? Intent { get; init; }
 
     /// <summary>True if the operator must take a fresh snapshot before it starts an accepted version change or hibernation.</summary>
+    [AlwaysStored]
     public bool SnapshotDue { get; init; }
 
     /// <summary>The most recently stored snapshot.</summary>
+    [AlwaysStored]
     public KeptSnapshot? Snapshot { get; init; }
 
     /// <summary>The stored snapshots that are older than <c>Snapshot</c>, newest first. Null if there are no such snapshots.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EarlierSnapshots? Earlier { get; init; }
 
     /// <summary>The result of the last snapshot request, or null if no snapshot has been requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotRequestResult? Answered { get; init; }
 
     /// <summary>The result of the last scheduled snapshot, or null before the first scheduled snapshot.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScheduledSnapshot? Scheduled { get; init; }
 
     /// <summary>
     /// True if the manifest suspends all changes to the cluster. Null if an older operator release wrote the cluster record without this
     /// field.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Suspended { get; init; }
 
     /// <summary>
     /// The members whose peer URLs use TLS, or null if this information was not recorded. The operator uses this copy when the etcd member
     /// list is unavailable. That happens if the members are stopped or hibernating, or if they were deleted and only their volumes remain.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Encrypted { get; init; }
 
     /// <summary>Whether the members are stopped for hibernation or are about to be stopped.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Hibernates { get; init; }
 
     /// <summary>The scheduled time of the last completed maintenance, or null before the first maintenance.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Maintained { get; init; }
 
     /// <summary>
     /// The index of the member that is being defragmented, or null if no defragmentation is pending. A healthy member can be unresponsive
     /// during defragmentation.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Defragmenting { get; init; }
 
     /// <summary>
     /// The members that the operator has tried to defragment after the last completed maintenance. The operator tries each member only
     /// once. Null if there has been no attempt.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Defragmented { get; init; }
 
     /// <summary>
     /// The members and volumes that the operator has deleted, or is about to delete, because of a tombstone annotation. Null if the cluster
     /// is not being deleted.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DeletedCluster? Deleted { get; init; }
 
     /// <summary>
     /// The side of a diverged (split-brain) cluster that a user has chosen to discard. Null if no data is being discarded.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DiscardedHistory? Discarded { get; init; }
 
     /// <summary>
     /// The volumes of replaced members. Each volume is kept until the replacement member becomes a voter. Null if no volumes are retained.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Retained { get; init; }
 
     /// <summary>The ongoing replacement of members whose PVCs were deleted or lost. Null if there is no such replacement.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public VolumeRescue? Rescue { get; init; }
 
     /// <summary>The restored cluster that will replace this cluster, or null if no replacement is pending.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SuccessorCluster? Successor { get; init; }
 
     /// <summary>
     /// The volumes of earlier clusters with this name, or null if there are no such volumes. The operator never deletes these volumes.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Former { get; init; }
 
     /// <summary>The etcd release that the cluster ran before the current downgrade. Null if no downgrade is in progress.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FormerRelease? DowngradedFrom { get; init; }
 
     /// <summary>
     /// The external etcd cluster that is being imported. Null if there is no import or all of that cluster's original members have been
     /// removed.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportedCluster? Import { get; init; }
 
     /// <summary>The cluster's Raft log position when the record was written, or null if no leader has been observed yet.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LogPosition? Reached { get; init; }
 
     /// <summary>
@@ -194,6 +178,7 @@ public sealed record EtcdRecord
     /// the count. The count determines the backoff before the next attempt. Without a backoff, the operator would retry a broken image
     /// continuously and use up a member index each time.
     /// </summary>
+    [AlwaysStored]
     public int FailedJoins { get; init; }
 
     /// <summary>
@@ -201,7 +186,6 @@ public sealed record EtcdRecord
     /// successful join or a newly accepted manifest resets the count. The operator limits these restarts, because they cannot fix a network
     /// partition.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Reconnects { get; init; }
 
     /// <summary>
@@ -232,21 +216,17 @@ public sealed record SuccessorCluster(string Incarnation, int Seed, string Appro
     /// The snapshot from which the new cluster starts. If the data comes from a surviving member (<see cref="Survivor"/>), the value is
     /// null until the operator has taken a snapshot of that member.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? From { get; init; }
 
     /// <summary>The index of the surviving member that provides the data, or null if an existing snapshot is used.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Survivor { get; init; }
 
     /// <summary>
     /// True if the new cluster is created to recover from quorum loss. The recovery is canceled if the old cluster regains quorum.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyWithoutQuorum { get; init; }
 
     /// <summary>True if the new cluster's data has been restored, so that the old cluster can be stopped.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestored { get; init; }
 }
 
@@ -278,14 +258,10 @@ public sealed record LogPosition(ulong Term, ulong Index)
 }
 
 /// <param name="Indexes">The member indexes in ascending order.</param>
-public sealed record MemberIndexes(IReadOnlyList<int> Indexes)
+public sealed record MemberIndexes(ValueList<int> Indexes)
 {
-    public bool Equals(MemberIndexes? other) => other is not null && Indexes.SequenceEqual(other.Indexes);
-
     /// <summary>Returns a copy that includes the specified index.</summary>
     public MemberIndexes With(int index) => new([.. Indexes.Append(index).Distinct().Order()]);
-
-    public override int GetHashCode() => Indexes.Count;
 }
 
 /// <summary>A change from Git that is on hold, together with the plan that reviewers saw.</summary>
@@ -295,6 +271,7 @@ public sealed record HeldChange(EtcdSpec Spec, ReviewedPlan Reviewed)
     /// The latest commit that had changed the manifest when the change was put on hold. Null if an older operator release wrote the cluster
     /// record.
     /// </summary>
+    [AlwaysStored]
     public string? Commit { get; init; }
 }
 

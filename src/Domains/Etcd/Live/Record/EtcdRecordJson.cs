@@ -25,15 +25,9 @@ public static class EtcdRecordJson
 
     private const int MaxSize = 7;
 
-    private static readonly JsonSerializerOptions Options = new(EtcdSpecSize.AsInTheRecord)
-    {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
-
     public static string Write(EtcdRecord record)
     {
-        var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), Options);
+        var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), StoredJson.Record);
         var size = Encoding.UTF8.GetByteCount(json);
         return size <= SizeLimit
             ? json
@@ -69,7 +63,7 @@ public static class EtcdRecordJson
                 );
             }
 
-            if (document.Deserialize<Envelope>(Options)?.Record is not { } record)
+            if (document.Deserialize<Envelope>(StoredJson.Record)?.Record is not { } record)
             {
                 return (null, "the record is empty");
             }
@@ -194,12 +188,10 @@ public static class EtcdRecordJson
     }
 
     private static bool IsWhole(EtcdAuth auth) =>
-        !auth.Users.IsDefault
-        && auth.Users.All(user => user is { Name: not null, Roles.IsDefault: false } && user.Roles.All(role => role is not null))
+        auth.Users.All(user => user is not null && user.Roles.All(role => role is not null))
         && auth.Users.All(user => user.Password is null or { Secret.Length: > 0, Key.Length: > 0 })
-        && !auth.Roles.IsDefault
         && auth.Roles.All(role =>
-            role is { Name: not null, Permissions.IsDefault: false }
+            role is not null
             && role.Permissions.All(one => one is not null && KeyRange.IsWritten(one.Keys.Key) && KeyRange.IsWritten(one.Keys.End))
         );
 

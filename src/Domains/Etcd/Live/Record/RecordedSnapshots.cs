@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -12,33 +13,27 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     private const string Prefix = "snapshot-";
 
     /// <summary>The reason why the snapshot was taken, or null if the file name already describes the reason.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? For { get; init; }
 
     /// <summary>The UID of the PVC that contains the file. Null if an older operator wrote the record without this field.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Claim { get; init; }
 
     /// <summary>The name of the snapshot's copy in the object store, or null if the snapshot exists only on the PVC.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Object { get; init; }
 
     /// <summary>
     /// The object store that contains the uploaded copy of the snapshot. The store's CA bundle is omitted. If null, the object store in the
     /// manifest is assumed.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
     /// <summary>
     /// The result of starting a test etcd server on a copy of the snapshot. Null if the snapshot was verified by a restore without a test
     /// server.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TestRestoreResult? Served { get; init; }
 
     /// <summary>The time at which the snapshot was taken according to the node's clock, or null if it is unknown.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Taken { get; init; }
 
     /// <summary>
@@ -80,12 +75,7 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
 }
 
 /// <summary>The verified snapshots that precede the most recent snapshot.</summary>
-public sealed record EarlierSnapshots(IReadOnlyList<KeptSnapshot> Files)
-{
-    public bool Equals(EarlierSnapshots? other) => other is not null && Files.SequenceEqual(other.Files);
-
-    public override int GetHashCode() => Files.Count;
-}
+public sealed record EarlierSnapshots(ValueList<KeptSnapshot> Files);
 
 /// <summary>The result of a scheduled snapshot.</summary>
 /// <param name="Tried">The start time of this attempt.</param>
@@ -99,6 +89,5 @@ public sealed record ScheduledSnapshot(DateTimeOffset Tried, DateTimeOffset? Kep
 public sealed record SnapshotRequestResult(string File, string? Fault)
 {
     /// <summary>The name of the snapshot file on the PVC. Null if no file was stored or the name equals <see cref="File"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 }

@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -7,16 +7,10 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// before the deletion starts, because deleted objects cannot be listed.
 /// </summary>
 /// <param name="Volumes">The members' PVCs. Empty if the PVCs are kept.</param>
-public sealed record DeletedCluster(IReadOnlyList<string> Members, IReadOnlyList<string> Volumes)
+public sealed record DeletedCluster(ValueList<string> Members, ValueList<string> Volumes)
 {
     /// <summary>True if the cluster is deleted because it has lost its data, and a new cluster will replace it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool BeginsAnew { get; init; }
-
-    public bool Equals(DeletedCluster? other) =>
-        other is not null && Members.SequenceEqual(other.Members) && Volumes.SequenceEqual(other.Volumes) && BeginsAnew == other.BeginsAnew;
-
-    public override int GetHashCode() => HashCode.Combine(Members.Count, Volumes.Count);
 }
 
 /// <summary>
@@ -26,21 +20,10 @@ public sealed record DeletedCluster(IReadOnlyList<string> Members, IReadOnlyList
 /// <param name="Kept">
 /// The etcd IDs of the members on the side that is kept, in ascending order. Empty if that side's member list could not be read.
 /// </param>
-public sealed record DiscardedHistory(IReadOnlyList<ulong> Kept, IReadOnlyList<MemberVolume> Members)
-{
-    public bool Equals(DiscardedHistory? other) =>
-        other is not null && Kept.SequenceEqual(other.Kept) && Members.SequenceEqual(other.Members);
-
-    public override int GetHashCode() => HashCode.Combine(Kept.Count, Members.Count);
-}
+public sealed record DiscardedHistory(ValueList<ulong> Kept, ValueList<MemberVolume> Members);
 
 /// <summary>The volumes that contain the data of replaced members.</summary>
-public sealed record RetainedVolumes(IReadOnlyList<MemberVolume> Members)
-{
-    public bool Equals(RetainedVolumes? other) => other is not null && Members.SequenceEqual(other.Members);
-
-    public override int GetHashCode() => Members.Count;
-}
+public sealed record RetainedVolumes(ValueList<MemberVolume> Members);
 
 /// <summary>The data volume of one member.</summary>
 /// <param name="ClaimUid">The UID of the member's PVC, or null for ephemeral storage.</param>

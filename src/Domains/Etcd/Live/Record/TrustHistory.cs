@@ -36,7 +36,7 @@ internal sealed record TrustHistory
             Written = now,
             Rotation = authority.Rotation,
             Replaced = authority.Replaced.IsEmpty ? null : authority.Replaced,
-            Retired = authority.Retired?.Split(','),
+            Retired = authority.Retired.IsEmpty ? null : [.. authority.Retired.Keys],
         };
 
     /// <summary>Returns the history from a Secret, or null if the annotation is missing or invalid.</summary>

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -33,19 +34,19 @@ internal static class WaitingRules
         // Record the oldest manifest that is still in use. All members have run that manifest, so any of them can safely revert to it.
         var run = indexes.Any(index => RunsFormer(context, index)) ? record.Waiting!.Run : before;
         var intermediate = before == accepted ? record.Waiting!.Intermediate : ListIntermediate(context, indexes, run);
-        var waiting = new WaitingMembers(run, indexes) { Intermediate = intermediate };
+        var waiting = new WaitingMembers(run, [.. indexes]) { Intermediate = intermediate };
         return waiting == record.Waiting ? next : next with { Waiting = waiting };
     }
 
     /// <summary>Lists the other manifests of the waiting members. They cannot be derived once a newer manifest is accepted.</summary>
-    private static AcceptedSpec[]? ListIntermediate(EtcdPlanningContext context, int[] indexes, AcceptedSpec run)
+    private static ValueList<AcceptedSpec>? ListIntermediate(EtcdPlanningContext context, int[] indexes, AcceptedSpec run)
     {
         var known = indexes.Select(index => context.Target(new(index)).Known).OfType<AcceptedSpec>();
         var others = known.Where(source => source.Spec != run.Spec).DistinctBy(source => source.Spec).ToArray();
-        return others.Length > 0 && EtcdSpecSize.FitInSpareRoom(others.Select(source => source.Spec)) ? others : null;
+        return others.Length > 0 && EtcdSpecSize.FitInSpareRoom(others.Select(source => source.Spec)) ? [.. others] : null;
     }
 
-    private static bool IsBehind(EtcdPlanningContext context, MemberLive member, EtcdDesired desired)
+    private static bool IsBehind(EtcdPlanningContext context, MemberLive member, EtcdTarget desired)
     {
         if (member.StatefulSet is { Terminating: false })
         {

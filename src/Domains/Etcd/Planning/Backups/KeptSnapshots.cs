@@ -166,7 +166,7 @@ internal static class KeptSnapshots
     private static EarlierSnapshots? Without(IEnumerable<KeptSnapshot> files, string without)
     {
         KeptSnapshot[] left = [.. files.Where(kept => kept.File != without)];
-        return left.Length == 0 ? null : new(left);
+        return left.Length == 0 ? null : new([.. left]);
     }
 
     /// <summary>Deletes the snapshot PVC if a user has approved its replacement. Otherwise returns null.</summary>

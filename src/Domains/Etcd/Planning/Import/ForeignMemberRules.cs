@@ -94,7 +94,7 @@ internal static class ForeignMemberRules
         }
 
         ForeignMember[] left = [.. import.Members.Except(gone)];
-        var record = context.Record with { Import = left.Length == 0 ? null : import with { Members = left, Leaving = null } };
+        var record = context.Record with { Import = left.Length == 0 ? null : import with { Members = [.. left], Leaving = null } };
         return Write(context, record, $"{names} left the cluster" + (left.Length == 0 ? ", and the import is complete" : ""));
     }
 

@@ -22,7 +22,7 @@ internal static class RetentionRules
     private static EtcdRecord Mark(EtcdRecord record, int index, params MemberVolume[] retained)
     {
         MemberVolume[] volumes = [.. (record.Retained?.Members ?? []).Where(volume => volume.Index != index), .. retained];
-        return record with { Retained = volumes.Length == 0 ? null : new(volumes) };
+        return record with { Retained = volumes.Length == 0 ? null : new([.. volumes]) };
     }
 
     public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>

@@ -19,7 +19,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live)
 {
-    private readonly EtcdDesired _inForce = recalled.InForce(live);
+    private readonly EtcdTarget _inForce = recalled.InForce(live);
 
     /// <summary>
     /// Returns a copy of the live state in which objects that violate the policy are marked as rejected. The planner skips these objects.

@@ -214,7 +214,7 @@ internal static class SuccessionRules
             successor.Accepted,
             successor.Incarnation,
             seed,
-            former.Length == 0 ? null : new(former)
+            former.Length == 0 ? null : new([.. former])
         );
         var why = $"recreating the cluster from {successor.From!.Describe(context.Names.SnapshotClaim)}";
         return new Act(new EtcdStep.WriteRecord(record, why));

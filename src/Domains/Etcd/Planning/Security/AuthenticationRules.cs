@@ -159,7 +159,7 @@ internal static class AuthenticationRules
     }
 
     private static bool MayDoAnything(EtcdAuth auth, string role) =>
-        role == EtcdAuth.Root || auth.Roles.Any(one => one.Name == role && one.Permissions.Length > 0);
+        role == EtcdAuth.Root || auth.Roles.Any(one => one.Name == role && one.Permissions.Count > 0);
 
     private static string? Surplus(IEnumerable<string> live, IEnumerable<string> wanted) => live.Except(wanted).FirstOrDefault();
 }

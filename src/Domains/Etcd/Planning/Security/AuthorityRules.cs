@@ -46,7 +46,7 @@ internal static class AuthorityRules
         }
 
         var (certificates, areAllCurrent) = (context.Live.Certificates!, needs.AreAllCurrent);
-        if (areAllCurrent && authority.Leaving is null)
+        if (areAllCurrent && authority.Leaving.IsEmpty)
         {
             return null;
         }
@@ -56,7 +56,7 @@ internal static class AuthorityRules
             return new Progress("applications to receive their new certificates");
         }
 
-        return authority.Leaving is { } leaving && areAllCurrent && certificates.Members.Values.All(one => one.IsTakenUp)
+        return authority.Leaving is { IsEmpty: false } leaving && areAllCurrent && certificates.Members.Values.All(one => one.IsTakenUp)
             ? new Act(new EtcdStep.RetireAuthority(leaving))
             : null;
     }

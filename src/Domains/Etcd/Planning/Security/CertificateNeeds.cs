@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
@@ -205,7 +206,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         (member.StatefulSet?.Trusted is not { } next || IsAmong(next, issuer))
         && (member.Pod?.Trusted is not { } now || IsAmong(now, issuer));
 
-    private static bool IsAmong(string? keys, string key) => keys?.Split(',').Contains(key) == true;
+    private static bool IsAmong(TrustSet? keys, string key) => keys?.Contains(key) == true;
 
     /// <summary>
     /// Returns whether one of the names in a certificate matches the given name. A wildcard matches one label (RFC 6125, 6.4.3).

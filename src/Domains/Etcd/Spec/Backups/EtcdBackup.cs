@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>The settings for scheduled snapshots.</summary>
@@ -10,11 +8,9 @@ public sealed record EtcdBackup(EtcdSchedule Schedule, int Keep)
     /// <summary>
     /// The object store that receives a copy of each snapshot. Null if snapshots are stored only on the cluster's snapshot PVC.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
     /// <summary>The policy for keeping older snapshots in the object store. Null if only the most recent snapshots are kept.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotRetention? Retain { get; init; }
 
     /// <summary>The minimum number of snapshots to keep, so that the previous snapshot is available while a new one is written.</summary>

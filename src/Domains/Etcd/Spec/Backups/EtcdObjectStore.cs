@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
@@ -10,22 +9,24 @@ public sealed record EtcdObjectStore(string Bucket)
     public string Prefix { get; init; } = "";
 
     /// <summary>The bucket's region. Null if the store has no regions or the pod's environment provides the region.</summary>
+    [AlwaysStored]
     public string? Region { get; init; }
 
     /// <summary>The store's URL. Null selects Amazon S3.</summary>
+    [AlwaysStored]
     public string? Endpoint { get; init; }
 
     /// <summary>
     /// The name of a Secret in the cluster's namespace that contains <c>AWS_ACCESS_KEY_ID</c> and <c>AWS_SECRET_ACCESS_KEY</c>. Null if the
     /// pod uses workload identity.
     /// </summary>
+    [AlwaysStored]
     public string? Secret { get; init; }
 
     /// <summary>
     /// The PEM-encoded CA certificates for verifying the object store's TLS certificate. If set, only these CAs are trusted. If null, the
     /// CAs in the operator's image are used.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Authorities { get; init; }
 
     /// <summary>Reads the <c>s3</c> field of a manifest section. Returns null if no bucket is specified.</summary>

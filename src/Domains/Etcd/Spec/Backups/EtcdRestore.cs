@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
@@ -12,11 +10,9 @@ public sealed record EtcdRestore(string? Claim, string File)
     /// <summary>
     /// The object store that holds the snapshot, or null for other sources. If this is set, <see cref="File"/> is the object's full name.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
     /// <summary>The running etcd cluster to take the snapshot from. Null if the snapshot already exists.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ExternalEtcd? Etcd { get; init; }
 
     /// <summary>Returns true if both restore sources refer to the same data. Credentials are ignored.</summary>

@@ -34,17 +34,22 @@ public sealed record EtcdOptions
     internal const int HeartbeatsPerElection = 5;
 
     /// <summary>The database size in bytes at which a member starts to reject writes.</summary>
+    [AlwaysStored]
     public long? QuotaBackendBytes { get; init; }
 
+    [AlwaysStored]
     public EtcdAutoCompaction? AutoCompaction { get; init; }
 
     /// <summary>The number of committed entries between two Raft snapshots.</summary>
+    [AlwaysStored]
     public long? SnapshotCount { get; init; }
 
     /// <summary>The time between heartbeats, in milliseconds.</summary>
+    [AlwaysStored]
     public int? HeartbeatInterval { get; init; }
 
     /// <summary>The election timeout in milliseconds. It must be at least five times the heartbeat interval.</summary>
+    [AlwaysStored]
     public int? ElectionTimeout { get; init; }
 
     /// <summary>Additional etcd flags, keyed by name without leading dashes.</summary>

@@ -11,17 +11,17 @@ public sealed record EtcdTls
     public static readonly TimeSpan DefaultDuration = TimeSpan.FromDays(90);
 
     /// <summary>The TLS mode for connections between members.</summary>
+    [AlwaysStored]
     public TlsMode Peers { get; init; } = TlsMode.Required;
 
     /// <summary>The TLS mode for clients.</summary>
+    [AlwaysStored]
     public TlsMode Clients { get; init; } = TlsMode.Required;
 
     /// <summary>The name of the Secret with a user-provided CA. Null if the operator generates the CA.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Issuer { get; init; }
 
     /// <summary>The externally issued certificates. Null if the operator issues the certificates.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ExternalCertificates? Certificates { get; init; }
 
     /// <summary>
@@ -32,6 +32,7 @@ public sealed record EtcdTls
     public string? Outside => Issuer ?? Certificates?.MemberSecret;
 
     /// <summary>The lifetime of a certificate. The operator renews a certificate after two thirds of its lifetime.</summary>
+    [AlwaysStored]
     public TimeSpan Duration { get; init; } = DefaultDuration;
 
     /// <summary>
@@ -39,7 +40,6 @@ public sealed record EtcdTls
     /// drops invalid ones. This is necessary because earlier operator releases stored the names in the cluster record without normalizing
     /// them.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SubjectAltNames
     {
         get;
@@ -47,13 +47,11 @@ public sealed record EtcdTls
     }
 
     /// <summary>An arbitrary value that triggers a CA rotation whenever it changes. Null if no rotation was requested.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotate { get; init; }
 
     /// <summary>
     /// How long certificates from the previous CA remain trusted after a CA rotation. Null selects the certificate lifetime.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpan? Overlap { get; init; }
 
     /// <summary>How long certificates from the previous CA remain trusted after a CA rotation, with the default applied.</summary>

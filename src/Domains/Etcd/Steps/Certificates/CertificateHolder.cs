@@ -15,7 +15,7 @@ public abstract record CertificateHolder
     internal abstract string Describe(EtcdNames names);
 
     /// <summary>Returns the subject and names that the holder's certificate must have.</summary>
-    internal abstract LeafRequest Wanted(EtcdDesired desired);
+    internal abstract LeafRequest Wanted(EtcdTarget desired);
 
     /// <summary>Returns the holder's current certificate, or null if the holder has no certificate.</summary>
     internal abstract CertificateLive? Has(CertificatesLive certificates);
@@ -31,7 +31,7 @@ public abstract record CertificateHolder
 
         internal override string Describe(EtcdNames names) => names.Member(Index);
 
-        internal override LeafRequest Wanted(EtcdDesired desired) => EtcdRendering.MemberCertificate(desired, Index);
+        internal override LeafRequest Wanted(EtcdTarget desired) => EtcdRendering.MemberCertificate(desired, Index);
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Members.GetValueOrDefault(Index);
 
@@ -49,7 +49,7 @@ public abstract record CertificateHolder
 
         internal override string Describe(EtcdNames names) => "clients";
 
-        internal override LeafRequest Wanted(EtcdDesired desired) => EtcdRendering.UserCertificate(EtcdAuth.Client);
+        internal override LeafRequest Wanted(EtcdTarget desired) => EtcdRendering.UserCertificate(EtcdAuth.Client);
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Clients;
 
@@ -68,7 +68,7 @@ public abstract record CertificateHolder
 
         internal override string Describe(EtcdNames names) => $"user {Name}";
 
-        internal override LeafRequest Wanted(EtcdDesired desired) =>
+        internal override LeafRequest Wanted(EtcdTarget desired) =>
             IsAnonymous ? EtcdRendering.AnonymousCertificate(Name) : EtcdRendering.UserCertificate(Name);
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Users.GetValueOrDefault(Name);
@@ -87,7 +87,7 @@ public abstract record CertificateHolder
 
         internal override string Describe(EtcdNames names) => "the operator";
 
-        internal override LeafRequest Wanted(EtcdDesired desired) => EtcdRendering.UserCertificate(EtcdAuth.Root);
+        internal override LeafRequest Wanted(EtcdTarget desired) => EtcdRendering.UserCertificate(EtcdAuth.Root);
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Operator;
 

@@ -34,7 +34,7 @@ public abstract partial record EtcdStep
         {
             var objects = execution.Objects;
             var name = execution.Names.Authority;
-            var desired = execution.Desired;
+            var desired = execution.Accepted;
             if (!Anew && await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(name), cancellationToken) is not null)
             {
                 return new StepOutcome.NotYet($"Secret {name} already exists");

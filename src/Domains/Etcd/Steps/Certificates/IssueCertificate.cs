@@ -56,7 +56,7 @@ public abstract partial record EtcdStep
         {
             var objects = execution.Objects;
             var names = execution.Names;
-            var desired = execution.Desired;
+            var desired = execution.Accepted;
             var source = GetSourceSecret(execution);
             if (
                 await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(source), cancellationToken) is not { } stored
@@ -143,7 +143,7 @@ public abstract partial record EtcdStep
             return Holder is CertificateHolder.Member ? certificates.GivenToMembers : certificates.GivenToOperator;
         }
 
-        private CertificateLive Signed(CertificatesLive certificates, AuthorityLive authority, EtcdDesired accepted) =>
+        private CertificateLive Signed(CertificatesLive certificates, AuthorityLive authority, EtcdTarget accepted) =>
             new(
                 $"{Holder.Has(certificates)?.Serial}+",
                 ByFormer ? authority.Former ?? authority.KeyId : authority.KeyId,

@@ -13,8 +13,7 @@ public abstract partial record EtcdStep
     /// Removes previous CAs from the trust bundle. The removal causes a rolling restart. This step runs once all certificates from those
     /// CAs have been replaced and the overlap period for the old and new CAs has ended.
     /// </summary>
-    /// <param name="Keys">The key IDs of the CAs, in the format of <see cref="AuthorityLive.Leaving"/>.</param>
-    public sealed record RetireAuthority(string Keys) : EtcdStep
+    public sealed record RetireAuthority(TrustSet Authorities) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
             new()
@@ -33,11 +32,10 @@ public abstract partial record EtcdStep
         {
             var objects = execution.Objects;
             var names = execution.Names;
-            var desired = execution.Desired;
-            var gone = Keys.Split(',');
+            var desired = execution.Accepted;
             var secrets = objects.Kinds.Secrets;
             var authority = execution.Live.Certificates!.Authority!;
-            var left = authority.Without(gone);
+            var left = authority.Without(Authorities.Keys);
             if (
                 await OwnedObjects.FindAsync(secrets, execution.Key(names.OperatorCertificate), cancellationToken) is not { } own
                 || CertificateSecret.PairIn(own) is not { } pair
@@ -63,7 +61,7 @@ public abstract partial record EtcdStep
 
             var retired = TrustHistory.FromAuthority(left, execution.Now) with
             {
-                Retired = [.. authority.Retired?.Split(',') ?? [], .. gone],
+                Retired = [.. authority.Retired.Keys, .. Authorities.Keys],
             };
             await objects.ApplyAsync(
                 secrets,
@@ -76,8 +74,7 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
             var certificates = live.Certificates!;
-            var gone = Keys.Split(',');
-            var authority = certificates.Authority!.Without(gone);
+            var authority = certificates.Authority!.Without(Authorities.Keys);
             return live with
             {
                 Certificates = certificates with

@@ -32,7 +32,7 @@ public abstract partial record EtcdStep
         {
             var objects = execution.Objects;
             var names = execution.Names;
-            var desired = execution.Desired;
+            var desired = execution.Accepted;
             if (
                 await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(names.Authority), cancellationToken) is not { } stored
                 || LoadedAuthority.Open(stored, execution.Now).KeyId != KeyId

@@ -10,12 +10,12 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>The context in which a step runs: the desired state, the observed live state and the API clients.</summary>
-/// <param name="Desired">
+/// <param name="Accepted">
 /// The desired state from the last manifest that the operator accepted. Accepting a newer commit is a separate step, so this state never
 /// changes in the middle of an operation.
 /// </param>
 internal sealed record EtcdExecution(
-    EtcdDesired Desired,
+    EtcdTarget Accepted,
     EtcdLive Live,
     OwnedObjects Objects,
     EtcdRecordStore Records,
@@ -28,7 +28,7 @@ internal sealed record EtcdExecution(
 {
     public EtcdNames Names => new(Live.Cluster);
 
-    public OwnerId Owner => Desired.Owner;
+    public OwnerId Owner => Accepted.Owner;
 
     public string Incarnation =>
         Live.Record?.Incarnation
@@ -39,14 +39,14 @@ internal sealed record EtcdExecution(
     public MemberLive? Member(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
 
     /// <summary>The name of the Secret with the CA that signs the cluster's certificates.</summary>
-    public string Authority => Desired.Spec.Tls?.Issuer ?? Names.Authority;
+    public string Authority => Accepted.Spec.Tls?.Issuer ?? Names.Authority;
 
     /// <summary>
     /// Returns the key pair of the previous CA from the operator-managed Secret. If the cluster has switched to external certificates or an
     /// external CA, the Secret's main key pair counts as the previous CA.
     /// </summary>
     public KeyPair? FormerIn(V1Secret authority) =>
-        Desired.Spec.Tls is { Outside: null } ? CertificateSecret.FormerIn(authority) : CertificateSecret.PairIn(authority);
+        Accepted.Spec.Tls is { Outside: null } ? CertificateSecret.FormerIn(authority) : CertificateSecret.PairIn(authority);
 
     public ObjectKey Key(string name) => new(Live.Cluster.Namespace, name);
 
@@ -103,7 +103,7 @@ internal sealed record EtcdExecution(
         || await OwnedObjects.FindAsync(Objects.Kinds.Pods, Key(Names.Pod(index)), cancellationToken) is { } pod
             && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };
 
-    public MemberTarget Target(int index) => new(Desired, Live, index, EtcdHashes.Rendered);
+    public MemberTarget Target(int index) => new(Accepted, Live, index, EtcdHashes.Rendered);
 
     /// <summary>Starts a member for the first time: applies its boot ConfigMap, then its StatefulSet.</summary>
     public async Task StartAsync(int index, V1ConfigMap boot, CancellationToken cancellationToken)
@@ -125,7 +125,7 @@ internal sealed record EtcdExecution(
 
     /// <summary>Seals a member's boot ConfigMap, so that the member can start only from its existing data.</summary>
     public Task SealAsync(int index, string incarnation, CancellationToken cancellationToken) =>
-        Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.SealedBoot(Desired, index, incarnation), cancellationToken);
+        Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.SealedBoot(Accepted, index, incarnation), cancellationToken);
 
     /// <summary>Removes a member by calling MemberRemove. Succeeds if the member has already been removed.</summary>
     public async Task RemoveAsync(IEtcdEndpoint voter, ulong memberId, CancellationToken cancellationToken)

@@ -44,7 +44,7 @@ public abstract partial record EtcdStep
                 return NoVoter;
             }
 
-            var peerUrl = execution.Names.PeerUrl(Index, execution.Desired.Transport.IsEncrypted(Index));
+            var peerUrl = execution.Names.PeerUrl(Index, execution.Accepted.Transport.IsEncrypted(Index));
             var list = await voter.MembershipAsync(cancellationToken);
             if (list.Entries.Any(entry => execution.Names.IndexOfPeerUrl(entry.PeerUrl) == Index))
             {

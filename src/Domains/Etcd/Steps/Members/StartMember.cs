@@ -37,7 +37,7 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var boot = EtcdRendering.JoiningBoot(execution.Desired, Index, InitialCluster, execution.Incarnation);
+            var boot = EtcdRendering.JoiningBoot(execution.Accepted, Index, InitialCluster, execution.Incarnation);
             if (!NeedsName || execution.Member(Index) is not { Boot: null } member)
             {
                 await execution.StartAsync(Index, boot, cancellationToken);

@@ -37,8 +37,8 @@ public abstract partial record EtcdStep
             await execution.StartAsync(
                 Index,
                 IsRestored
-                    ? EtcdRendering.SealedBoot(execution.Desired, Index, execution.Incarnation)
-                    : EtcdRendering.NewClusterBoot(execution.Desired, Index, execution.Incarnation),
+                    ? EtcdRendering.SealedBoot(execution.Accepted, Index, execution.Incarnation)
+                    : EtcdRendering.NewClusterBoot(execution.Accepted, Index, execution.Incarnation),
                 cancellationToken
             );
             return Done;

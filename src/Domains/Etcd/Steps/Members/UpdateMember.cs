@@ -87,7 +87,7 @@ public abstract partial record EtcdStep
 
             execution.EnsureFresh();
             var desired = TargetOf(execution.Target(Index));
-            if (!IsRepair && desired != execution.Desired && member.Entry is { } entry)
+            if (!IsRepair && desired != execution.Accepted && member.Entry is { } entry)
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
                 // next.
@@ -106,7 +106,7 @@ public abstract partial record EtcdStep
 
             var possible = desired.WithVolumesOf(set);
             var rendered = EtcdRendering.StatefulSet(possible, Index, set.VoterRole);
-            if (desired.KeepsChanges(execution.Live))
+            if (execution.Accepted.KeepsChanges)
             {
                 rendered = await KeepChangesAsync(rendered, possible, set, execution, cancellationToken);
             }
@@ -154,7 +154,7 @@ public abstract partial record EtcdStep
         /// </summary>
         private async Task<V1StatefulSet> KeepChangesAsync(
             V1StatefulSet rendered,
-            EtcdDesired desired,
+            EtcdTarget desired,
             StatefulSetLive set,
             EtcdExecution execution,
             CancellationToken cancellationToken
@@ -188,7 +188,7 @@ public abstract partial record EtcdStep
                 Settled = false,
             };
 
-        private EtcdDesired TargetOf(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.Moved(Index);
+        private EtcdTarget TargetOf(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.Moved(Index);
 
         /// <summary>
         /// Returns whether the member's data may be too new for the target version. The planner has already checked this, but the storage

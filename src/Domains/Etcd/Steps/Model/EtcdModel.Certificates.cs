@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 
@@ -11,7 +12,7 @@ public sealed partial record EtcdModel
     private const string FirstKey = "A0";
 
     /// <summary>Returns a new CA whose trust bundle contains no other CA.</summary>
-    internal static AuthorityLive NewAuthority() => new(FirstKey, FirstKey, CertificateOf(FirstKey));
+    internal static AuthorityLive NewAuthority() => new(FirstKey, new([FirstKey]), CertificateOf(FirstKey));
 
     /// <summary>Returns the state after the operator has created a new CA and stored it in the operator-managed Secret.</summary>
     /// <param name="former">The key ID of the previous CA, or null if no previous CA can sign.</param>
@@ -41,7 +42,7 @@ public sealed partial record EtcdModel
             var former = certificates.Stored?.KeyId;
             return certificates with
             {
-                Authority = authority with { KeyId = "", Fault = AuthorityLive.NotNamed, Former = former, Leaving = null },
+                Authority = authority with { KeyId = "", Fault = AuthorityLive.NotNamed, Former = former, Leaving = TrustSet.Empty },
             };
         }
 
@@ -74,13 +75,13 @@ public sealed partial record EtcdModel
     private static AuthorityLive Signing(AuthorityLive? before, StoredAuthority signer, EtcdTls? tls, string? former)
     {
         var others = before?.Without([signer.KeyId]);
-        var keys = others?.Trusted.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
-        var authority = new AuthorityLive(signer.KeyId, string.Join(',', keys.Prepend(signer.KeyId)), signer.Certificate + others?.Bundle)
+        var keys = others?.Trusted.Keys ?? [];
+        var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. keys]), signer.Certificate + others?.Bundle)
         {
             Rotation = signer.Rotation,
             Replaced = keys.ToImmutableSortedDictionary(key => key, key => before!.Replaced.GetValueOrDefault(key)),
             Former = former == signer.KeyId ? null : former,
-            Leaving = before?.Leaving,
+            Leaving = before?.Leaving ?? TrustSet.Empty,
         };
         return authority with { Leaving = Leaving(authority, tls) };
     }
@@ -89,15 +90,14 @@ public sealed partial record EtcdModel
     /// Returns the previous CAs that no longer have to be trusted alongside the current CA. Old and new CAs are both trusted for an overlap
     /// period. The model has no clock, so that period ends during a simulation only if its duration is zero.
     /// </summary>
-    private static string? Leaving(AuthorityLive authority, EtcdTls? tls) =>
-        tls is { TimeToChangeOver.Ticks: 0 } && !authority.Replaced.IsEmpty ? string.Join(',', authority.Replaced.Keys) : authority.Leaving;
+    private static TrustSet Leaving(AuthorityLive authority, EtcdTls? tls) =>
+        tls is { TimeToChangeOver.Ticks: 0 } && !authority.Replaced.IsEmpty ? new([.. authority.Replaced.Keys]) : authority.Leaving;
 
     /// <summary>Returns a CA whose key ID differs from all existing key IDs.</summary>
     private static StoredAuthority Made(CertificatesLive certificates)
     {
-        var taken = $"{certificates.Authority?.Trusted},{certificates.Stored?.KeyId}".Split(',');
         var key = FirstKey;
-        while (taken.Contains(key))
+        while (certificates.Authority?.Trusted.Contains(key) == true || certificates.Stored?.KeyId == key)
         {
             key += "+";
         }

@@ -21,13 +21,13 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     internal static ulong NewMemberId(int index) => 0x1000 + (ulong)index;
 
     /// <summary>Returns the desired state from the last manifest that the operator accepted.</summary>
-    internal EtcdDesired Accepted(EtcdLive live) => Desired.InForce(live);
+    internal EtcdTarget Accepted(EtcdLive live) => Desired.InForce(live);
 
     internal MemberTarget Target(EtcdLive live, int index) => new(Accepted(live), live, index, Hashes);
 
     internal StatefulSetLive Set(EtcdLive live, int index, bool voter) => Set(Target(live, index).OnCreation, index, voter);
 
-    internal StatefulSetLive Set(EtcdDesired desired, int index, bool voter) =>
+    internal StatefulSetLive Set(EtcdTarget desired, int index, bool voter) =>
         new($"set-{index}", Hashes.StatefulSet(desired, index), voter, Terminating: false)
         {
             DesiredHash = Hashes.Desired(desired, index),

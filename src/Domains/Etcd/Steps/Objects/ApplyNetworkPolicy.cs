@@ -25,7 +25,7 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            await objects.ApplyAsync(objects.Kinds.NetworkPolicies, EtcdRendering.NetworkPolicy(execution.Desired), cancellationToken);
+            await objects.ApplyAsync(objects.Kinds.NetworkPolicies, EtcdRendering.NetworkPolicy(execution.Accepted), cancellationToken);
             return Done;
         }
 

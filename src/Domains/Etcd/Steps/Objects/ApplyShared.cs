@@ -46,12 +46,12 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.PeerService(execution.Desired), cancellationToken);
+            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.PeerService(execution.Accepted), cancellationToken);
             if (MinAvailable is { } least)
             {
                 await objects.ApplyAsync(
                     objects.Kinds.DisruptionBudgets,
-                    EtcdRendering.DisruptionBudget(execution.Desired, least),
+                    EtcdRendering.DisruptionBudget(execution.Accepted, least),
                     cancellationToken
                 );
             }
@@ -62,7 +62,7 @@ public abstract partial record EtcdStep
             }
 
             // Apply the client Service last, so that the other objects are applied even if the API server rejects a load balancer.
-            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.ClientService(execution.Desired), cancellationToken);
+            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.ClientService(execution.Accepted), cancellationToken);
             return Done;
         }
 

@@ -28,8 +28,8 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var desired = execution.Live.Record?.Successor is { Accepted: var accepted }
-                ? execution.Desired.Under(accepted, execution.Live)
-                : execution.Desired;
+                ? execution.Accepted.WithManifest(accepted, execution.Live)
+                : execution.Accepted;
             var objects = execution.Objects;
 
             var own = await execution.OperatorImageResolver.ReadAsync(cancellationToken);

@@ -38,7 +38,7 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            var desired = execution.Desired;
+            var desired = execution.Accepted;
 
             if (EtcdRendering.SnapshotClaim(desired) is { } claim)
             {

@@ -35,7 +35,7 @@ public abstract partial record EtcdStep
                 granted => EtcdAuth.Create(granted.Users, granted.Roles.Where(role => role.Name != Role.Name).Append(Role))
             );
 
-        private string Allowed => Role.Permissions.IsEmpty ? "no permissions" : $"permission to {Describe(Role.Permissions)}";
+        private string Allowed => Role.Permissions is [] ? "no permissions" : $"permission to {Describe(Role.Permissions)}";
 
         private static string Describe(IEnumerable<EtcdPermission> permissions) =>
             string.Join(", ", permissions.Select(permission => $"{Verb(permission.Type)} {permission.Keys.Display}"));

@@ -39,7 +39,7 @@ public abstract partial record EtcdStep
             }
 
             var password = User.Password is { } source ? $"password from Secret {source.Secret}, " : "";
-            return $"grant {(User.Roles.IsEmpty ? "no roles" : DescribeRoles([.. User.Roles]))} to user {User.Name} "
+            return $"grant {(User.Roles is [] ? "no roles" : DescribeRoles([.. User.Roles]))} to user {User.Name} "
                 + $"({password}client certificate in Secret {certificate})";
         }
 

@@ -25,6 +25,6 @@ public abstract partial record EtcdStep
             CallVoterAsync(execution, voter => voter.Users.RemoveRoleAsync(Role, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(live, granted => granted with { Roles = granted.Roles.RemoveAll(role => role.Name == Role) });
+            EtcdModel.Grant(live, granted => granted with { Roles = [.. granted.Roles.Where(role => role.Name != Role)] });
     }
 }

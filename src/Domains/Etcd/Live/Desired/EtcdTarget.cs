@@ -1,0 +1,84 @@
+using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Specs;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>
+/// Everything from which Kubernetes objects are rendered: one manifest, adapted to the cluster's current state.
+/// <see cref="EtcdDesired.InForce"/> returns the target for the whole cluster. During a rollout, each member can have its own target.
+/// </summary>
+public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Repository, AcceptedSpec Source)
+{
+    public EtcdSpec Spec => Source.Spec;
+
+    /// <summary>
+    /// The spec that members run while they wait for their rolling restart, or the cluster's spec if no member is waiting. It comes from
+    /// Git if possible, and otherwise from the cluster record.
+    /// </summary>
+    public EtcdSpec PreviousSpec { get; init; } = Source.Spec;
+
+    /// <summary>
+    /// The TLS configuration that members should use now. During a migration to or from TLS, this configuration can differ from the
+    /// manifest, because the migration has several stages.
+    /// </summary>
+    public EtcdTransport Transport { get; init; } = EtcdTransport.Plain;
+
+    /// <summary>The defaults with which new and restarted members are rendered.</summary>
+    public EtcdDefaults Defaults { get; init; } = EtcdDefaults.Latest;
+
+    /// <summary>The namespace of the operator's pods. An empty string matches any namespace. Null if the namespace is unknown.</summary>
+    public string? OperatorNamespace { get; init; }
+
+    /// <summary>
+    /// True while an import is in progress, so the imported cluster's original members must be able to reach the operator's members.
+    /// </summary>
+    public bool HasForeignPeers { get; init; }
+
+    /// <summary>True if a restart must preserve manual edits. See <see cref="EtcdDesired.KeepsChanges(EtcdLive)"/>.</summary>
+    public bool KeepsChanges { get; init; }
+
+    /// <summary>The database size in bytes at which members reject writes.</summary>
+    public long Quota => QuotaOf(Spec);
+
+    /// <summary>Returns the quota that this cluster would have with the given spec.</summary>
+    public long QuotaOf(EtcdSpec spec) => EtcdVolumeSizing.QuotaOf(spec, Defaults.FitsQuota);
+
+    public EtcdTarget WithDefaults(EtcdDefaults defaults) => Defaults == defaults ? this : this with { Defaults = defaults };
+
+    /// <summary>Returns a copy for another manifest, with the next stage of any migration to that manifest's TLS settings.</summary>
+    public EtcdTarget WithManifest(AcceptedSpec source, EtcdLive live) =>
+        this with
+        {
+            Source = source,
+            Transport = EtcdTransport.Choose(source.Spec, live),
+        };
+
+    /// <summary>
+    /// Returns a copy that uses the storage settings of an existing StatefulSet, because those settings are immutable. Changing the storage
+    /// class or shrinking the volume requires a replacement member.
+    /// </summary>
+    public EtcdTarget WithVolumesOf(StatefulSetLive set) => WithStorage(set.Storage);
+
+    public EtcdTarget WithStorage(EtcdStorage storage) =>
+        Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
+
+    /// <summary>Returns the target that applies after the member's peer URL has switched between plain text and TLS.</summary>
+    public EtcdTarget Moved(int index) => Transport.Moving.Contains(index) ? this with { Transport = Transport.Moved(index) } : this;
+
+    /// <summary>Returns a copy that uses the trust bundle from a member's StatefulSet.</summary>
+    public EtcdTarget Trusting(V1StatefulSet made)
+    {
+        var template = made.Spec.Template.Metadata;
+        return this with
+        {
+            Transport = Transport with
+            {
+                Trust = EtcdObjects.Annotation(template, EtcdNames.TrustAnnotation),
+                TrustedKeys = TrustSet.Parse(EtcdObjects.Annotation(template, EtcdNames.TrustedKeysAnnotation)),
+            },
+        };
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace GitOpsOperator.Domains.Etcd.Spec;
+
+/// <summary>
+/// The JSON format of specs and cluster records. An optional property is omitted while it has its type's default value, so adding a
+/// property does not change the records of clusters that do not use it.
+/// </summary>
+internal static class StoredJson
+{
+    /// <summary>The format without indentation, for command-line arguments.</summary>
+    public static readonly JsonSerializerOptions Compact = new()
+    {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitDefaults } },
+    };
+
+    /// <summary>The format of the cluster record. Relaxed escaping is safe, because the record is never embedded in HTML.</summary>
+    public static readonly JsonSerializerOptions Record = new(Compact)
+    {
+        WriteIndented = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    private static void OmitDefaults(JsonTypeInfo type)
+    {
+        if (type.Type.Assembly != typeof(StoredJson).Assembly)
+        {
+            return;
+        }
+
+        foreach (var property in type.Properties.Where(IsOptional))
+        {
+            var unset = property.PropertyType.IsValueType ? Activator.CreateInstance(property.PropertyType) : null;
+            property.ShouldSerialize = (_, value) => !Equals(value, unset);
+        }
+    }
+
+    private static bool IsOptional(JsonPropertyInfo property) =>
+        property is { Set: not null, IsRequired: false, AssociatedParameter: null }
+        && property.AttributeProvider?.IsDefined(typeof(AlwaysStoredAttribute), inherit: false) != true;
+}
+
+/// <summary>
+/// Marks a property that <see cref="StoredJson"/> writes even if it has its type's default value. A property needs this attribute if it is
+/// initialized to another value, or if earlier releases always wrote it.
+/// </summary>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class AlwaysStoredAttribute : Attribute;
