@@ -62,13 +62,14 @@ public static class RunnableDocuments
     }
 
     /// <summary>
-    /// Returns whether a value refers to a file, a Secret or ConfigMap key, or an environment variable. These exist only in a real pod.
+    /// Returns whether a value refers to a file, a Secret or ConfigMap key, an environment variable or a cloud identity. These exist only
+    /// in a real pod.
     /// </summary>
     private static bool NeedsPod(JsonNode? value) =>
         value switch
         {
             JsonObject fields => fields.Any(field =>
-                field.Key is "key" || field.Key.EndsWith("File", StringComparison.Ordinal) || NeedsPod(field.Value)
+                field.Key is "key" or "sigv4" or "azureAd" || field.Key.EndsWith("File", StringComparison.Ordinal) || NeedsPod(field.Value)
             ),
             JsonArray items => items.Any(NeedsPod),
             _ => value?.ToString().Contains("$(", StringComparison.Ordinal) == true,
