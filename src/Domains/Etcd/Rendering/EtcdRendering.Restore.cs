@@ -124,6 +124,13 @@ public static partial class EtcdRendering
             ],
             context
         );
+
+        // The snapshot can be larger than the estimate, so a limit could evict a restore that would otherwise succeed.
+        if (!isThere && context.DatabaseBytes is { } estimate && RequestScratchSpace(pod, estimate, addsLimit: false))
+        {
+            pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";
+        }
+
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = RestoredAs(desired.Cluster, index, from);
         pod.Metadata.Annotations[SnapshotLive.ImageAnnotation] = image;
         pod.Metadata.Annotations[SnapshotLive.CommitAnnotation] = desired.Source.Commit;

@@ -109,7 +109,8 @@ public static partial class EtcdRendering
         );
         if (context.DatabaseBytes is { } databaseBytes)
         {
-            RequestScratchSpace(pod, databaseBytes);
+            // The database can grow until the pod starts.
+            RequestScratchSpace(pod, databaseBytes / 4 * 5, addsLimit: true);
         }
 
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = file;

@@ -151,14 +151,16 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Requests ephemeral storage for a copy of the database in an emptyDir volume. Without a request, the pod can be scheduled on a node
-    /// that lacks the space, and GKE Autopilot evicts the pod once it uses 1 GiB. The request allows for growth until the pod starts, and
-    /// for the two WAL files of a temporary etcd server.
+    /// that lacks the space, and GKE Autopilot evicts the pod once it uses 1 GiB. The request includes a reserve for logs and for the two
+    /// WAL files of a temporary etcd server.
     /// </summary>
-    private static void RequestScratchSpace(V1Pod pod, long databaseBytes)
+    /// <param name="addsLimit">False to raise only a limit that the manifest sets. The kubelet evicts a pod that exceeds its limit.</param>
+    /// <returns>False if the manifest already requests enough.</returns>
+    private static bool RequestScratchSpace(V1Pod pod, long bytes, bool addsLimit)
     {
         const string Resource = "ephemeral-storage";
         const long Reserve = 256;
-        var mebibytes = (databaseBytes / EtcdVolumeSizing.Mebibyte * 5 / 4) + Reserve;
+        var mebibytes = (bytes / EtcdVolumeSizing.Mebibyte) + Reserve;
         var needed = new ResourceQuantity(Quantity.FromMebibytes(mebibytes).ToString());
 
         // Kubernetes counts an emptyDir volume against the whole pod, so one container can request the space for all containers.
@@ -166,11 +168,13 @@ public static partial class EtcdRendering
         var (requests, limits) = (container.Resources.Requests, container.Resources.Limits);
         if (IsEnough(requests))
         {
-            return;
+            return false;
         }
 
         // A LimitRange adds its default limit regardless of the request, and Kubernetes rejects a request that exceeds the limit.
-        container.Resources = new V1ResourceRequirements { Requests = Raised(requests), Limits = Raised(limits) };
+        var needsLimit = addsLimit || limits?.ContainsKey(Resource) == true;
+        container.Resources = new V1ResourceRequirements { Requests = Raised(requests), Limits = needsLimit ? Raised(limits) : limits };
+        return true;
 
         bool IsEnough(IDictionary<string, ResourceQuantity>? quantities) =>
             quantities is not null

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// <summary>The live state on which the scheduling of a snapshot or restore pod depends.</summary>
 /// <param name="Pods">The cluster's existing pods, whose anti-affinity rules can differ from the manifest.</param>
 /// <param name="DatabaseBytes">
-/// The size of the largest database of any member, or null if no member reports a size. Without a size, a snapshot pod requests no scratch
-/// space.
+/// The expected size of the database that the pod copies, or null if the pod must not request scratch space. <see cref="Read"/> uses the
+/// largest size that any member reports.
 /// </param>
 public sealed record ToolPodContext(IReadOnlyList<V1Pod> Pods, long? DatabaseBytes)
 {

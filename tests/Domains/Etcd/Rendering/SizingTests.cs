@@ -114,21 +114,31 @@ public sealed class SizingTests
         Assert.Equal((request, limit), (Scratch(resources.Requests), Scratch(resources.Limits)));
     }
 
-    /// <summary>The size of the snapshot is unknown, and a request for the whole quota could make Kubernetes reject the pod.</summary>
     [Theory]
-    [InlineData(FromBucket)]
-    [InlineData("endpoint: 'http://shop.default.svc:2379'")]
-    public void Restore_pod_requests_no_scratch_space(string source)
+    [InlineData(FromBucket, "", "2304Mi", null, true)]
+    [InlineData("endpoint: 'http://shop.default.svc:2379'", "", "2304Mi", null, true)]
+    [InlineData("file: a.db", "", null, null, false)]
+    [InlineData(FromBucket, "resources: {requests: {ephemeral-storage: 9Gi}}", "9Gi", null, false)]
+    [InlineData(FromBucket, "resources: {limits: {ephemeral-storage: 1Gi}}", "2304Mi", "2304Mi", true)]
+    public void Restore_pod_requests_scratch_space_if_it_downloads_the_snapshot(
+        string source,
+        string fields,
+        string? request,
+        string? limit,
+        bool isAdded
+    )
     {
-        var pod = EtcdRendering.RestorePod(Manifests.Desired("").ToTarget(), 0, "uid", Restore(source), "own");
+        var pod = EtcdRendering.RestorePod(Manifests.Desired(fields).ToTarget(), 0, "uid", Restore(source), "own", new([], 2L << 30));
 
-        Assert.All(pod.Spec.Containers, container => Assert.Null(Scratch(container.Resources?.Requests)));
+        var resources = pod.Spec.Containers[0].Resources;
+        Assert.Equal((request, limit), (Scratch(resources.Requests), Scratch(resources.Limits)));
+        Assert.Equal(isAdded, pod.Metadata.Annotations.ContainsKey(SnapshotLive.ScratchAnnotation));
     }
 
     internal static EtcdRestore Restore(string source) => Manifests.Desired($"restore: {{{source}}}").Spec.Restore!;
 
     private static EtcdLive Founded(EtcdDesired desired) => Scene.Until(desired, Scene.Nothing, live => live.Record is not null);
 
-    private static string? Scratch(IDictionary<string, ResourceQuantity>? quantities) =>
+    internal static string? Scratch(IDictionary<string, ResourceQuantity>? quantities) =>
         quantities is not null && quantities.TryGetValue("ephemeral-storage", out var quantity) ? quantity.ToString() : null;
 }

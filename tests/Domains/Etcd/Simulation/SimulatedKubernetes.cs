@@ -81,6 +81,9 @@ internal sealed partial class SimulatedKubernetes
     /// <summary>Whether the scheduler spreads pods evenly across the nodes instead of selecting a random node.</summary>
     public bool SpreadsPods { get; set; }
 
+    /// <summary>Whether a pod's resource requests exceed the capacity of every node.</summary>
+    public Predicate<V1Pod> IsTooLarge { get; set; } = _ => false;
+
     /// <summary>The nodes that temporarily do not start containers.</summary>
     public HashSet<string> Slow { get; } = [];
 
@@ -343,7 +346,7 @@ internal sealed partial class SimulatedKubernetes
                 .OrderBy(name => SpreadsPods ? Pods.Count(other => other.Spec.NodeName == name) : 0)
                 .ThenBy(_ => _random.Next())
                 .FirstOrDefault();
-        if (node is not null && !Down.Contains(node) && fitting.Contains(node))
+        if (node is not null && !Down.Contains(node) && fitting.Contains(node) && !IsTooLarge(pod))
         {
             Put(pod, stored => stored.Object("spec")["nodeName"] = node);
         }

@@ -12,12 +12,20 @@ public abstract partial record EtcdStep
     /// <param name="Incarnation">The UID of the restored cluster.</param>
     public sealed record RestoreSnapshot(int Index, string Incarnation, EtcdRestore From) : EtcdStep
     {
+        /// <summary>
+        /// The UID of an unscheduled restore pod to replace with a pod that requests no scratch space, or null. An unscheduled pod has not
+        /// written to the PVC, and Kubernetes deletes it immediately.
+        /// </summary>
+        public string? UnscheduledPodUid { get; init; }
+
         public override StepDescription Describe(EtcdLive before) =>
             new()
             {
                 Symbol = StepSymbol.Add,
                 Subject = Names(before).Claim(Index),
-                Sentence = $"restore {From.Describe(Names(before).SnapshotClaim)} to the new PVC {Names(before).Claim(Index)}",
+                Sentence =
+                    $"restore {From.Describe(Names(before).SnapshotClaim)} to the new PVC {Names(before).Claim(Index)}"
+                    + (UnscheduledPodUid is null ? "" : ", without requesting ephemeral storage for the snapshot"),
                 ClientImpact = "none: this step does not affect running members",
                 Risk = RiskClass.None,
                 Undo = "delete the new PVC",
@@ -38,17 +46,23 @@ public abstract partial record EtcdStep
                 return OperatorImageResolver.Unknown;
             }
 
+            // The snapshot's size is unknown before the download. A usable snapshot fits the quota that a restored cluster gets.
+            long? estimate = EtcdVolumeSizing.QuotaOf(desired.Spec, isFitted: false);
+            if (UnscheduledPodUid is { } unscheduled)
+            {
+                var key = execution.Key(execution.Names.RestorePod);
+                await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, unscheduled, cancellationToken);
+                estimate = null;
+            }
+
             // Create the pod first, and let it wait for the PVC. The planner interprets a PVC without a pod as an interrupted restore.
-            await objects.ApplyAsync(
-                objects.Kinds.Pods,
-                EtcdRendering.RestorePod(
-                    desired,
-                    Index,
-                    Incarnation,
-                    From,
-                    own,
-                    ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Copy)
-                ),
+            await ToolPodWriter.ApplyAsync(
+                objects,
+                ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Copy) with
+                {
+                    DatabaseBytes = estimate,
+                },
+                context => EtcdRendering.RestorePod(desired, Index, Incarnation, From, own, context),
                 cancellationToken
             );
             await objects.ApplyAsync(objects.Kinds.Claims, EtcdRendering.RestoredClaim(desired, Index), cancellationToken);

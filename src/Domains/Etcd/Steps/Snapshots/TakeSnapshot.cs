@@ -71,26 +71,13 @@ public abstract partial record EtcdStep
             SnapshotVerifierSettings? prover = own is null
                 ? null
                 : new(own, ServedBy ?? Image, execution.Incarnation) { IsTrial = ServedBy is not null };
-            var context = ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Copy);
-            try
-            {
-                await ApplyPodAsync(context);
-            }
-            catch (KubernetesCallException refused)
-                when (context.DatabaseBytes is not null && RefusedWrite.By(refused, desired.Cluster.Namespace) is not null)
-            {
-                // A LimitRange, a ResourceQuota or GKE Autopilot can forbid the requested scratch space. The snapshot may fit nevertheless.
-                await ApplyPodAsync(context with { DatabaseBytes = null });
-            }
-
+            await ToolPodWriter.ApplyAsync(
+                objects,
+                ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Copy),
+                context => EtcdRendering.SnapshotPod(desired, File, Place, Index, Of, Image, encrypted, prover, context),
+                cancellationToken
+            );
             return Done;
-
-            Task ApplyPodAsync(ToolPodContext given) =>
-                objects.ApplyAsync(
-                    objects.Kinds.Pods,
-                    EtcdRendering.SnapshotPod(desired, File, Place, Index, Of, Image, encrypted, prover, given),
-                    cancellationToken
-                );
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

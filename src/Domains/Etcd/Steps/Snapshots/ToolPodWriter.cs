@@ -1,0 +1,32 @@
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Etcd.Steps;
+
+/// <summary>Creates snapshot and restore pods.</summary>
+internal static class ToolPodWriter
+{
+    /// <summary>
+    /// Creates the pod, and retries without scratch space if Kubernetes rejects the pod. A LimitRange, a ResourceQuota or GKE Autopilot can
+    /// forbid the requested space, although the snapshot would fit.
+    /// </summary>
+    public static async Task ApplyAsync(
+        OwnedObjects objects,
+        ToolPodContext context,
+        Func<ToolPodContext, V1Pod> render,
+        CancellationToken cancellationToken
+    )
+    {
+        var pod = render(context);
+        try
+        {
+            await objects.ApplyAsync(objects.Kinds.Pods, pod, cancellationToken);
+        }
+        catch (KubernetesCallException refused)
+            when (context.DatabaseBytes is not null && RefusedWrite.By(refused, pod.Metadata.NamespaceProperty) is not null)
+        {
+            await objects.ApplyAsync(objects.Kinds.Pods, render(context with { DatabaseBytes = null }), cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Tests.Rendering;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
+
+/// <summary>Tests that a request for ephemeral storage never prevents a snapshot or a restore.</summary>
+public sealed class ScratchSpaceTests
+{
+    private const string EphemeralStorage = "ephemeral-storage";
+    private const string Restore = "version: 3.5.33, restore: {file: a.db, s3: {bucket: backups}}";
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Snapshot_pod_requests_scratch_space_unless_admission_rejects_the_request(bool isRejected)
+    {
+        using var day = Start(isRejected);
+        Commit(day, "version: 3.5.32");
+        AdvanceUntil(day, () => day.HasConverged);
+
+        // The operator takes a snapshot before the version change.
+        Commit(day, "version: 3.5.33");
+        var pod = AdvanceUntilScheduled(day, day.Names.SnapshotPod);
+
+        Assert.Equal(isRejected, RequestOf(pod) is null);
+    }
+
+    /// <summary>A restored cluster with a volume of 1Gi has a quota of 640Mi.</summary>
+    [Theory]
+    [InlineData(false, "896Mi")]
+    [InlineData(true, null)]
+    public void Restore_pod_requests_scratch_space_for_the_quota_unless_admission_rejects_the_request(bool isRejected, string? request)
+    {
+        using var day = Start(isRejected);
+
+        Commit(day, Restore);
+
+        Assert.Equal(request, RequestOf(AdvanceUntilScheduled(day, day.Names.RestorePod)));
+    }
+
+    [Fact]
+    public void Restore_pod_that_fits_no_node_loses_its_request_after_the_provisioning_limit()
+    {
+        using var day = Start(isRejected: false);
+        day.Kubernetes.IsTooLarge = pod => RequestOf(pod) is not null;
+
+        Commit(day, Restore);
+        AdvanceBy(day, WaitLimits.Provisioning - TimeSpan.FromSeconds(10));
+
+        Assert.NotNull(RequestOf(Assert.Single(day.Kubernetes.Pods)));
+        Assert.Equal("restore-failed", day.Report!.Blocker?.Rule);
+        Assert.Null(RequestOf(AdvanceUntilScheduled(day, day.Names.RestorePod)));
+    }
+
+    [Fact]
+    [Tier(Tier.Long)]
+    public void Restore_pod_that_fits_no_node_without_its_request_is_replaced_only_once()
+    {
+        using var day = Start(isRejected: false);
+        day.Kubernetes.IsTooLarge = _ => true;
+        Commit(day, Restore);
+        AdvanceUntil(day, () => day.Kubernetes.Pods.Any(pod => RequestOf(pod) is null));
+        var uid = day.Kubernetes.Pods.Single().Metadata.Uid;
+
+        AdvanceBy(day, WaitLimits.Provisioning + TimeSpan.FromMinutes(2));
+
+        Assert.Equal((uid, "restore-failed"), (day.Kubernetes.Pods.Single().Metadata.Uid, day.Report!.Blocker?.Rule));
+    }
+
+    private static SimulatedDay Start(bool isRejected)
+    {
+        var day = new SimulatedDay(seed: 1, image: "operator") { Refused = isRejected ? EphemeralStorage : null };
+        day.Kubernetes.AreToolsHung = true;
+        return day;
+    }
+
+    private static void Commit(SimulatedDay day, string fields)
+    {
+        day.Commit(
+            $$"""
+            apiVersion: gitops-operator.dev/v1alpha1
+            kind: EtcdCluster
+            metadata: {name: orders}
+            spec: {size: 1, storage: {size: 1Gi}, {{fields}} }
+            """
+        );
+        Assert.Null(day.Fault);
+    }
+
+    private static V1Pod AdvanceUntilScheduled(SimulatedDay day, string name)
+    {
+        AdvanceUntil(day, () => Find() is not null);
+        return Find()!;
+
+        V1Pod? Find() => day.Kubernetes.Pods.FirstOrDefault(pod => pod.Metadata.Name == name && pod.Spec.NodeName is not null);
+    }
+
+    private static void AdvanceBy(SimulatedDay day, TimeSpan duration)
+    {
+        var second = 0;
+        AdvanceUntil(day, () => second++ >= duration.TotalSeconds);
+    }
+
+    private static void AdvanceUntil(SimulatedDay day, Func<bool> holds)
+    {
+        for (var second = 0; !holds(); second++)
+        {
+            if (day.Broken is not null || second > 2 * WaitLimits.Provisioning.TotalSeconds)
+            {
+                Assert.Fail(day.Broken ?? day.Told);
+            }
+
+            day.Advance();
+        }
+    }
+
+    private static string? RequestOf(V1Pod pod) => SizingTests.Scratch(pod.Spec.Containers[0].Resources?.Requests);
+}
