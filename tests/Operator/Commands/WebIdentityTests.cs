@@ -5,14 +5,16 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Sandbox.Objects;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Etcd;
 using k8s.Models;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>
-/// Runs the download command of a restore pod with the environment that EKS injects for an IAM role (IRSA). One server on the loopback
-/// interface acts as both STS and S3.
+/// Runs the upload command of a snapshot pod and the download command of a restore pod with the environment that EKS injects for an IAM
+/// role (IRSA). One server on the loopback interface acts as both STS and S3.
 /// </summary>
 public sealed class WebIdentityTests : IDisposable
 {
@@ -21,6 +23,10 @@ public sealed class WebIdentityTests : IDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("web-identity-");
     private readonly ConcurrentQueue<string> _requests = [];
+
+    public WebIdentityTests() => Directory.CreateDirectory(Bucket);
+
+    private string Bucket => PathOf("store/backups");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -31,9 +37,7 @@ public sealed class WebIdentityTests : IDisposable
     public void Snapshot_and_restore_pods_use_the_ServiceAccount_and_need_no_Secret()
     {
         var desired = Desired("https://s3.example.com");
-        var spec = desired.Spec;
-        var prover = new SnapshotVerifierSettings("operator", spec.Image, "uid");
-        V1Pod[] pods = [EtcdRendering.SnapshotPod(desired, "why", Snapshot, 0, spec.Version, spec.Image, prover: prover), Restore(desired)];
+        V1Pod[] pods = [Backup(desired), Restore(desired)];
 
         Assert.All(
             pods,
@@ -47,6 +51,29 @@ public sealed class WebIdentityTests : IDisposable
                 Assert.Null(transfer.EnvFrom);
             }
         );
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Snapshot_is_uploaded_with_the_credentials_of_the_role()
+    {
+        // The command uploads the file only after it has queried the pod's temporary etcd server.
+        await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync(Binaries.Etcd(Binaries.Newer), 1, Token));
+        await File.WriteAllTextAsync(PathOf(Snapshot), "the data", Token);
+
+        var (code, text) = await RunAsync(
+            "trusted-token",
+            desired =>
+                Backup(desired)
+                    .Spec.Containers.Single(container => container.Name == "prove")
+                    .Args.Select(argument => argument.StartsWith("http://", StringComparison.Ordinal) ? etcd.ClientUrl : argument)
+        );
+
+        Assert.True(code == 0, text);
+        var uploaded = Assert.Single(Directory.GetFiles(Bucket, "*-why", SearchOption.AllDirectories));
+        Assert.Equal("the data", await File.ReadAllTextAsync(uploaded, Token));
+        Assert.Equal($"AssumeRoleWithWebIdentity {Role}", _requests.First());
+        Assert.All(_requests.Skip(1), request => Assert.EndsWith(" session-token", request, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -72,15 +99,19 @@ public sealed class WebIdentityTests : IDisposable
 
     private async Task<(int Code, string Text)> FetchAsync(string token)
     {
-        var bucket = Directory.CreateDirectory(PathOf("store/backups")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(bucket, Snapshot), "the data", Token);
-        await File.WriteAllTextAsync(Path.Combine(bucket, $"{Snapshot}.metadata"), "{}", Token);
+        await File.WriteAllTextAsync(Path.Combine(Bucket, Snapshot), "the data", Token);
+        await File.WriteAllTextAsync(Path.Combine(Bucket, $"{Snapshot}.metadata"), "{}", Token);
+        return await RunAsync(token, desired => Restore(desired).Spec.InitContainers.Single(container => container.Name == "fetch").Args);
+    }
+
+    /// <param name="renderArguments">Returns the arguments of a container for a manifest that names the local object store.</param>
+    private async Task<(int Code, string Text)> RunAsync(string token, Func<EtcdTarget, IEnumerable<string>> renderArguments)
+    {
         await File.WriteAllTextAsync(PathOf("token"), token, Token);
         await using var server = await ObjectServer.StartAsync(
             new(PathOf("store"), "role-key", "role-secret") { Disturb = AnswerAsync },
             Token
         );
-        var fetch = Restore(Desired(server.Address)).Spec.InitContainers.Single(container => container.Name == "fetch");
 
         // The process inherits no variable, and every AWS endpoint is the local server. The proxy setting catches any other request.
         string[] environment =
@@ -100,7 +131,8 @@ public sealed class WebIdentityTests : IDisposable
             $"HTTPS_PROXY={server.Address}",
             "NO_PROXY=127.0.0.1",
         ];
-        var arguments = fetch.Args.Select(argument => argument.Replace("/snapshots/", $"{_folder.FullName}/", StringComparison.Ordinal));
+        var arguments = renderArguments(Desired(server.Address))
+            .Select(argument => argument.Replace("/snapshots/", $"{_folder.FullName}/", StringComparison.Ordinal));
         var program = Path.Combine(AppContext.BaseDirectory, "gitops-operator.dll");
         return await Programs.RunAsync("env", ["-i", .. environment, "dotnet", program, .. arguments], "", Token);
     }
@@ -141,6 +173,12 @@ public sealed class WebIdentityTests : IDisposable
     }
 
     private string PathOf(string name) => Path.Combine(_folder.FullName, name);
+
+    private static V1Pod Backup(EtcdTarget desired)
+    {
+        var spec = desired.Spec;
+        return EtcdRendering.SnapshotPod(desired, "why", Snapshot, 0, spec.Version, spec.Image, prover: new("operator", spec.Image, "uid"));
+    }
 
     private static V1Pod Restore(EtcdTarget desired) => EtcdRendering.RestorePod(desired, 0, "uid", desired.Spec.Restore!, "operator");
 
