@@ -38,6 +38,8 @@ internal sealed class StatusFile
         public string Role { get; set; } = "";
 
         public bool Healthy { get; set; }
+
+        public string Detail { get; set; } = "";
     }
 
     internal sealed class Condition

@@ -7,9 +7,9 @@ namespace GitOpsOperator.TestKit.Runs;
 internal static class EtcdRunSnapshots
 {
     /// <summary>Runs the <c>snapshot</c> command and returns its output.</summary>
-    public static Task<string> SnapshotAsync(this EtcdRun run, string cluster, CancellationToken cancellationToken) =>
+    public static Task<string> SnapshotAsync(this EtcdRun run, string cluster, CancellationToken cancellationToken, int seconds = 120) =>
         ProgramRun.OutputAsync(
-            [SandboxRun.OperatorProgram, "snapshot", cluster, "--kubeconfig", run.Environment.Kubeconfig, "--timeout", "120"],
+            [SandboxRun.OperatorProgram, "snapshot", cluster, "--kubeconfig", run.Environment.Kubeconfig, "--timeout", $"{seconds}"],
             null,
             cancellationToken
         );

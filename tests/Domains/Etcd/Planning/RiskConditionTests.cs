@@ -109,6 +109,14 @@ public sealed class RiskConditionTests
     }
 
     [Fact]
+    public void Member_that_has_not_responded_since_it_started_is_reported_as_loading()
+    {
+        var loading = Running.With(1, member => member.Silent() with { Pod = member.Pod! with { Ready = false, IsStarting = true } });
+
+        Assert.Equal("starting and loading the database", Report(Three, loading).Members[1].Detail);
+    }
+
+    [Fact]
     public void Member_that_keeps_crashing_is_not_reported_as_loading() =>
         Assert.False(MemberHealth.IsLoading(Running.Members[0].HeldUp(pod => pod with { IsStarting = true })));
 
