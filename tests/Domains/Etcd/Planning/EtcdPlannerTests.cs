@@ -717,6 +717,16 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
+    public void Repeated_join_failures_suggest_a_longer_grace_period()
+    {
+        var given = Worlds["three learners that never started"];
+
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(given.Size), given.Live));
+
+        Assert.Contains("spec.grace", blocked.By.Remediation, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Every_planner_rule_has_a_test_case()
     {
         // The rules in this list are covered by the other tests in this class or by the test class for their feature.
