@@ -160,7 +160,8 @@ internal static class AlarmRules
                 + "Compaction and defragmentation cannot free enough space"
                 + (context.Live.MostKeys is { } most ? $". Of the stored keys, {most}" : ""),
             "If the volume has enough space, increase options.quotaBackendBytes in Git. This restarts the members one at a time. "
-                + "Alternatively, delete keys (etcd still accepts deletes). The operator then reclaims the space and disarms the alarm"
+                + "Alternatively, delete keys (etcd still accepts deletes). The operator then reclaims the space and disarms the alarm. "
+                + "If you have run etcdctl compaction yourself, also run etcdctl defrag --cluster"
         );
     }
 
