@@ -91,7 +91,7 @@ internal static class VerifySnapshotCommand
     /// <summary>Writes the verification result to the container's termination message, from which the operator reads the result.</summary>
     internal static async Task WriteVerificationAsync(SnapshotVerification proof, CancellationToken cancellationToken)
     {
-        var words = JsonSerializer.Serialize(proof);
+        var words = JsonSerializer.Serialize(proof, StoredJson.Compact);
         Console.WriteLine(words);
         if (File.Exists(TerminationLogPath))
         {

@@ -125,9 +125,11 @@ public static partial class EtcdRendering
             context
         );
 
-        // The snapshot can be larger than the estimate, so a limit could evict a restore that would otherwise succeed.
-        if (!isThere && context.DatabaseBytes is { } estimate && RequestScratchSpace(pod, estimate, addsLimit: false))
+        // A request in the manifest takes precedence, because the user may know the size of the snapshot.
+        var hasRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) == true;
+        if (!isThere && !hasRequest && context.DatabaseBytes is { } estimate)
         {
+            RequestScratchSpace(pod, estimate);
             pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";
         }
 

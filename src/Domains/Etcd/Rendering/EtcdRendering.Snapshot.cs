@@ -110,7 +110,7 @@ public static partial class EtcdRendering
         if (context.DatabaseBytes is { } databaseBytes)
         {
             // The database can grow until the pod starts.
-            RequestScratchSpace(pod, databaseBytes / 4 * 5, addsLimit: true);
+            RequestScratchSpace(pod, databaseBytes / 4 * 5);
         }
 
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = file;

@@ -9,6 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 public static partial class EtcdRendering
 {
+    private const string EphemeralStorage = "ephemeral-storage";
+
     private const string SnapshotsMount = "/snapshots";
 
     private static V1VolumeMount ReadOnlySnapshots()
@@ -154,11 +156,8 @@ public static partial class EtcdRendering
     /// that lacks the space, and GKE Autopilot evicts the pod once it uses 1 GiB. The request includes a reserve for logs and for the two
     /// WAL files of a temporary etcd server.
     /// </summary>
-    /// <param name="addsLimit">False to raise only a limit that the manifest sets. The kubelet evicts a pod that exceeds its limit.</param>
-    /// <returns>False if the manifest already requests enough.</returns>
-    private static bool RequestScratchSpace(V1Pod pod, long bytes, bool addsLimit)
+    private static void RequestScratchSpace(V1Pod pod, long bytes)
     {
-        const string Resource = "ephemeral-storage";
         const long Reserve = 256;
         var mebibytes = (bytes / EtcdVolumeSizing.Mebibyte) + Reserve;
         var needed = new ResourceQuantity(Quantity.FromMebibytes(mebibytes).ToString());
@@ -168,17 +167,15 @@ public static partial class EtcdRendering
         var (requests, limits) = (container.Resources.Requests, container.Resources.Limits);
         if (IsEnough(requests))
         {
-            return false;
+            return;
         }
 
         // A LimitRange adds its default limit regardless of the request, and Kubernetes rejects a request that exceeds the limit.
-        var needsLimit = addsLimit || limits?.ContainsKey(Resource) == true;
-        container.Resources = new V1ResourceRequirements { Requests = Raised(requests), Limits = needsLimit ? Raised(limits) : limits };
-        return true;
+        container.Resources = new V1ResourceRequirements { Requests = Raised(requests), Limits = Raised(limits) };
 
         bool IsEnough(IDictionary<string, ResourceQuantity>? quantities) =>
             quantities is not null
-            && quantities.TryGetValue(Resource, out var given)
+            && quantities.TryGetValue(EphemeralStorage, out var given)
             && given.ToDecimal() >= (decimal)mebibytes * EtcdVolumeSizing.Mebibyte;
 
         Dictionary<string, ResourceQuantity> Raised(IDictionary<string, ResourceQuantity>? quantities)
@@ -186,7 +183,7 @@ public static partial class EtcdRendering
             var raised = quantities?.ToDictionary() ?? [];
             if (!IsEnough(quantities))
             {
-                raised[Resource] = needed;
+                raised[EphemeralStorage] = needed;
             }
 
             return raised;

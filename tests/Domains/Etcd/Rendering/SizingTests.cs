@@ -115,10 +115,10 @@ public sealed class SizingTests
     }
 
     [Theory]
-    [InlineData(FromBucket, "", "2304Mi", null, true)]
-    [InlineData("endpoint: 'http://shop.default.svc:2379'", "", "2304Mi", null, true)]
+    [InlineData(FromBucket, "", "2304Mi", "2304Mi", true)]
+    [InlineData("endpoint: 'http://shop.default.svc:2379'", "", "2304Mi", "2304Mi", true)]
     [InlineData("file: a.db", "", null, null, false)]
-    [InlineData(FromBucket, "resources: {requests: {ephemeral-storage: 9Gi}}", "9Gi", null, false)]
+    [InlineData(FromBucket, "resources: {requests: {ephemeral-storage: 100Mi}}", "100Mi", null, false)]
     [InlineData(FromBucket, "resources: {limits: {ephemeral-storage: 1Gi}}", "2304Mi", "2304Mi", true)]
     public void Restore_pod_requests_scratch_space_if_it_downloads_the_snapshot(
         string source,

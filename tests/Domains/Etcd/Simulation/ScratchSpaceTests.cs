@@ -40,30 +40,28 @@ public sealed class ScratchSpaceTests
     }
 
     [Fact]
-    public void Restore_pod_that_fits_no_node_loses_its_request_after_the_provisioning_limit()
+    public void Restore_pod_loses_its_request_if_no_node_has_enough_ephemeral_storage()
     {
         using var day = Start(isRejected: false);
-        day.Kubernetes.IsTooLarge = pod => RequestOf(pod) is not null;
+        day.Kubernetes.FindInsufficientResource = pod => RequestOf(pod) is null ? null : EphemeralStorage;
 
         Commit(day, Restore);
-        AdvanceBy(day, WaitLimits.Provisioning - TimeSpan.FromSeconds(10));
 
-        Assert.NotNull(RequestOf(Assert.Single(day.Kubernetes.Pods)));
-        Assert.Equal("restore-failed", day.Report!.Blocker?.Rule);
         Assert.Null(RequestOf(AdvanceUntilScheduled(day, day.Names.RestorePod)));
     }
 
-    [Fact]
-    [Tier(Tier.Long)]
-    public void Restore_pod_that_fits_no_node_without_its_request_is_replaced_only_once()
+    [Theory]
+    [InlineData("cpu", "896Mi")]
+    [InlineData(EphemeralStorage, null)]
+    public void Restore_pod_that_fits_no_node_is_not_replaced_without_a_benefit(string resource, string? request)
     {
         using var day = Start(isRejected: false);
-        day.Kubernetes.IsTooLarge = _ => true;
+        day.Kubernetes.FindInsufficientResource = _ => resource;
         Commit(day, Restore);
-        AdvanceUntil(day, () => day.Kubernetes.Pods.Any(pod => RequestOf(pod) is null));
+        AdvanceUntil(day, () => day.Kubernetes.Pods.Any(pod => RequestOf(pod) == request));
         var uid = day.Kubernetes.Pods.Single().Metadata.Uid;
 
-        AdvanceBy(day, WaitLimits.Provisioning + TimeSpan.FromMinutes(2));
+        AdvanceBy(day, TimeSpan.FromMinutes(3));
 
         Assert.Equal((uid, "restore-failed"), (day.Kubernetes.Pods.Single().Metadata.Uid, day.Report!.Blocker?.Rule));
     }

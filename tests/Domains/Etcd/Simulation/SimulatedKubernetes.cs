@@ -81,8 +81,8 @@ internal sealed partial class SimulatedKubernetes
     /// <summary>Whether the scheduler spreads pods evenly across the nodes instead of selecting a random node.</summary>
     public bool SpreadsPods { get; set; }
 
-    /// <summary>Whether a pod's resource requests exceed the capacity of every node.</summary>
-    public Predicate<V1Pod> IsTooLarge { get; set; } = _ => false;
+    /// <summary>Returns the resource of which a pod requests more than any node has, or null if the pod fits.</summary>
+    public Func<V1Pod, string?> FindInsufficientResource { get; set; } = _ => null;
 
     /// <summary>The nodes that temporarily do not start containers.</summary>
     public HashSet<string> Slow { get; } = [];
@@ -346,7 +346,7 @@ internal sealed partial class SimulatedKubernetes
                 .OrderBy(name => SpreadsPods ? Pods.Count(other => other.Spec.NodeName == name) : 0)
                 .ThenBy(_ => _random.Next())
                 .FirstOrDefault();
-        if (node is not null && !Down.Contains(node) && fitting.Contains(node) && !IsTooLarge(pod))
+        if (node is not null && !Down.Contains(node) && fitting.Contains(node) && FindInsufficientResource(pod) is null)
         {
             Put(pod, stored => stored.Object("spec")["nodeName"] = node);
         }
@@ -364,7 +364,9 @@ internal sealed partial class SimulatedKubernetes
                             Type = "PodScheduled",
                             Status = "False",
                             Reason = "Unschedulable",
-                            Message = "0/3 nodes are available",
+                            Message = FindInsufficientResource(pod) is { } resource
+                                ? $"0/3 nodes are available: 3 Insufficient {resource}"
+                                : "0/3 nodes are available",
                         },
                     ],
                 }

@@ -23,7 +23,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     /// <summary>The pod annotation that contains <see cref="Commit"/>.</summary>
     public const string CommitAnnotation = "gitops-operator.dev/restored-for";
 
-    /// <summary>The annotation of a restore pod that requests more ephemeral storage than the manifest specifies.</summary>
+    /// <summary>The annotation of a restore pod whose request for ephemeral storage is the operator's estimate.</summary>
     public const string ScratchAnnotation = "gitops-operator.dev/requests-scratch-space";
 
     /// <summary>The name of the container that restores the snapshot to an etcd data directory.</summary>
@@ -80,8 +80,8 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     /// <summary>Whether the pod has been waiting for a node, a volume or an image for less than the provisioning limit.</summary>
     public bool IsProvisioning { get; init; }
 
-    /// <summary>Whether the pod has no node and has the <see cref="ScratchAnnotation"/>.</summary>
-    public bool IsUnscheduledWithScratchRequest { get; init; }
+    /// <summary>Whether the pod has the <see cref="ScratchAnnotation"/>, and the scheduler finds too little ephemeral storage.</summary>
+    public bool IsScratchRequestTooLarge { get; init; }
 
     /// <summary>The operator's running init container and its start time, or null if no such container is running.</summary>
     public RunningTool? Running { get; init; }
@@ -123,7 +123,9 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
                     : null,
             WaitingReason = waitingReason,
             IsProvisioning = waitingReason is not null && !containers.HasStartError,
-            IsUnscheduledWithScratchRequest = EtcdPod.Unscheduled(pod) is not null && pod.GetAnnotation(ScratchAnnotation) is not null,
+            IsScratchRequestTooLarge =
+                EtcdPod.Unscheduled(pod)?.Contains("Insufficient ephemeral-storage", StringComparison.Ordinal) == true
+                && pod.GetAnnotation(ScratchAnnotation) is not null,
         };
     }
 

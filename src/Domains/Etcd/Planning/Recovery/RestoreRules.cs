@@ -11,10 +11,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Restores a snapshot to the volume of a new cluster's first member, before that member has ever run.</summary>
 internal static class RestoreRules
 {
-    private static readonly string ScratchNote =
-        $". If the pod has no node after {WaitLimits.Provisioning.TotalMinutes:0} minutes, the operator retries without requesting "
-        + "ephemeral storage for the snapshot";
-
     /// <param name="seed">The index of the new cluster's first member.</param>
     /// <param name="incarnation">The UID of the new cluster.</param>
     /// <param name="or">An alternative fix to suggest if the restore fails, such as "or specify another snapshot in spec.restore".</param>
@@ -51,10 +47,9 @@ internal static class RestoreRules
             ToolPodState.Running => pod.Await($"{what} to be restored"),
 
             // The request is an estimate that may exceed the capacity of every node, although the snapshot would fit.
-            ToolPodState.CannotStart when context.Live.Restore is { IsUnscheduledWithScratchRequest: true } unscheduled =>
-                unscheduled.IsProvisioning
-                    ? pod.Block(EtcdBlockers.RestoreFailed, $"restore {what}", $"{or}", ScratchNote)
-                    : new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, from) { UnscheduledPodUid = unscheduled.Uid }),
+            ToolPodState.CannotStart when context.Live.Restore is { IsScratchRequestTooLarge: true, Uid: var uid } => new Act(
+                new EtcdStep.RestoreSnapshot(seed, incarnation, from) { UnscheduledPodUid = uid }
+            ),
             _ => pod.Block(EtcdBlockers.RestoreFailed, $"restore {what}", $"{or}"),
         };
     }
