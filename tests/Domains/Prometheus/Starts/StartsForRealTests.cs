@@ -122,6 +122,8 @@ public sealed class StartsForRealTests
                 && $"{candidate.Root!["spec"]!["query"]?["maxSamples"]}" is not ("1" or "2")
                 // With such a short timeout, the test's rule cannot be evaluated on a busy machine.
                 && $"{candidate.Root!["spec"]!["query"]?["timeout"]}" is not ("0" or "0s" or "1ms")
+                // At startup, Prometheus allocates a kilobyte for each concurrent query, so the generator's largest values take too long.
+                && $"{candidate.Root!["spec"]!["query"]?["maxConcurrency"]}".Length <= 5
                 && (await RenderAsync((PrometheusDocument)candidate.Cluster, promtool)).Files is not null
         );
 
