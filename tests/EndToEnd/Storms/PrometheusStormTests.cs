@@ -36,7 +36,9 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
         for (; TimeProvider.System.GetUtcNow() < end; rounds++)
         {
             wanted = wanted.Next(random);
-            var faults = Enumerable.Range(0, random.Next(3)).Select(_ => random.Next(Faults.Length)).ToArray();
+
+            // The faults of a round run concurrently, and the operator cannot be killed twice at the same time.
+            var faults = Enumerable.Range(0, random.Next(3)).Select(_ => random.Next(Faults.Length)).Distinct().ToArray();
             TestContext.Current.SendDiagnosticMessage("round {0}: {1}, with {2}", rounds, wanted, string.Join(", ", faults));
             if (random.Next(2) == 0)
             {
