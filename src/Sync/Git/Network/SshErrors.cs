@@ -17,12 +17,12 @@ internal static class SshErrors
         (["ssh: ", "ssh_dispatch", "_exchange_identification", "banner exchange", "unable to negotiate"], SyncErrorKind.Unreachable),
     ];
 
-    /// <summary>The fragments of a server's message that indicate a cause other than missing permissions.</summary>
+    /// <summary>The fragments of a server's message that indicate a permanent refusal.</summary>
     private static readonly (string[] Texts, SyncErrorKind Kind)[] ServerErrors =
     [
         (["not our ref"], SyncErrorKind.Refused),
         (["not found", "not be found", "does not exist", "cannot find"], SyncErrorKind.NotFound),
-        (["internal api", "internal server", "internal error", "unavailable", "try again", "too many", "rate limit"], SyncErrorKind.Busy),
+        (["read only", "read-only", "deploy key", "denied", "not allowed", "not permitted", "permission", "authoriz"], SyncErrorKind.Auth),
     ];
 
     /// <param name="output">The error output of Git and SSH, without the lines that are marked as remote.</param>
@@ -36,11 +36,12 @@ internal static class SshErrors
         }
 
         // SSH has no status codes, and each Git provider words its refusals differently. If SSH reported no error and the server sent a
-        // message instead of its refs, the server has rejected the request.
+        // message instead of its refs, the server has rejected the request. An unknown message counts as a temporary error, so that a brief
+        // outage does not pause syncing for minutes. If the error persists, the backoff grows to the same length.
         var isRejected =
             output.Contains("Could not read from remote repository", StringComparison.Ordinal)
             || output.Contains("remote error:", StringComparison.Ordinal);
-        return isRejected && reason.Length > 0 ? Match(ServerErrors, reason) ?? SyncErrorKind.Auth : null;
+        return isRejected && reason.Length > 0 ? Match(ServerErrors, reason) ?? SyncErrorKind.Busy : null;
     }
 
     private static SyncErrorKind? Match((string[] Texts, SyncErrorKind Kind)[] errors, string output) =>
