@@ -87,6 +87,22 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(true, "refs/merge-requests/6/head", null)]
+    [InlineData(false, "refs/merge-requests/6/head", "success")]
+    [InlineData(true, "main", "success")]
+    public async Task Status_does_not_replace_a_required_pipeline_that_has_not_run(bool isRequired, string otherRef, string? expected)
+    {
+        _gitLab.RequiresSuccessfulPipeline = isRequired;
+        Jobs.AddPipeline(EarlierCommit, otherRef);
+        await _repository.PassAsync();
+        Assert.Equal(expected, Jobs.All.SingleOrDefault()?.State);
+
+        AddPipeline(Detached, _head);
+        await _repository.PassAsync();
+        Assert.Equal("success", GatingState);
+    }
+
+    [Theory]
     [InlineData("failed", false, null)]
     [InlineData("skipped", false, null)]
     [InlineData("skipped", true, "success")]

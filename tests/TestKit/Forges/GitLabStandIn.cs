@@ -50,6 +50,8 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
     /// <summary>Whether the token may write to the fork.</summary>
     public bool MayWriteToFork { get; set; }
 
+    public bool RequiresSuccessfulPipeline { get; set; }
+
     public bool AllowsMergeOnSkippedPipeline { get; set; }
 
     public static async Task<GitLabStandIn> StartAsync(X509Certificate2? certificate = null)
@@ -127,7 +129,16 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
             case ("GET", ["projects", "acme%2Finfra%2Fclusters"]):
                 return Json(200, new JsonObject { ["id"] = Id, ["web_url"] = $"{Root}lab/{Repository}" });
             case ("GET", ["projects", "31"]):
-                return Json(200, new JsonObject { ["id"] = Id, ["allow_merge_on_skipped_pipeline"] = AllowsMergeOnSkippedPipeline });
+                var settings = new JsonObject
+                {
+                    ["id"] = Id,
+                    ["only_allow_merge_if_pipeline_succeeds"] = RequiresSuccessfulPipeline,
+                    ["allow_merge_on_skipped_pipeline"] = AllowsMergeOnSkippedPipeline,
+                };
+                return Json(200, settings);
+            case ("GET", ["projects", "31", "pipelines"]):
+                var pipelines = Jobs.Pipelines.Where(pipeline => pipeline.Source == request.Query["source"]);
+                return Json(200, new JsonArray([.. pipelines.Select(pipeline => pipeline.ToJson())]));
             case ("GET", ["projects", "31", "repository", "commits", var commit]):
                 return Jobs.Pipelines.FirstOrDefault(pipeline => pipeline.Commit == commit)?.SourceCommit is { } parent
                     ? Json(200, new JsonObject { ["id"] = commit, ["parent_ids"] = new JsonArray(new string('0', 40), parent) })

@@ -52,7 +52,8 @@ internal sealed record GitLabUser(string? Username) : IIdentified
     public bool IsIdentified => Username is { Length: > 0 };
 }
 
-internal sealed record GitLabProject(long Id, string? WebUrl, bool? AllowMergeOnSkippedPipeline) : IIdentified
+internal sealed record GitLabProject(long Id, string? WebUrl, bool? OnlyAllowMergeIfPipelineSucceeds, bool? AllowMergeOnSkippedPipeline)
+    : IIdentified
 {
     public bool IsIdentified => Id > 0;
 }

@@ -33,13 +33,16 @@ internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipelin
             return new(request, Hidden: null);
         }
 
-        // A project that has CI/CD disabled may deny access to its pipelines.
-        var response = await api.SendRequestAsync(HttpMethod.Get, $"{path}/pipelines?per_page=100", null, cancellationToken);
-        var pipelines = response.Status is HttpStatusCode.Forbidden or HttpStatusCode.NotFound
-            ? []
-            : api.Read<List<GitLabPipeline>>(response);
+        var pipelines = await ListPipelinesAsync(api, $"{path}/pipelines?per_page=100", cancellationToken);
 
         // GitLab prefers merge request pipelines to branch pipelines, and then the newest pipeline.
         return new(request, pipelines.Where(pipeline => !pipeline.IsExternal).MaxBy(pipeline => (pipeline.IsForMergeRequest, pipeline.Id)));
+    }
+
+    /// <summary>Returns an empty list if access is denied, which can happen if the project has CI/CD disabled.</summary>
+    public static async Task<List<GitLabPipeline>> ListPipelinesAsync(ForgeApi api, string path, CancellationToken cancellationToken)
+    {
+        var response = await api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
+        return response.Status is HttpStatusCode.Forbidden or HttpStatusCode.NotFound ? [] : api.Read<List<GitLabPipeline>>(response);
     }
 }

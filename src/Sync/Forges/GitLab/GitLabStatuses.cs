@@ -41,6 +41,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             // A status without a pipeline creates an external pipeline, which would satisfy "Pipelines must succeed" in place of CI. If
             // the merge request uses CI, GitLab blocks the merge until it has created a pipeline, and the status is set at that time.
             return gate.UsesCi
+                || await RequiresMergeRequestPipelineAsync(project, cancellationToken)
                 || await PostAsync(project, source, pull.Head, job with { Ref = gate.Request.SourceBranch }, cancellationToken);
         }
 
@@ -57,6 +58,24 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         // The pipelines of a fork usually belong to the fork's project, but a maintainer can also run them in the target project.
         return await AddToPipelineAsync(project, head.ProjectId ?? source, head, job, cancellationToken);
     }
+
+    /// <summary>
+    /// Returns true if the project blocks merges without a successful pipeline, and runs CI for merge requests. A merge request can then
+    /// lack a pipeline because GitLab is still creating it, or because the project skips drafts.
+    /// </summary>
+    private async Task<bool> RequiresMergeRequestPipelineAsync(long project, CancellationToken cancellationToken)
+    {
+        if ((await ReadSettingsAsync(project, cancellationToken)).OnlyAllowMergeIfPipelineSucceeds != true)
+        {
+            return false;
+        }
+
+        var path = $"projects/{project}/pipelines?source=merge_request_event&per_page=1";
+        return await GitLabMergeGate.ListPipelinesAsync(api, path, cancellationToken) is [{ IsForMergeRequest: true }, ..];
+    }
+
+    private Task<GitLabProject> ReadSettingsAsync(long project, CancellationToken cancellationToken) =>
+        api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{project}", null, cancellationToken);
 
     /// <summary>
     /// Returns true if a pipeline runs for the given commit. Merged results pipelines and merge trains run on a temporary merge commit, and
@@ -121,8 +140,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return pipeline.HasFailedToStart;
         }
 
-        var settings = await api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{project}", null, cancellationToken);
-        return settings.AllowMergeOnSkippedPipeline != true;
+        return (await ReadSettingsAsync(project, cancellationToken)).AllowMergeOnSkippedPipeline != true;
     }
 
     private async Task<bool> PostAsync(long project, long owner, string commit, Job job, CancellationToken cancellationToken)
