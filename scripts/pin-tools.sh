@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Pins the promtool and amtool images by digest. These programs have access to the operator's token, so a mutable tag is not safe.
 #   pin-tools.sh --list    prints the images as NAME:TAG
-#   pin-tools.sh FOLDER    pins the images in the manifests and chart values of a copy of deploy/
+#   pin-tools.sh FOLDER    pins the images in the manifests and the chart of a copy of deploy/
 #     PINS  a space-separated list of NAME:TAG@sha256:… entries. If an image is missing or unknown, the script changes no files.
 set -euo pipefail
 
@@ -40,6 +40,9 @@ done
 
 for image in "${!containers[@]}"; do
   sed -i "s#^\( *image: $image\)\(@.*\)\{0,1\}\$#\1@${digests[$image]}#" "${patches[@]}"
-  sed -i "s#^  ${containers[$image]}: \(\"\"\|sha256:.*\)\$#  ${containers[$image]}: ${digests[$image]}#" "$deploy/chart/values.yaml"
-  grep -qxF "  ${containers[$image]}: ${digests[$image]}" "$deploy/chart/values.yaml" || fail "missing toolDigests.${containers[$image]} in the values of the Helm chart"
+  container=${containers[$image]}
+  sed -i "s#^  $container: .*#  $container: chart#" "$deploy/chart/values.yaml"
+  grep -qxF "  $container: chart" "$deploy/chart/values.yaml" || fail "missing toolDigests.$container in the values of the Helm chart"
+  sed -i "s#^\(  digests.*/$container:\).*#\1 ${digests[$image]}#" "$deploy/chart/Chart.yaml"
+  grep -qF "/$container: ${digests[$image]}" "$deploy/chart/Chart.yaml" || fail "missing digest annotation for $container in Chart.yaml"
 done

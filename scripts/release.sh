@@ -65,7 +65,8 @@ mkdir "$work/release"
 mv "$work/kustomization.yaml" "$work/release/"
 "$kubectl" kustomize "$work/release" >"$folder/install.yaml"
 
-sed -i -e "s#^  repository: .*#  repository: $name#" -e "s#^  digest: .*#  digest: \"$digest\"#" "$work/deploy/chart/values.yaml"
+sed -i -e "s#^  repository: .*#  repository: $name#" -e 's#^  digest: .*#  digest: chart#' "$work/deploy/chart/values.yaml"
+sed -i "s#^\(  digests.*/operator:\).*#\1 \"$digest\"#" "$work/deploy/chart/Chart.yaml"
 "$helm" package "$work/deploy/chart" --version "$version" --app-version "$version" --destination "$folder" >/dev/null
 
 if [ -n "${CLI:-}" ]; then

@@ -9,15 +9,16 @@ image:
   repository: gitops-operator
   # Defaults to the chart's appVersion.
   tag: ""
-  # A digest in the form sha256:HASH. It overrides the tag.
+  # A digest in the form sha256:HASH, which overrides the tag. The value "chart" selects the digest of the release, unless you set a tag.
   digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 # The registry that provides the prometheus and alertmanager images. If the operator manages Prometheus or Alertmanager, init containers
 # copy promtool and amtool from these images.
 toolRegistry: quay.io/prometheus
-# The digests (sha256:HASH) of those images, keyed by init container. Released charts pin all digests, because the tools run in the
-# container that has the operator's token. A digest overrides the chart's image tag, so update your own digests when you upgrade the chart.
+# The digests (sha256:HASH) of those images, keyed by init container. The value "chart" selects the digests of the release. Releases pin
+# these images, because the tools run in the container that has the operator's token. A digest overrides the chart's image tag, so update
+# your own digests when you upgrade the chart.
 toolDigests:
   promtool-2: ""
   promtool-3: ""

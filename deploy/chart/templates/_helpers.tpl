@@ -1,8 +1,28 @@
-{{/* The operator's image. A digest takes precedence, because tags are mutable. */}}
+{{/*
+Takes a list of the root context, a container name and a digest. Resolves the digest "chart" with the annotations in Chart.yaml. A release
+cannot store its digests as default values, because an upgrade with --reuse-values would keep the digests of the previous release.
+*/}}
+{{- define "gitops-operator.digest" -}}
+{{- if eq (toString (last .)) "chart" -}}
+{{ index (first .).Chart.Annotations (printf "digests.gitops-operator.dev/%s" (index . 1)) }}
+{{- else -}}
+{{ last . | default "" }}
+{{- end -}}
+{{- end -}}
+
+{{/* The operator's image. Your digest takes precedence over your tag, and your tag takes precedence over the chart's digest. */}}
 {{- define "gitops-operator.image" -}}
 {{- with .Values.image -}}
-{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+{{- $digest := include "gitops-operator.digest" (list $ "operator" .digest) -}}
+{{- if and .tag (eq (toString .digest) "chart") }}{{ $digest = "" }}{{ end -}}
+{{ .repository }}{{ if $digest }}@{{ $digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
 {{- end -}}
+{{- end -}}
+
+{{/* Takes a list of the root context and the name of an init container. Renders @DIGEST if the container's image is pinned. */}}
+{{- define "gitops-operator.toolDigest" -}}
+{{- $value := get (default dict (first .).Values.toolDigests) (last .) -}}
+{{- with include "gitops-operator.digest" (append . $value) }}@{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* Takes a list of two maps. Renders the first map with the entries of the second, in which null removes an entry. */}}

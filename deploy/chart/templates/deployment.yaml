@@ -57,7 +57,7 @@ spec:
       initContainers:
         {{- if (default dict $.Values.config.prometheus).enabled }}
         - name: promtool-2
-          image: {{ $.Values.toolRegistry }}/prometheus:v2.55.1{{ with get (default dict $.Values.toolDigests) "promtool-2" }}@{{ . }}{{ end }}
+          image: {{ $.Values.toolRegistry }}/prometheus:v2.55.1{{ include "gitops-operator.toolDigest" (list $ "promtool-2") }}
           command: [sh, -c, mkdir -p /promtool/2.55.1 && cp /bin/promtool /promtool/2.55.1/]
           securityContext:
             {{- include "gitops-operator.securityContext" $ | nindent 12 }}
@@ -68,7 +68,7 @@ spec:
             - name: promtool
               mountPath: /promtool
         - name: promtool-3
-          image: {{ $.Values.toolRegistry }}/prometheus:v3.17.0{{ with get (default dict $.Values.toolDigests) "promtool-3" }}@{{ . }}{{ end }}
+          image: {{ $.Values.toolRegistry }}/prometheus:v3.17.0{{ include "gitops-operator.toolDigest" (list $ "promtool-3") }}
           command: [sh, -c, mkdir -p /promtool/3.17.0 && cp /bin/promtool /promtool/3.17.0/]
           securityContext:
             {{- include "gitops-operator.securityContext" $ | nindent 12 }}
@@ -77,7 +77,7 @@ spec:
         {{- end }}
         {{- if (default dict $.Values.config.alertmanager).enabled }}
         - name: amtool
-          image: {{ $.Values.toolRegistry }}/alertmanager:v0.33.1{{ with get (default dict $.Values.toolDigests) "amtool" }}@{{ . }}{{ end }}
+          image: {{ $.Values.toolRegistry }}/alertmanager:v0.33.1{{ include "gitops-operator.toolDigest" (list $ "amtool") }}
           command: [sh, -c, mkdir -p /amtool/0.33.1 && cp /bin/amtool /amtool/0.33.1/]
           securityContext:
             {{- include "gitops-operator.securityContext" $ | nindent 12 }}

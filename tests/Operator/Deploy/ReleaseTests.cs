@@ -11,6 +11,7 @@ public sealed class ReleaseTests : IDisposable
 {
     private const string Digest = "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     private const string Image = "registry.example.com:5000/tools/gitops-operator@" + Digest;
+    private const string EnableTools = "--set=config.prometheus.enabled=true,config.alertmanager.enabled=true";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("release-");
 
@@ -44,6 +45,12 @@ public sealed class ReleaseTests : IDisposable
             )
         );
 
+        // An upgrade with --reuse-values keeps the default values, so they must not contain a digest.
+        var chart = PathOf($"gitops-operator-{Version}.tgz");
+        Assert.DoesNotContain(Digest, await Helm.RunAsync(Token, "show", "values", chart), StringComparison.Ordinal);
+        var tagged = await Helm.RunAsync(Token, "template", "it", chart, "-n", "gitops-operator-system", "--set=image.tag=9.9.9");
+        Assert.EndsWith("/gitops-operator:9.9.9", ImageOf(Manifests.Read(tagged)), StringComparison.Ordinal);
+
         // Third-party images are also pinned, even if they are pulled from another registry.
         var tools = await Helm.RunAsync(
             Token,
@@ -72,6 +79,23 @@ public sealed class ReleaseTests : IDisposable
             sums.Select(sum => sum[1]).Order(StringComparer.Ordinal)
         );
         Assert.All(sums, sum => Assert.Equal(sum[0], Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(PathOf(sum[1]))))));
+    }
+
+    /// <summary>Helm's <c>--reuse-values</c> renders the new chart with all values of the old chart, including the defaults.</summary>
+    [Fact]
+    public async Task Upgrade_with_the_values_of_the_previous_release_uses_the_new_digests()
+    {
+        var newDigest = $"sha256:{new string('f', 64)}";
+        var previous = await PinChartAsync("previous", Digest);
+        var next = await PinChartAsync("next", newDigest);
+
+        var upgraded = await Helm.RunAsync(
+            Token,
+            ["template", "it", next, "-n", "gitops-operator-system", $"--values={previous}/values.yaml", EnableTools]
+        );
+
+        var tools = PodOf(Manifests.Read(upgraded))["initContainers"]!.AsArray();
+        Assert.Equal([newDigest, newDigest, newDigest], tools.Select(tool => $"{tool!["image"]}".Split('@')[^1]));
     }
 
     [Fact]
@@ -108,10 +132,9 @@ public sealed class ReleaseTests : IDisposable
 
         Assert.True(code == 0, text);
         Assert.Equal(pins, ToolsOf(await Kubectl.RunAsync(Token, "kustomize", deploy)));
-        const string Enabled = "--set=config.prometheus.enabled=true,config.alertmanager.enabled=true";
         Assert.Equal(
             pins,
-            ToolsOf(await Helm.RunAsync(Token, "template", "it", $"{deploy}/chart", "-n", "gitops-operator-system", Enabled))
+            ToolsOf(await Helm.RunAsync(Token, "template", "it", $"{deploy}/chart", "-n", "gitops-operator-system", EnableTools))
         );
 
         static IEnumerable<string> ToolsOf(string objects) =>
@@ -143,6 +166,16 @@ public sealed class ReleaseTests : IDisposable
         var (code, text) = await Programs.RunAsync(PinTools, ["--list"], "", Token);
         Assert.True(code == 0, text);
         return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)];
+    }
+
+    /// <returns>The path of a copy of the chart in which all tool images have the given digest.</returns>
+    private async Task<string> PinChartAsync(string name, string digest)
+    {
+        var deploy = await DeployCopy.WithAsync(_folder.CreateSubdirectory(name).FullName, ["prometheus", "alertmanager"], Token);
+        var pins = (await ListToolsAsync()).Select(tool => $"{tool}@{digest}");
+        var (code, text) = await Programs.RunAsync("env", [$"PINS={string.Join(' ', pins)}", PinTools, deploy], "", Token);
+        Assert.True(code == 0, text);
+        return $"{deploy}/chart";
     }
 
     /// <param name="pins">The value of PINS, or null to supply a digest for every tool image.</param>
