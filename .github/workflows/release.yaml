@@ -8,18 +8,10 @@ on:
 permissions: {}
 
 jobs:
-  check:
-    runs-on: ubuntu-24.04
+  test:
+    uses: ./.github/workflows/test.yaml
     permissions:
       contents: read
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
-        with:
-          global-json-file: global.json
-      - run: make check
 
   # Resolves the image digests and the Ubuntu archive snapshot once, so that both architectures use the same inputs. The image's
   # provenance records these values.
@@ -66,7 +58,7 @@ jobs:
 
   # Builds each image on a native runner to avoid emulation.
   image:
-    needs: [check, pins]
+    needs: [test, pins]
     strategy:
       matrix:
         include:
@@ -139,6 +131,12 @@ jobs:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
+      - name: Reject a version that was already released
+        run: |
+          if docker buildx imagetools inspect "$IMAGE:$VERSION" >/dev/null 2>&1; then
+            echo "::error::$IMAGE:$VERSION already exists. Use a new version."
+            exit 1
+          fi
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
@@ -183,14 +181,8 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$VERSION" --notes "See CHANGELOG.md." out/release/*
-      # This step runs last, so that a version tag never refers to an unsigned image. An existing version tag is never overwritten.
+      # This step runs last, so that a version tag never refers to an unsigned image.
       - name: Tag the image with the version
         env:
           DIGEST: ${{ steps.index.outputs.digest }}
-        run: |
-          set -euo pipefail
-          if there=$(docker buildx imagetools inspect "$IMAGE:$VERSION" --format '{{json .Manifest}}' 2>/dev/null | jq -er .digest); then
-            [ "$there" = "$DIGEST" ] || { echo "::error::$IMAGE:$VERSION already refers to $there. Use a new version."; exit 1; }
-          else
-            docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE@$DIGEST"
-          fi
+        run: docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE@$DIGEST"

@@ -1,12 +1,13 @@
-# Runs `make test` on pull requests and on main. Each action is pinned to the commit of the version in its comment.
+# Runs `make test` on pull requests, on main and before a release. Each action is pinned to the commit of the version in its comment.
 name: test
 on:
   pull_request:
   push:
     branches: [main]
+  workflow_call:
 permissions: {}
 concurrency:
-  group: test-${{ github.event.pull_request.number || github.sha }}
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 env:
   TEST_REQUIRE_TOOLS: "1"

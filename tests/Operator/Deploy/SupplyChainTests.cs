@@ -90,7 +90,7 @@ public sealed partial class SupplyChainTests
         var workflow = File.ReadAllText(Checkout.File(".github", "workflows", "release.yaml"));
 
         var signed = workflow.IndexOf("cosign sign --yes", StringComparison.Ordinal);
-        Assert.InRange(signed, 0, workflow.IndexOf("$IMAGE:$VERSION", StringComparison.Ordinal));
+        Assert.InRange(signed, 0, workflow.IndexOf("--tag \"$IMAGE:$VERSION\"", StringComparison.Ordinal));
     }
 
     [Fact]
