@@ -18,6 +18,7 @@ internal sealed partial class MigrationCommands(StackRelease release, Conversion
         yield return $"  # Pause the chart's servers{removal}. The pods keep running.";
         yield return $"  {UpgradeStack(stackValues)}";
         yield return "  # Install or upgrade GitOps Operator, which takes over the pods. deploy/chart is in the project's checkout.";
+        yield return "  # If you installed a released chart, replace deploy/chart with that chart's .tgz file.";
         yield return $"  {InstallOperator(operatorValues)}";
         yield return "  # Wait until the takeover is complete.";
         yield return $"  {Wait()}";
