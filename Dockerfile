@@ -36,7 +36,7 @@ RUN case "${TARGETARCH:-amd64}" in \
 # Each Git network call starts this program as a short-lived child process. ReadyToRun reduces its startup cost from 0.3 s to 0.15 s.
 # Composite mode saves another 0.3 s, because it also precompiles the runtime's generic code for this program's types.
 # src/Operator/CompiledAhead.targets excludes rarely used code from precompilation.
-COPY BannedSymbols.txt .editorconfig ./
+COPY BannedSymbols.txt .editorconfig LICENSE ./
 COPY src/ src/
 COPY deploy/rbac.yaml deploy/
 COPY deploy/alertmanager/rbac.yaml deploy/alertmanager/

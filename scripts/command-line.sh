@@ -35,7 +35,7 @@ work=$(cd "$(mktemp -d)" && pwd -P)
 trap 'rm -rf "$work"' EXIT
 
 # A restore for a specific runtime modifies the lock files, so build in a copy. The locked restore below verifies the package hashes first.
-tar -cf - --exclude=bin --exclude=obj src deploy examples global.json BannedSymbols.txt .editorconfig Directory.Build.props Directory.Packages.props \
+tar -cf - --exclude=bin --exclude=obj src deploy examples LICENSE global.json BannedSymbols.txt .editorconfig Directory.*.props \
   | tar -xf - -C "$work"
 project=$work/src/Operator/Operator.csproj
 options=(-c Release --nologo -v quiet -p:RunAnalyzers=false -p:DebugType=none -p:PublishDocumentationFile=false -p:PublishReferencesDocumentationFiles=false)
@@ -43,7 +43,7 @@ dotnet restore "$project" --locked-mode -v quiet
 
 dotnet pack "$project" "${options[@]}" --no-restore -p:PackAsTool=true -p:ToolCommandName=gitops-operator -p:PackageId=gitops-operator \
   -p:PackageLicenseExpression=Apache-2.0 -p:Authors=GitOpsOperator \
-  -p:Description="Validates and plans documents of GitOps Operator and asks the one that runs in a cluster" -o "$folder"
+  -p:Description="The CLI of GitOps Operator, which validates manifests, previews changes and shows cluster status" -o "$folder"
 
 sed -e '/^#/d' -e "s#\${VERSION}#$version#" -e "s#\${HOMEPAGE}#${HOMEPAGE:-https://example.com}#" deploy/krew/gitops.yaml.template >"$work/gitops.yaml"
 for platform in "${platforms[@]}"; do

@@ -54,13 +54,19 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
     }
 
     /// <summary>
-    /// Asserts that an archive contains the program, the .NET runtime and libgit2, and that all native code is for the given platform.
+    /// Asserts that an archive contains the program, the .NET runtime and libgit2 with their licenses, and that all native code is for the
+    /// given platform.
     /// </summary>
     /// <param name="target">A platform such as <c>darwin/arm64</c>.</param>
     public async Task AssertBuiltForAsync(string target)
     {
+        var folder = Path.GetDirectoryName(await UnpackAsync(target))!;
+        var licenses = Directory.GetFiles(Path.Combine(folder, "licenses"), "*.txt", SearchOption.AllDirectories);
+        Assert.Contains(licenses, path => path.EndsWith("/libgit2.license.txt", StringComparison.Ordinal));
+        Assert.Contains(licenses, path => path.Contains("/Microsoft.NETCore.App.Runtime.", StringComparison.Ordinal));
+
         var native = Directory
-            .EnumerateFiles(Path.GetDirectoryName(await UnpackAsync(target))!, "*", SearchOption.AllDirectories)
+            .EnumerateFiles(folder, "*", SearchOption.AllDirectories)
             .Select(path => (Name: Path.GetFileName(path), Platform: ReadPlatform(path)))
             .Where(file => file.Platform is not null)
             .ToList();
