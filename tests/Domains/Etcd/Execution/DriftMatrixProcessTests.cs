@@ -331,7 +331,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     }
 
     [Fact]
-    public async Task Idle_resync_makes_no_Kubernetes_calls_and_four_etcd_calls_per_member()
+    public async Task Idle_resync_makes_no_Kubernetes_calls_and_three_etcd_calls_per_member()
     {
         await drift.ReadyAsync(Token);
         var before = drift.Looks.Length;
@@ -340,7 +340,9 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         var first = drift.Looks[before];
         var last = drift.Looks[before + 3];
         Assert.Equal([], drift.World.Calls.Since(first.Kubernetes).Take(last.Kubernetes - first.Kubernetes));
-        Assert.Equal(3 * 4, last.Etcd - first.Etcd);
+
+        // etcd 3.4 needs another read before the member list.
+        Assert.Equal(3 * (drift.World.Version.StartsWith("3.4.", StringComparison.Ordinal) ? 4 : 3), last.Etcd - first.Etcd);
     }
 
     private DriftEntry? Find(string target, string path) =>
