@@ -55,7 +55,7 @@ internal sealed partial class BoundaryWalk : IDisposable
                 return result;
             }
 
-            var write = await held;
+            var write = Identify(await held);
             await (_crossed.Add(write) ? CrossAsync(write, cancellationToken) : ArmAsync(HoldPoint.Before, cancellationToken));
         }
     }
@@ -64,6 +64,9 @@ internal sealed partial class BoundaryWalk : IDisposable
 
     [GeneratedRegex("\"Decision\":\"[^\": ]+: step: ")]
     private static partial Regex StepDecision { get; }
+
+    [GeneratedRegex(@"^PATCH \S+/pods/(prometheus|alertmanager)-\S+")]
+    private static partial Regex ServerPodPatch { get; }
 
     /// <summary>Lets a new write take effect, with one or two kills.</summary>
     private async Task CrossAsync(string write, CancellationToken cancellationToken)
@@ -93,8 +96,14 @@ internal sealed partial class BoundaryWalk : IDisposable
     /// <summary>The step that enables peer TLS changes the peer URL in etcd and then writes the member's boot ConfigMap.</summary>
     private static bool MayFollowEtcdCall(string write) => write.Contains("-boot ", StringComparison.Ordinal);
 
-    private Task<string> NextWriteAsync(CancellationToken cancellationToken) =>
-        _sandbox.Watchdog.GuardAsync("the operator's next write", _hold.UntilHeldAsync, cancellationToken);
+    private async Task<string> NextWriteAsync(CancellationToken cancellationToken) =>
+        Identify(await _sandbox.Watchdog.GuardAsync("the operator's next write", _hold.UntilHeldAsync, cancellationToken));
+
+    /// <summary>
+    /// Each attempt of a reload annotates the pod with a new value, because the kubelet reacts only to a change. These writes count as one
+    /// write. Otherwise, the walk would kill every attempt and never end.
+    /// </summary>
+    private static string Identify(string write) => ServerPodPatch.Match(write) is { Success: true } patch ? patch.Value : write;
 
     /// <summary>The operator records a step before it runs the step, so the last recorded step is the one whose write is held.</summary>
     private async Task<bool> HasCompletedStepSinceKillAsync(CancellationToken cancellationToken)
