@@ -181,8 +181,14 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$VERSION" --notes "See CHANGELOG.md." out/release/*
-      # This step runs last, so that a version tag never refers to an unsigned image.
+      # This step runs last, so that a version tag never refers to an unsigned image. An existing version tag is never overwritten.
       - name: Tag the image with the version
         env:
           DIGEST: ${{ steps.index.outputs.digest }}
-        run: docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE@$DIGEST"
+        run: |
+          set -euo pipefail
+          if there=$(docker buildx imagetools inspect "$IMAGE:$VERSION" --format '{{json .Manifest}}' 2>/dev/null | jq -er .digest); then
+            [ "$there" = "$DIGEST" ] || { echo "::error::$IMAGE:$VERSION already refers to $there. Use a new version."; exit 1; }
+          else
+            docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE@$DIGEST"
+          fi
