@@ -42,8 +42,7 @@ options=(-c Release --nologo -v quiet -p:RunAnalyzers=false -p:DebugType=none -p
 dotnet restore "$project" --locked-mode -v quiet
 
 dotnet pack "$project" "${options[@]}" --no-restore -p:PackAsTool=true -p:ToolCommandName=gitops-operator -p:PackageId=gitops-operator \
-  -p:PackageLicenseExpression=Apache-2.0 -p:Authors=GitOpsOperator \
-  -p:Description="The CLI of GitOps Operator, which validates manifests, previews changes and shows cluster status" -o "$folder"
+  -p:PackageLicenseExpression=Apache-2.0 -p:Authors=GitOpsOperator -o "$folder"
 
 sed -e '/^#/d' -e "s#\${VERSION}#$version#" -e "s#\${HOMEPAGE}#${HOMEPAGE:-https://example.com}#" deploy/krew/gitops.yaml.template >"$work/gitops.yaml"
 for platform in "${platforms[@]}"; do
