@@ -15,7 +15,7 @@ public sealed record ResourceRequirements(
 
     // Immutable dictionaries compare by reference, but specs with the same content must be equal.
     public bool Equals(ResourceRequirements? other) =>
-        other is not null && Requests.SequenceEqual(other.Requests) && Limits.SequenceEqual(other.Limits);
+        ReferenceEquals(this, other) || (other is not null && Requests.SequenceEqual(other.Requests) && Limits.SequenceEqual(other.Limits));
 
     public override int GetHashCode() => HashCode.Combine(Requests.Count, Limits.Count);
 }

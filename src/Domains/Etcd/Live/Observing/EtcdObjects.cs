@@ -55,9 +55,9 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             HashOf(Owned(_budgets, _names.DisruptionBudget))
         );
 
-    /// <summary>Returns the indexes of all members that have at least one Kubernetes object.</summary>
-    public ImmutableSortedSet<int> Indexes() =>
-        [
+    /// <summary>The indexes of all members that have at least one Kubernetes object.</summary>
+    public ImmutableSortedSet<int> Indexes =>
+        field ??= [
             .. IndexesOf(_statefulSets, "", "", IsOurs),
             .. IndexesOf(_pods, "", "-0", IsOurs),
             .. IndexesOf(_claims, "data-", "-0", IsOurs),
@@ -147,7 +147,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     /// <summary>The distinct PEM trust bundles in the members' pods and pod templates. Empty if no member uses TLS.</summary>
     public IReadOnlyCollection<string> Trusted =>
         [
-            .. Indexes()
+            .. Indexes
                 .SelectMany(index =>
                     new[] { Owned(_statefulSets, _names.Member(index))?.Spec.Template.Metadata, Owned(_pods, _names.Pod(index))?.Metadata }
                 )
@@ -174,7 +174,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
                 Capacity = ClaimRequest.CapacityOf(item),
                 StorageClass = item.Spec?.StorageClassName,
                 GrowthFault =
-                    ClaimRequest.SizeOf(item) is { } asked && ClaimRequest.FindExpansionError(item) is { } fault ? new(fault, asked) : null,
+                    ClaimRequest.FindExpansionError(item) is { } fault && ClaimRequest.SizeOf(item) is { } asked ? new(fault, asked) : null,
             }
             : null;
 

@@ -62,15 +62,16 @@ public sealed partial class EtcdObserver(
         var endpoints = allEndpoints.ForCluster(cluster);
         var questions = new MemberQueries(endpoints, names);
         var objects = new EtcdObjects(view, cluster, owner);
-        var known = objects.Indexes();
+        var known = objects.Indexes;
+        var pods = known.ToDictionary(index => index, objects.Pod);
 
         var certificates = view.Secrets is { } own ? new EtcdCertificates(own.Objects, names, owner, time.GetUtcNow()) : null;
         foreach (var index in known)
         {
-            endpoints.Identify(names.ClientUrl(index), objects.Pod(index) is { ServesTls: true } ? certificates?.Identity() : null);
+            endpoints.Identify(names.ClientUrl(index), pods[index] is { ServesTls: true } ? certificates?.Identity() : null);
         }
 
-        var running = known.Where(index => objects.Pod(index) is { Phase: PodPhase.Running });
+        var running = known.Where(index => pods[index] is { Phase: PodPhase.Running });
         var answers = await questions.GetEndpointsAsync([.. running], cancellationToken);
         var (membership, otherLists) = await questions.ListMembersAsync(answers, cancellationToken);
         var (record, fault) = objects.Record is { } configMap ? history.Read(configMap) : (null, null);
@@ -109,15 +110,18 @@ public sealed partial class EtcdObserver(
                 Import = import,
                 Members =
                 [
-                    .. known.Select(index => new MemberLive(index)
+                    .. from index in known
+                    let set = objects.StatefulSet(index)
+                    let claim = objects.Claim(index)
+                    select new MemberLive(index)
                     {
-                        StatefulSet = objects.StatefulSet(index),
+                        StatefulSet = set,
                         Boot = objects.Boot(index),
-                        Pod = objects.Pod(index),
-                        Claim = history.Refusals.WithExpansionError(objects.Claim(index)),
-                        IsSetRefused = history.Refusals.IsSetRefused(index, objects.StatefulSet(index)),
-                        DefragmentationFault = history.Refusals.FindDefragmentation(index, objects.Claim(index)),
-                    }),
+                        Pod = pods[index],
+                        Claim = history.Refusals.WithExpansionError(claim),
+                        IsSetRefused = history.Refusals.IsSetRefused(index, set),
+                        DefragmentationFault = history.Refusals.FindDefragmentation(index, claim),
+                    },
                 ],
                 Settled = false,
             },

@@ -113,8 +113,11 @@ internal static class EtcdPod
     private static V1Container? Container(V1PodSpec? spec) =>
         spec?.Containers?.FirstOrDefault(container => container.Name == ContainerName);
 
-    private static string? Argument(V1PodSpec? spec, string flag) =>
-        Container(spec)?.Args?.FirstOrDefault(argument => argument.StartsWith($"{flag}=", StringComparison.Ordinal));
+    private static string? Argument(V1PodSpec? spec, string flag)
+    {
+        var prefix = $"{flag}=";
+        return Container(spec)?.Args?.FirstOrDefault(argument => argument.StartsWith(prefix, StringComparison.Ordinal));
+    }
 
     /// <summary>
     /// Returns true if a crashing container reported data loss. Only the container's latest run is checked, because an error from a

@@ -71,7 +71,8 @@ public sealed record EtcdOptions
 
     // Immutable dictionaries compare by reference, but specs with the same content must be equal.
     public bool Equals(EtcdOptions? other) =>
-        other is not null && Numbers.All(option => option.Of(this) == option.Of(other)) && Flags.SequenceEqual(other.Flags);
+        ReferenceEquals(this, other)
+        || (other is not null && Numbers.All(option => option.Of(this) == option.Of(other)) && Flags.SequenceEqual(other.Flags));
 
     public override int GetHashCode() =>
         HashCode.Combine(SnapshotCount, QuotaBackendBytes, AutoCompaction, HeartbeatInterval, ElectionTimeout, ExtraFlags.Count);
