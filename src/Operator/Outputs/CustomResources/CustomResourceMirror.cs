@@ -140,7 +140,7 @@ internal sealed partial class CustomResourceMirror
     /// Returns the fields of a custom resource that must be cached. If another operator owns the resource, only the metadata is cached.
     /// </summary>
     private CustomObject KeepOf(CustomObject item) =>
-        item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item;
+        Pruning.Whole(item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item);
 
     private async Task WriteAsync(CancellationToken cancellationToken)
     {

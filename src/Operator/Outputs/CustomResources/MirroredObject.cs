@@ -26,6 +26,8 @@ internal sealed class MirroredObject(
 {
     private readonly DriftLedger _ledger = new(new(), time);
     private AppliedValue? _spec;
+
+    /// <summary>The last applied status if the API server stored a different value, otherwise null.</summary>
     private AppliedValue? _status;
 
     /// <summary>
@@ -147,6 +149,8 @@ internal sealed class MirroredObject(
 
     private async Task ShowStatusAsync(ClusterReport report, CustomObject live, CancellationToken cancellationToken)
     {
+        // Reading a JsonObject expands it into nodes that take several times the memory, so read a copy of the cached status.
+        live = new() { Metadata = live.Metadata, Status = live.Status?.DeepClone().AsObject() };
         var status = JsonNode.Parse(CustomResourceRenderer.Status(report, live, time.GetUtcNow()).ToJsonString())!.AsObject();
         var text = status.ToJsonString();
         if (
@@ -158,7 +162,7 @@ internal sealed class MirroredObject(
         }
 
         var applied = await calls.ApplyStatusAsync(report.Cluster, status, cancellationToken);
-        _status = new(text, applied.Status);
+        _status = JsonNode.DeepEquals(status, applied.Status) ? null : new(text, applied.Status);
     }
 
     private static bool HasAppliedSpec(CustomObject live) =>
