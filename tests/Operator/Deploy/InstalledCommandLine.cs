@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Deploy.Chart;
 using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.Commands;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
@@ -25,7 +26,7 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Installs the .NET tool and the kubectl plugin, and runs <c>validate</c>, <c>plan</c> and <c>status</c> with both.</summary>
+    /// <summary>Installs the .NET tool and the kubectl plugin, and runs the main commands with both.</summary>
     public async Task AssertWorksAsync()
     {
         await SucceedsAsync("dotnet", "tool", "install", "gitops-operator", "--tool-path", _elsewhere.FullName, "--source", packages);
@@ -51,6 +52,8 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
             var (code, plan) = await Programs.RunAsync(program, ["plan", document, .. reach], "", Token);
             Assert.True(code == 1 && plan.Contains("start stock-0 as the seed", StringComparison.Ordinal), $"{program}: {code} {plan}");
         }
+
+        await Task.WhenAll(AssertSyncWorksAsync(tool), AssertSyncWorksAsync(plugin.FullName));
     }
 
     /// <summary>
@@ -80,6 +83,31 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
     }
 
     public void Dispose() => _elsewhere.Delete(recursive: true);
+
+    /// <summary>
+    /// Only <c>sync</c> loads libgit2 and starts Git. The API server has no nodes, so the cluster is still starting when the command exits.
+    /// </summary>
+    private static async Task AssertSyncWorksAsync(string program)
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var configuration = world.Write(
+            "config.yaml",
+            $$"""
+            repositories: [{name: platform, url: "file://{{world.RepositoryUrl}}"}]
+            stateDirectory: {{world.Folder}}/state
+            """
+        );
+
+        var (code, text) = await Programs.RunAsync(
+            "env",
+            ["--chdir", world.Folder, program, "sync", "--config", configuration, "--kubeconfig", world.Kubeconfig, "--timeout", "20"],
+            "",
+            Token
+        );
+
+        Assert.True(code == (int)ExitCode.Progressing, $"{program}: {code} {text}");
+        Assert.Contains("orders-0", world.StatusFile("status/default/orders.yaml"), StringComparison.Ordinal);
+    }
 
     /// <summary>Verifies and unpacks the archive that the plugin manifest lists, as Krew would.</summary>
     /// <returns>The path of the program.</returns>

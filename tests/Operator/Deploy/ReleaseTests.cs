@@ -86,8 +86,9 @@ public sealed class ReleaseTests : IDisposable
     public async Task Upgrade_with_the_values_of_the_previous_release_uses_the_new_digests()
     {
         var newDigest = $"sha256:{new string('f', 64)}";
-        var previous = await PinChartAsync("previous", Digest);
-        var next = await PinChartAsync("next", newDigest);
+        var images = await ListToolsAsync();
+        var previous = $"{await PinAsync("previous", images.Select(image => $"{image}@{Digest}"))}/chart";
+        var next = $"{await PinAsync("next", images.Select(image => $"{image}@{newDigest}"))}/chart";
 
         var upgraded = await Helm.RunAsync(
             Token,
@@ -125,12 +126,10 @@ public sealed class ReleaseTests : IDisposable
     [Tier(Tier.Long)]
     public async Task Chart_and_manifests_pin_promtool_and_amtool_to_the_given_digests()
     {
-        var deploy = await DeployCopy.WithAsync(_folder.FullName, ["prometheus", "alertmanager"], Token);
         string[] pins = [.. (await ListToolsAsync()).Select((image, index) => $"{image}@sha256:{new string((char)('a' + index), 64)}")];
 
-        var (code, text) = await Programs.RunAsync("env", [$"PINS={string.Join(' ', pins)}", PinTools, deploy], "", Token);
+        var deploy = await PinAsync("pinned", pins);
 
-        Assert.True(code == 0, text);
         Assert.Equal(pins, ToolsOf(await Kubectl.RunAsync(Token, "kustomize", deploy)));
         Assert.Equal(
             pins,
@@ -168,14 +167,13 @@ public sealed class ReleaseTests : IDisposable
         return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)];
     }
 
-    /// <returns>The path of a copy of the chart in which all tool images have the given digest.</returns>
-    private async Task<string> PinChartAsync(string name, string digest)
+    /// <returns>The path of a copy of deploy/ in which the tool images have the given digests.</returns>
+    private async Task<string> PinAsync(string name, IEnumerable<string> pins)
     {
         var deploy = await DeployCopy.WithAsync(_folder.CreateSubdirectory(name).FullName, ["prometheus", "alertmanager"], Token);
-        var pins = (await ListToolsAsync()).Select(tool => $"{tool}@{digest}");
         var (code, text) = await Programs.RunAsync("env", [$"PINS={string.Join(' ', pins)}", PinTools, deploy], "", Token);
         Assert.True(code == 0, text);
-        return $"{deploy}/chart";
+        return deploy;
     }
 
     /// <param name="pins">The value of PINS, or null to supply a digest for every tool image.</param>
