@@ -9,10 +9,7 @@ namespace GitOpsOperator.Drift.Owners;
 /// </summary>
 public readonly record struct OwnerId(string Value)
 {
-    public string Value { get; } = Value;
-
-    /// <summary>The value of the owner label. It is computed once, because each observation compares it with every object.</summary>
-    public string Label { get; } = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Value)))[..16];
+    public string Label => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Value)))[..16];
 
     public override string ToString() => Value;
 }

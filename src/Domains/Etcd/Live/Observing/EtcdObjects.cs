@@ -13,6 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>A point-in-time view of the Kubernetes objects that belong to one cluster.</summary>
 internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, OwnerId owner)
 {
+    private readonly string _ownerLabel = owner.Label;
     private readonly EtcdNames _names = new(cluster);
     private readonly ObjectsByName<V1StatefulSet> _statefulSets = view.StatefulSets.Objects;
     private readonly ObjectsByName<V1Pod> _pods = view.Pods.Objects;
@@ -210,7 +211,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         metadata?.Labels is { } labels && labels.TryGetValue(ObjectLabels.Role, out var role) && role == EtcdNames.VoterRole;
 
     private bool IsOurs(IKubernetesObject<V1ObjectMeta> item) =>
-        Ownership.IsOurs(item.Metadata, owner) && (item.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
+        Ownership.IsOurs(item.Metadata, _ownerLabel) && (item.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
 
     private T? Owned<T>(ObjectsByName<T> objects, string name)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
