@@ -66,6 +66,38 @@ public sealed class MaintenanceWindowTests
         Assert.Equal(5, Scene.AtRest(desired, waiting).Voters.Count(voter => MemberHealth.VersionOf(voter) == new EtcdVersion(3, 5, 34)));
     }
 
+    /// <summary>
+    /// The second commit arrives during the last restart of an upgrade, so no member runs the version from before the rollout afterward.
+    /// </summary>
+    [Theory]
+    [InlineData("3.5.16")]
+    [InlineData("3.5.34")]
+    public void Replacement_keeps_the_version_of_an_upgrade_that_a_newer_commit_has_overtaken(string pending)
+    {
+        var upgraded = Scene.Desired(3, version: "3.5.30");
+        var last = Scene.Until(
+            upgraded.Changed(spec => spec with { ImageRepository = "registry.example/etcd" }),
+            Scene.Running(3),
+            live => live.Record is { Intent: EtcdIntent.Update { Index: var index }, Waiting.Indexes: [var only] } && index == only
+        );
+        var accepted = Scene.Accepting(upgraded, last);
+        var resumed = accepted with { Record = accepted.Record! with { Intent = last.Record!.Intent } };
+        var overtaken = Scene.Until(upgraded, resumed, live => live.Record!.Intent is null && CountUpgraded(live) == 3);
+        Assert.Equal(2, overtaken.Record!.Waiting?.Indexes.Count);
+        var desired = Scene.Desired(3, version: pending);
+
+        var repaired = Scene.Until(
+            desired,
+            Scene.Accepting(desired, overtaken).With(0, member => member.Wiped()),
+            live => live.Voters.Any(voter => voter.Index == 3)
+        );
+
+        Assert.Equal([1, 2, 3], repaired.Voters.Select(voter => voter.Index));
+        Assert.Equal(3, CountUpgraded(repaired));
+
+        int CountUpgraded(EtcdLive live) => live.Voters.Count(voter => MemberHealth.VersionOf(voter) == upgraded.Spec.Version);
+    }
+
     [Fact]
     public void Disruptive_record_write_names_the_affected_member_or_cluster()
     {

@@ -32,10 +32,27 @@ internal static class WaitingRules
         }
 
         // Record the oldest manifest that is still in use. All members have run that manifest, so any of them can safely revert to it.
-        var run = indexes.Any(index => RunsFormer(context, index)) ? record.Waiting!.Run : before;
-        var intermediate = before == accepted ? record.Waiting!.Intermediate : ListIntermediate(context, indexes, run);
+        var run = indexes.Any(index => RunsFormer(context, index)) ? FindOldestInUse(context, record.Waiting!.Run) : before;
+        var isSame = before == accepted && (run == before || run == record.Waiting!.Run);
+        var intermediate = isSame ? record.Waiting!.Intermediate : ListIntermediate(context, indexes, run);
         var waiting = new WaitingMembers(run, [.. indexes]) { Intermediate = intermediate };
         return waiting == record.Waiting ? next : next with { Waiting = waiting };
+    }
+
+    /// <summary>
+    /// Returns the recorded previous manifest, unless all members have since been restarted with one other version. A repair would then
+    /// bring the old version back, so the manifest that most members run takes its place.
+    /// </summary>
+    private static AcceptedSpec FindOldestInUse(EtcdPlanningContext context, AcceptedSpec recorded)
+    {
+        var targets = context.Live.Members.Select(context.Target).ToArray();
+        if (targets.Select(target => target.LastVersion).Distinct().ToArray() is not [{ } version] || version == recorded.Spec.Version)
+        {
+            return recorded;
+        }
+
+        var known = targets.Select(target => target.Known).OfType<AcceptedSpec>().Where(source => source.Spec.Version == version);
+        return known.GroupBy(source => source.Spec).MaxBy(group => group.Count())?.First() ?? recorded;
     }
 
     /// <summary>Lists the other manifests of the waiting members. They cannot be derived once a newer manifest is accepted.</summary>
