@@ -32,7 +32,7 @@ internal sealed class PodAddresses(IKubernetes client)
     /// Returns true if the pod's DNS name resolves on this machine to the pod's IP address. The name resolves this way only inside the
     /// network of the pod's Kubernetes cluster.
     /// </summary>
-    /// <returns>Null if the check is inconclusive. For example, a pod that is not ready may have no DNS record.</returns>
+    /// <returns>Null if the check is inconclusive. For example, a pod that is terminating or not ready may have no DNS record.</returns>
     /// <remarks>
     /// Connecting to the pod's IP address would not be a reliable check, because many networks use the same private address ranges.
     /// </remarks>
@@ -48,7 +48,10 @@ internal sealed class PodAddresses(IKubernetes client)
             return null;
         }
 
-        if (pod is not { Spec: { Hostname: { Length: > 0 } host, Subdomain: { Length: > 0 } service }, Status.PodIP: { } address })
+        if (
+            pod is not { Spec: { Hostname: { Length: > 0 } host, Subdomain: { Length: > 0 } service }, Status.PodIP: { } address }
+            || pod.Metadata?.DeletionTimestamp is not null
+        )
         {
             return null;
         }

@@ -25,6 +25,11 @@ public sealed class PodConnections : IDisposable
     /// </summary>
     private static readonly TimeSpan DirectDeadline = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// Every reconcile tries the unreachable members again. An older error therefore concerns a pod or a route that is no longer used.
+    /// </summary>
+    private static readonly TimeSpan ErrorLifetime = TimeSpan.FromSeconds(30);
+
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _lifetime = new();
     private readonly PodAddresses _addresses;
@@ -38,6 +43,7 @@ public sealed class PodConnections : IDisposable
 
     private Task<bool?>? _isInside;
     private volatile bool _hasReachedDirectly;
+    private long _forwardedAt;
 
     /// <param name="serverName">
     /// The name in the API server's certificate, or null if that name matches the host in the server's URL.
@@ -103,7 +109,8 @@ public sealed class PodConnections : IDisposable
     /// <exception cref="CommandException">No member has been reached, and the cause is not specific to one pod.</exception>
     public void EnsurePortForwardingWorks()
     {
-        if (!_forwarded.IsEmpty && _forwarded.Values.All(failure => failure is { IsOfPod: false }))
+        var isRecent = _time.GetElapsedTime(Volatile.Read(ref _forwardedAt)) < ErrorLifetime;
+        if (isRecent && !_forwarded.IsEmpty && _forwarded.Values.All(failure => failure is { IsOfPod: false }))
         {
             EnsureReached();
         }
@@ -192,6 +199,7 @@ public sealed class PodConnections : IDisposable
     private async Task<Stream> ForwardAsync(DnsEndPoint address, PodPort found, CancellationToken cancellationToken)
     {
         var key = $"{address.Host}:{address.Port}";
+        Volatile.Write(ref _forwardedAt, _time.GetTimestamp());
 
         // Record the attempt as failed until it succeeds, because the caller may cancel before the API server responds.
         _forwarded.TryAdd(key, PortForwardException.Pending(found.Pod));

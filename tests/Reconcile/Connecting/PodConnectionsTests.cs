@@ -7,6 +7,7 @@ using k8s;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests.Connecting;
 
@@ -89,6 +90,45 @@ public sealed class PodConnectionsTests
         await Assert.ThrowsAnyAsync<Exception>(() => AskAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
         connections.EnsureReached();
         Assert.Null(connections.DescribeUnresponsive(["a-0"]));
+    }
+
+    /// <summary>The pod may have been deleted, and the connections to the other pods stay open, so no later attempt clears the error.</summary>
+    [Fact]
+    public async Task Failed_port_forwarding_stops_blocking_the_operator_if_it_is_not_attempted_again()
+    {
+        var time = new FakeTimeProvider();
+        await using var api = await StartAsync(_ => 403);
+        using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
+        using var connections = new PodConnections(client, null, isInPod: false, time);
+        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        Assert.Throws<CommandException>(connections.EnsurePortForwardingWorks);
+
+        time.Advance(TimeSpan.FromMinutes(1));
+
+        connections.EnsurePortForwardingWorks();
+        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        Assert.Throws<CommandException>(connections.EnsurePortForwardingWorks);
+    }
+
+    /// <summary>Kubernetes removes the DNS record of a terminating pod before the pod stops being ready.</summary>
+    [Fact]
+    public async Task Terminating_pod_does_not_make_the_operator_choose_port_forwarding()
+    {
+        const string Terminating = """
+            {
+              "metadata": { "deletionTimestamp": "2026-01-01T00:00:00Z" },
+              "spec": { "hostname": "a-0", "subdomain": "a" },
+              "status": { "podIP": "127.0.0.1", "conditions": [{ "type": "Ready", "status": "True" }] }
+            }
+            """;
+        await using var api = await StartAsync(_ => 403, _ => Terminating);
+        using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
+        using var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, goesOn: true);
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+
+        Assert.Contains("does not exist yet or is not ready", error.Message, StringComparison.Ordinal);
+        connections.EnsurePortForwardingWorks();
     }
 
     private static Task<string> AskAsync(PodConnections connections, string pod) =>
