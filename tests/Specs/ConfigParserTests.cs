@@ -58,6 +58,15 @@ public sealed class ConfigParserTests
         Assert.DoesNotContain("hunter2", refusal, StringComparison.Ordinal);
     }
 
+    /// <summary>The parser's time would grow quadratically with the depth, although the text is only checked for syntax errors.</summary>
+    [Fact]
+    public void Deep_nesting_is_rejected_in_a_document_that_is_not_used()
+    {
+        var text = $"a: b\n---\n{new string('[', 500)}{new string(']', 500)}";
+
+        Assert.StartsWith("is not valid YAML (line 3,", Assert.Throws<InvalidDataException>(() => ConfigParser.Parse(text)).Message);
+    }
+
     [Fact]
     public void Alias_bomb_is_rejected()
     {

@@ -7,8 +7,14 @@ namespace GitOpsOperator.Specs.Yaml;
 /// <summary>Wraps YamlDotNet's parser so that every syntax error is thrown as a <see cref="YamlException"/> with a position.</summary>
 public sealed class YamlEvents(string text)
 {
+    /// <summary>
+    /// YamlDotNet's time per token grows with the nesting depth. This limit is above those of the callers, and also covers skipped text.
+    /// </summary>
+    private const int MaxDepth = 128;
+
     private readonly ApostropheParser _parser = new(text);
     private Mark _last = Mark.Empty;
+    private int _depth;
 
     public ParsingEvent Current => _parser.Current ?? throw new UnreachableException("YamlDotNet has no current parsing event");
 
@@ -24,7 +30,9 @@ public sealed class YamlEvents(string text)
     {
         try
         {
-            return _parser.MoveNext();
+            var hasMore = _parser.MoveNext();
+            _depth += _parser.Current?.NestingIncrease ?? 0;
+            return _depth <= MaxDepth ? hasMore : throw new YamlException(Current.Start, Current.End, "the text is nested too deeply");
         }
         catch (Exception slip)
             when (slip is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException)
