@@ -32,6 +32,17 @@ public sealed class RunWatchdogTests
     }
 
     [Fact]
+    public void Repeated_failure_does_not_count_as_progress()
+    {
+        var log = new OperatorLog();
+
+        log.Add("18:21:27.053 warn: etcd/orders: reconcile failed (1 in a row): cannot reach orders-0");
+        log.Add("18:21:28.191 warn: etcd/orders: reconcile failed (2 in a row): cannot reach orders-0");
+
+        Assert.Equal(1, log.DistinctMessages);
+    }
+
+    [Fact]
     [Tier(Tier.Long)]
     public async Task Wait_fails_with_the_operator_log_when_the_operator_exits()
     {

@@ -17,7 +17,7 @@ internal sealed partial class OperatorLog
     public IEnumerable<string> Lines => _entries.Select(entry => entry.Line);
 
     /// <summary>
-    /// The number of distinct lines, ignoring timestamps, durations and replica IDs. Endless retries or restarts do not raise it.
+    /// The number of distinct lines, ignoring times, failure counts and replica IDs. Endless retries or restarts do not raise it.
     /// </summary>
     public int DistinctMessages => _messages.Count;
 
@@ -62,6 +62,6 @@ internal sealed partial class OperatorLog
         }
     }
 
-    [GeneratedRegex(@"\d\d:\d\d:\d\d(\.\d+)?|\b\d+(\.\d+)? ?(ms|s|m)\b|_[0-9a-f]{8}\b")]
+    [GeneratedRegex(@"\d\d:\d\d:\d\d(\.\d+)?|\b\d+(\.\d+)? ?(ms|s|m)\b|_[0-9a-f]{8}\b|\d+ in a row")]
     private static partial Regex VaryingText();
 }
