@@ -70,20 +70,22 @@ public sealed class MaintenanceWindowTests
     /// The second commit arrives during the last restart of an upgrade, so no member runs the version from before the rollout afterward.
     /// </summary>
     [Theory]
-    [InlineData("3.5.16")]
-    [InlineData("3.5.34")]
-    public void Replacement_keeps_the_version_of_an_upgrade_that_a_newer_commit_has_overtaken(string pending)
+    [InlineData("3.5.30", "3.5.16")]
+    [InlineData("3.5.30", "3.5.34")]
+    [InlineData("3.5.31", "3.5.34")]
+    public void Replacement_keeps_the_version_of_an_upgrade_that_a_newer_commit_has_overtaken(string overtaking, string pending)
     {
-        var upgraded = Scene.Desired(3, version: "3.5.30");
+        var first = Scene.Desired(3, version: "3.5.30").Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
         var last = Scene.Until(
-            upgraded.Changed(spec => spec with { ImageRepository = "registry.example/etcd" }),
+            first,
             Scene.Running(3),
             live => live.Record is { Intent: EtcdIntent.Update { Index: var index }, Waiting.Indexes: [var only] } && index == only
         );
-        var accepted = Scene.Accepting(upgraded, last);
-        var resumed = accepted with { Record = accepted.Record! with { Intent = last.Record!.Intent } };
-        var overtaken = Scene.Until(upgraded, resumed, live => live.Record!.Intent is null && CountUpgraded(live) == 3);
-        Assert.Equal(2, overtaken.Record!.Waiting?.Indexes.Count);
+        var second = Scene.Desired(3, version: overtaking);
+        var accepted = Scene.Accepting(second, last);
+        var resumed = accepted with { Record = accepted.Record! with { Intent = last.Record!.Intent, SnapshotDue = false } };
+        var overtaken = Scene.Until(second, resumed, live => live.Record is { Intent: null, Waiting.Indexes.Count: 2 });
+        Assert.DoesNotContain(new EtcdVersion(3, 5, 16), overtaken.Voters.Select(MemberHealth.VersionOf));
         var desired = Scene.Desired(3, version: pending);
 
         var repaired = Scene.Until(
@@ -92,10 +94,7 @@ public sealed class MaintenanceWindowTests
             live => live.Voters.Any(voter => voter.Index == 3)
         );
 
-        Assert.Equal([1, 2, 3], repaired.Voters.Select(voter => voter.Index));
-        Assert.Equal(3, CountUpgraded(repaired));
-
-        int CountUpgraded(EtcdLive live) => live.Voters.Count(voter => MemberHealth.VersionOf(voter) == upgraded.Spec.Version);
+        Assert.Equal(first.Spec.Version, MemberHealth.VersionOf(repaired.Voters.Single(voter => voter.Index == 3)));
     }
 
     [Fact]

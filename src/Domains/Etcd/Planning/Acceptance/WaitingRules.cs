@@ -31,8 +31,8 @@ internal static class WaitingRules
             return next with { Waiting = null };
         }
 
-        // Record the oldest manifest that is still in use. All members have run that manifest, so any of them can safely revert to it.
-        var run = indexes.Any(index => RunsFormer(context, index)) ? FindOldestInUse(context, record.Waiting!.Run) : before;
+        // Record the oldest manifest that is still in use. A member whose own manifest is unknown reverts to it.
+        var run = indexes.Any(index => RunsFormer(context, index)) ? FindOldestInUse(context, record.Waiting!) : before;
         var isSame = before == accepted && (run == before || run == record.Waiting!.Run);
         var intermediate = isSame ? record.Waiting!.Intermediate : ListIntermediate(context, indexes, run);
         var waiting = new WaitingMembers(run, [.. indexes]) { Intermediate = intermediate };
@@ -40,19 +40,25 @@ internal static class WaitingRules
     }
 
     /// <summary>
-    /// Returns the recorded previous manifest, unless all members have since been restarted with one other version. A repair would then
-    /// bring the old version back, so the manifest that most members run takes its place.
+    /// Returns the recorded previous manifest while a member may still run its version. Afterward, a repair would bring that version back,
+    /// so the manifest of the waiting member with the lowest version takes its place.
     /// </summary>
-    private static AcceptedSpec FindOldestInUse(EtcdPlanningContext context, AcceptedSpec recorded)
+    private static AcceptedSpec FindOldestInUse(EtcdPlanningContext context, WaitingMembers waiting)
     {
-        var targets = context.Live.Members.Select(context.Target).ToArray();
-        if (targets.Select(target => target.LastVersion).Distinct().ToArray() is not [{ } version] || version == recorded.Spec.Version)
+        var versions = context.Live.Members.Select(member => context.Target(member).LastVersion).ToArray();
+        if (versions.Any(version => version is null || version == waiting.Run.Spec.Version))
         {
-            return recorded;
+            return waiting.Run;
         }
 
-        var known = targets.Select(target => target.Known).OfType<AcceptedSpec>().Where(source => source.Spec.Version == version);
-        return known.GroupBy(source => source.Spec).MaxBy(group => group.Count())?.First() ?? recorded;
+        var oldest = waiting
+            .Indexes.Where(index => RunsFormer(context, index))
+            .Select(index => context.Target(new(index)).Known)
+            .Where(source => source is not null && versions.Contains(source.Spec.Version))
+            .MinBy(source => source!.Spec.Version);
+
+        // The manifest may include the cure of a repair, so it does not match its Git blob.
+        return oldest is null ? waiting.Run : oldest with { BlobId = "" };
     }
 
     /// <summary>Lists the other manifests of the waiting members. They cannot be derived once a newer manifest is accepted.</summary>
