@@ -48,10 +48,7 @@ internal sealed class PodAddresses(IKubernetes client)
             return null;
         }
 
-        if (
-            pod is not { Spec: { Hostname: { Length: > 0 } host, Subdomain: { Length: > 0 } service }, Status.PodIP: { } address }
-            || pod.Metadata?.DeletionTimestamp is not null
-        )
+        if (pod is not { Spec: { Hostname: { Length: > 0 } host, Subdomain: { Length: > 0 } service }, Status.PodIP: { } address })
         {
             return null;
         }
@@ -64,7 +61,7 @@ internal sealed class PodAddresses(IKubernetes client)
         }
         catch (Exception e) when (e is System.Net.Sockets.SocketException or TimeoutException)
         {
-            return IsReady(pod) ? false : null;
+            return IsReady(pod) && pod.Metadata?.DeletionTimestamp is null ? false : null;
         }
     }
 

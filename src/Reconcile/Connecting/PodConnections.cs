@@ -12,7 +12,7 @@ namespace GitOpsOperator.Reconcile.Connecting;
 /// port forwarding through the API server. Host names, certificates and protocols work the same on both routes. The first connection
 /// detects which route to use, and later connections reuse the result.
 /// </summary>
-public sealed class PodConnections : IDisposable
+public sealed class PodConnections
 {
     /// <summary>
     /// The timeout for a member's response. The timeout is long enough for a first request over a high-latency link, which needs several
@@ -30,18 +30,15 @@ public sealed class PodConnections : IDisposable
     /// </summary>
     private static readonly TimeSpan ErrorLifetime = TimeSpan.FromSeconds(30);
 
-    private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _lifetime = new();
     private readonly PodAddresses _addresses;
     private readonly PortForwarding _forwarding;
-    private readonly bool _isInPod;
     private readonly bool _goesOn;
     private readonly TimeProvider _time;
 
     /// <summary>The port forwarding error for each address. The value is null if port forwarding to the address has succeeded.</summary>
     private readonly ConcurrentDictionary<string, PortForwardException?> _forwarded = new(StringComparer.Ordinal);
 
-    private Task<bool?>? _isInside;
+    private volatile Route _route;
     private volatile bool _hasReachedDirectly;
     private long _forwardedAt;
 
@@ -53,8 +50,21 @@ public sealed class PodConnections : IDisposable
     /// True for a long-running process, which can wait for a ready pod before choosing between direct connections and port forwarding.
     /// False for a CLI command, which observes the cluster only once and cannot wait.
     /// </param>
-    public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool goesOn = false) =>
-        (_addresses, _forwarding, _isInPod, _time, _goesOn) = (new(client), new(client, serverName), isInPod, time, goesOn);
+    public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool goesOn = false)
+    {
+        (_addresses, _forwarding, _time, _goesOn) = (new(client), new(client, serverName), time, goesOn);
+        _route = isInPod ? Route.Direct : Route.Unknown;
+    }
+
+    private enum Route
+    {
+        Unknown,
+        Direct,
+        Forwarded,
+    }
+
+    /// <summary>Attempts at port forwarding no longer matter once the direct route is known.</summary>
+    private bool IsForwarding => _route != Route.Direct && !_forwarded.IsEmpty;
 
     /// <summary>Maps a host name to a pod. Use this method if the host name does not contain the pod's name.</summary>
     public void Add(string host, ObjectKey pod) => _addresses.Add(host, pod);
@@ -68,15 +78,15 @@ public sealed class PodConnections : IDisposable
             return await ConnectDirectlyAsync(address, cancellationToken);
         }
 
-        var isInside = await IsInsideAsync(found.Pod).WaitAsync(cancellationToken);
-        if (isInside == false || (isInside is null && !_goesOn))
+        var route = await ChooseRouteAsync(found.Pod, cancellationToken);
+        if (route == Route.Forwarded || (route == Route.Unknown && !_goesOn))
         {
             return await ForwardAsync(address, found, cancellationToken);
         }
 
         // The program may be running in a different Kubernetes cluster. In that case, the host name could resolve to a pod of the wrong
         // cluster.
-        if (isInside is null && !IPAddress.TryParse(address.Host, out _))
+        if (route == Route.Unknown && !IPAddress.TryParse(address.Host, out _))
         {
             throw new IOException($"pod {found.Pod} does not exist yet or is not ready");
         }
@@ -87,15 +97,10 @@ public sealed class PodConnections : IDisposable
             using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
             var connection = await ConnectDirectlyAsync(address, either.Token);
             _hasReachedDirectly = true;
-            if (isInside == true)
-            {
-                // A direct connection works, so discard the results of earlier port forwarding attempts.
-                _forwarded.Clear();
-            }
-
             return connection;
         }
-        catch (OperationCanceledException) when (isInside == true && !_hasReachedDirectly && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException)
+            when (route == Route.Direct && !_hasReachedDirectly && !cancellationToken.IsCancellationRequested)
         {
             // No direct connection has succeeded yet. A network policy may block this pod but allow the kubelet, so try port forwarding.
             return await _forwarding.OpenAsync(found.Pod, found.Port, cancellationToken);
@@ -110,7 +115,7 @@ public sealed class PodConnections : IDisposable
     public void EnsurePortForwardingWorks()
     {
         var isRecent = _time.GetElapsedTime(Volatile.Read(ref _forwardedAt)) < ErrorLifetime;
-        if (isRecent && !_forwarded.IsEmpty && _forwarded.Values.All(failure => failure is { IsOfPod: false }))
+        if (isRecent && _forwarded.Values.All(failure => failure is { IsOfPod: false }))
         {
             EnsureReached();
         }
@@ -128,7 +133,7 @@ public sealed class PodConnections : IDisposable
             .Where(entry => entry.Value is { } failure && !(failure.IsOfPod && isAnyReached))
             .OrderBy(entry => entry.Key, StringComparer.Ordinal)
             .ToList();
-        if (unreached is [{ Key: var address, Value: { } first }, ..])
+        if (IsForwarding && unreached is [{ Key: var address, Value: { } first }, ..])
         {
             var who = unreached.Count == 1 ? address : $"{address} and {unreached.Count - 1} more";
             throw new CommandException($"cannot reach {who}: {first.Message}. {first.Remedy}");
@@ -140,60 +145,22 @@ public sealed class PodConnections : IDisposable
     /// the connections were direct.
     /// </summary>
     public string? DescribeUnresponsive(IReadOnlyCollection<string> members) =>
-        members.Count == 0 || _forwarded.IsEmpty
+        members.Count == 0 || !IsForwarding
             ? null
             : $"{string.Join(", ", members)} {(members.Count == 1 ? "is" : "are")} not responding to requests forwarded through "
                 + "the API server";
 
-    public void Dispose()
-    {
-        _lifetime.Cancel();
-        _lifetime.Dispose();
-    }
-
-    /// <returns>Whether the program runs inside the pod's network, or null if this is not known yet.</returns>
-    private async Task<bool?> IsInsideAsync(ObjectKey pod)
-    {
-        Task<bool?> asked;
-        lock (_gate)
-        {
-            asked = _isInside ??= _isInPod
-                ? Task.FromResult<bool?>(true)
-                : _addresses.IsKnownHereAsync(pod, DirectDeadline, _time, _lifetime.Token);
-        }
-
-        try
-        {
-            var isInside = await asked;
-            if (isInside is null && _goesOn)
-            {
-                Forget(asked);
-            }
-
-            return isInside;
-        }
-        catch
-        {
-            // Do not cache an error. The next connection detects the route again.
-            Forget(asked);
-            throw;
-        }
-    }
-
     /// <summary>
-    /// Clears the cached choice between direct connections and port forwarding, so that the next connection chooses again. The choice is
-    /// based on the DNS records of pods, so it can become outdated when pods are created or deleted.
+    /// Each connection checks its own pod until the route is known. A pod that gives no answer therefore does not affect the other pods.
     /// </summary>
-    /// <param name="answer">The cached choice to clear. If a newer choice is already cached, the newer choice is kept.</param>
-    private void Forget(Task<bool?>? answer)
+    private async Task<Route> ChooseRouteAsync(ObjectKey pod, CancellationToken cancellationToken)
     {
-        lock (_gate)
+        if (_route == Route.Unknown && await _addresses.IsKnownHereAsync(pod, DirectDeadline, _time, cancellationToken) is { } isInside)
         {
-            if (_isInside == answer)
-            {
-                _isInside = null;
-            }
+            return _route = isInside ? Route.Direct : Route.Forwarded;
         }
+
+        return _route;
     }
 
     private async Task<Stream> ForwardAsync(DnsEndPoint address, PodPort found, CancellationToken cancellationToken)
@@ -214,7 +181,8 @@ public sealed class PodConnections : IDisposable
             _forwarded.AddOrUpdate(key, e, (_, known) => known is null ? null : e);
             if (_goesOn)
             {
-                Forget(_isInside);
+                // The route was chosen from a pod's DNS record, which may have been outdated.
+                Interlocked.CompareExchange(ref _route, Route.Unknown, Route.Forwarded);
             }
 
             throw;

@@ -279,7 +279,6 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         }
 
         await Server.DisposeAsync();
-        _connections.Dispose();
         Client.Dispose();
         foreach (var repository in _repositories.Values)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
+using System.Text.Json;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Connecting;
 using k8s;
@@ -30,7 +31,7 @@ public sealed class PodConnectionsTests
     {
         await using var api = await StartAsync(_ => code);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        using var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
+        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
 
@@ -46,7 +47,7 @@ public sealed class PodConnectionsTests
     {
         await using var api = await StartAsync(pod => pod == "a-0" ? 502 : 101);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        using var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
+        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
         Assert.Equal("served", await AskAsync(connections, "a-1"));
@@ -62,7 +63,7 @@ public sealed class PodConnectionsTests
         var reads = 0;
         await using var api = await StartAsync(_ => 101, _ => ++reads == 1 ? "{" : null);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        using var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
+        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
 
@@ -75,7 +76,7 @@ public sealed class PodConnectionsTests
     {
         await using var api = await StartAsync(_ => 101);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        using var connections = new PodConnections(client, null, isInPod: true, TimeProvider.System);
+        var connections = new PodConnections(client, null, isInPod: true, TimeProvider.System);
         connections.Add("127.0.0.1", new("default", "a-0"));
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -99,7 +100,7 @@ public sealed class PodConnectionsTests
         var time = new FakeTimeProvider();
         await using var api = await StartAsync(_ => 403);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        using var connections = new PodConnections(client, null, isInPod: false, time);
+        var connections = new PodConnections(client, null, isInPod: false, time);
         await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
         Assert.Throws<CommandException>(connections.EnsurePortForwardingWorks);
 
@@ -110,26 +111,53 @@ public sealed class PodConnectionsTests
         Assert.Throws<CommandException>(connections.EnsurePortForwardingWorks);
     }
 
-    /// <summary>Kubernetes removes the DNS record of a terminating pod before the pod stops being ready.</summary>
+    /// <summary>A terminating pod can lose its DNS record before it stops being ready.</summary>
     [Fact]
     public async Task Terminating_pod_does_not_make_the_operator_choose_port_forwarding()
     {
-        const string Terminating = """
-            {
-              "metadata": { "deletionTimestamp": "2026-01-01T00:00:00Z" },
-              "spec": { "hostname": "a-0", "subdomain": "a" },
-              "status": { "podIP": "127.0.0.1", "conditions": [{ "type": "Ready", "status": "True" }] }
-            }
-            """;
-        await using var api = await StartAsync(_ => 403, _ => Terminating);
+        await using var api = await StartAsync(_ => 403, _ => ReadyPodWithoutDnsRecord(deletedAt: "2026-01-01T00:00:00Z"));
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        using var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, goesOn: true);
+        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, goesOn: true);
 
         var error = await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
 
         Assert.Contains("does not exist yet or is not ready", error.Message, StringComparison.Ordinal);
         connections.EnsurePortForwardingWorks();
     }
+
+    [Fact]
+    public async Task Missing_pod_does_not_prevent_a_concurrent_connection_to_a_ready_pod()
+    {
+        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var released = new ManualResetEventSlim();
+        await using var api = await StartAsync(_ => 101, pod => pod == "a-0" ? RespondLate() : ReadyPodWithoutDnsRecord());
+        using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
+        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, goesOn: true);
+        var first = AskAsync(connections, "a-0");
+        await asked.Task.WaitAsync(Token);
+
+        Assert.Equal("served", await AskAsync(connections, "a-1"));
+
+        released.Set();
+        Assert.Equal("served", await first);
+
+        string? RespondLate()
+        {
+            asked.SetResult();
+            released.Wait(Token);
+            return null;
+        }
+    }
+
+    /// <summary>The host name is too long for DNS, so its lookup fails without a query to any server.</summary>
+    private static string ReadyPodWithoutDnsRecord(string? deletedAt = null) =>
+        $$"""
+            {
+              "metadata": { "deletionTimestamp": {{JsonSerializer.Serialize(deletedAt)}} },
+              "spec": { "hostname": "{{new string('a', 64)}}", "subdomain": "a" },
+              "status": { "podIP": "127.0.0.1", "conditions": [{ "type": "Ready", "status": "True" }] }
+            }
+            """;
 
     private static Task<string> AskAsync(PodConnections connections, string pod) =>
         AskAsync(connections, new Uri($"http://{pod}.a.default.svc:2379/"));

@@ -48,7 +48,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             return CheckResult.Ok(Check, "there are no cluster members to connect to yet");
         }
 
-        using var connections = KubernetesAccess.PodsOf(client, configuration.Kubeconfig, configuration.Context, TimeProvider.System);
+        var connections = KubernetesAccess.PodsOf(client, configuration.Kubeconfig, configuration.Context, TimeProvider.System);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = connections.ConnectAsync })
         {
             Timeout = PodConnections.Deadline,

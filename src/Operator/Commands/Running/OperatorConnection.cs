@@ -15,7 +15,6 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
     /// <summary>The environment variable with the viewer token, which is required if the operator sets <c>http.viewers</c>.</summary>
     private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
 
-    private PodConnections? _connections;
     private HttpClient? _http;
 
     /// <summary>The viewer token, or null if the user has not set one.</summary>
@@ -74,9 +73,7 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
     private void Forget()
     {
         _http?.Dispose();
-        _connections?.Dispose();
         _http = null;
-        _connections = null;
         Address = null;
     }
 
@@ -93,9 +90,9 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
         var found = new Uri(page);
         if (!found.IsLoopback)
         {
-            _connections = connect();
-            _connections.Add(found.Host, new(LeaseCalls.GetPodNamespace(held), PodOf(holder)));
-            _http = CreateClient(new() { ConnectCallback = _connections.ConnectAsync });
+            var connections = connect();
+            connections.Add(found.Host, new(LeaseCalls.GetPodNamespace(held), PodOf(holder)));
+            _http = CreateClient(new() { ConnectCallback = connections.ConnectAsync });
         }
 
         return found;
