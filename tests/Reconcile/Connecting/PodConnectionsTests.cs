@@ -93,7 +93,7 @@ public sealed class PodConnectionsTests
         Assert.Null(connections.DescribeUnresponsive(["a-0"]));
     }
 
-    /// <summary>The pod may have been deleted, and the connections to the other pods stay open, so no later attempt clears the error.</summary>
+    /// <summary>The pod may be gone, and the other connections stay open, so no later attempt clears the error.</summary>
     [Fact]
     public async Task Failed_port_forwarding_stops_blocking_the_operator_if_it_is_not_attempted_again()
     {
