@@ -15,6 +15,9 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
 {
     private const string Silent = "silent operator";
 
+    /// <summary>The cases run in any order, so the emergency stop of one case must not affect the other cases.</summary>
+    private const string SilentToSuspend = "silent operator to suspend";
+
     /// <summary>
     /// Each row has a scenario, a command, the expected exit code and the expected output. FOLDER is the working copy, CONFIG is the
     /// operator's configuration, and EMPTY is a folder without manifests.
@@ -70,7 +73,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("two entries", "validate FOLDER/orders.yaml --config CONFIG", 2, "outside the folders"),
         ("two entries", "plan --revision refs/heads/main --config CONFIG --documents-only", 2, "with --repository"),
         ("two entries", "wait etcd/one --revision HEAD --timeout 1s OPERATOR", 3, "etcd/one"),
-        ("two entries", "suspend OPERATOR", 0, "All changes are suspended"),
+        ("running operator to suspend", "suspend OPERATOR", 0, "All changes are suspended"),
         ("two entries", "resume OPERATOR", 0, ""),
         // Two repositories contain an invalid manifest for the same cluster.
         ("broken twice", "plan --config CONFIG OPERATOR", 4, "second/twice.yaml:4:14"),
@@ -97,7 +100,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         (Silent, "wait etcd/orders --timeout 1s OPERATOR", 2, "does not respond"),
         (Silent, "reconcile OPERATOR", 2, "does not respond"),
         (Silent, "restart etcd/orders OPERATOR", 2, "does not respond"),
-        (Silent, "suspend OPERATOR", 3, "does not respond"),
+        (SilentToSuspend, "suspend OPERATOR", 3, "does not respond"),
         (Silent, "resume OPERATOR", 3, "does not respond"),
         (Silent, "snapshot etcd/orders --timeout 2 --kubeconfig KUBECONFIG", 2, "etcd/orders"),
         (Silent, "plan FOLDER OPERATOR", 1, "Assuming these settings"),
@@ -209,7 +212,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
                 "config.yaml",
                 $"kubeconfig: {world.Kubeconfig}\nstateDirectory: {world.Folder}/state\nrepositories:\n{entries}\n"
             );
-            if (situation == Silent)
+            if (situation is Silent or SilentToSuspend)
             {
                 return (world, LoopbackPorts.RefusingUrl);
             }
