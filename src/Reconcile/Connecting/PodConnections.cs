@@ -151,7 +151,7 @@ public sealed class PodConnections
                 + "the API server";
 
     /// <summary>
-    /// Each connection checks its own pod until the route is known. A pod that gives no answer therefore does not affect the other pods.
+    /// Each connection checks its own pod until the route is known. An inconclusive check therefore affects no other pod.
     /// </summary>
     private async Task<Route> ChooseRouteAsync(ObjectKey pod, CancellationToken cancellationToken)
     {
