@@ -10,7 +10,7 @@ namespace GitOpsOperator.Reconcile.Connecting;
 /// <summary>
 /// Opens connections to the pods of managed clusters. Inside the Kubernetes network, the operator connects directly. From outside, it uses
 /// port forwarding through the API server. Host names, certificates and protocols work the same on both routes. The first connection
-/// detects which route to use, and later connections reuse the result.
+/// whose check is conclusive determines the route, and later connections reuse the result.
 /// </summary>
 public sealed class PodConnections
 {
