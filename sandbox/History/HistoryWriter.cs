@@ -71,6 +71,12 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         await Task.WhenAll(clients);
     }
 
+    /// <summary>
+    /// Returns whether a gRPC stream failed because of its server or connection. If the connection closes during a write, gRPC passes on the
+    /// transport's exception instead of throwing <see cref="RpcException"/>.
+    /// </summary>
+    internal static bool IsStreamFailure(Exception failure) => failure is RpcException or IOException or HttpRequestException;
+
     /// <summary>Waits until the cluster responds, and returns its current revision.</summary>
     private async Task<long> AnsweredAsync(CancellationToken cancellationToken)
     {

@@ -155,9 +155,9 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
         {
             outcome = LeaseOutcome.Gone;
         }
-        catch (Exception failure) when (failure is RpcException or IOException)
+        catch (Exception failure) when (HistoryWriter.IsStreamFailure(failure))
         {
-            // The outcome is logged as unknown. Writing to a stream that has just closed throws IOException instead of RpcException.
+            // The outcome is logged as unknown.
         }
 
         log.Append(new LeaseEvent(_lease, call, outcome, sent, Now(), _seconds, header?.RaftTerm ?? 0));

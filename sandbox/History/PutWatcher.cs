@@ -38,7 +38,7 @@ internal sealed class PutWatcher(AppendedLines log, long from)
             );
             while (await stream.ResponseStream.MoveNext(cancellationToken) && Hear(stream.ResponseStream.Current)) { }
         }
-        catch (Exception failure) when (failure is RpcException or IOException)
+        catch (Exception failure) when (HistoryWriter.IsStreamFailure(failure))
         {
             // The connection failed, or the member has no leader. The next stream resumes at the same revision.
         }
