@@ -6,6 +6,8 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// <summary>Tests scheduled backups.</summary>
 public sealed partial class BackupTests
 {
+    private const string EveryMinute = "  backup: {schedule: \"* * * * *\"}";
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -32,27 +34,39 @@ public sealed partial class BackupTests
     [Fact]
     public async Task Lost_backup_volume_is_replaced_after_approval()
     {
-        const string Backup = "  backup: {schedule: \"* * * * *\"}";
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
-        await run.ConvergedAsync(await run.CommitAsync(3, version, Token, Backup), 3, Token);
-        var first = await BackedUpAsync(run, "");
-        var node = await run.KubectlAsync(
-            [
-                "get",
-                "persistentvolumeclaim",
-                "orders-snapshots",
-                "-o",
-                "jsonpath={.metadata.annotations.volume\\.kubernetes\\.io/selected-node}",
-            ],
-            Token
-        );
 
-        await run.LoseNodeAsync(node, Token);
+        // The yearly schedule ensures that no backup is running when the node is lost.
+        await run.ConvergedAsync(await run.CommitAsync(3, version, Token, "  backup: {schedule: \"0 3 1 1 *\"}"), 3, Token);
+        var first = await BackedUpAsync(run, "");
+        await run.LoseNodeAsync(await NodeOfSnapshotsAsync(run), Token);
+
+        await run.CommitAsync(3, version, Token, EveryMinute);
         var failed = await run.UntilAsync("a backup that fails", status => Said(status) is { Status: "False" }, Token);
-        await run.CommitAsync(3, version, Token, Backup, Annotation().Match(Said(failed)!.Message).Value);
+        await run.CommitAsync(3, version, Token, EveryMinute, Annotation().Match(Said(failed)!.Message).Value);
 
         await BackedUpAsync(run, first);
+    }
+
+    [Fact]
+    public async Task Backup_fails_if_its_node_is_lost_while_it_runs()
+    {
+        var version = Binaries.Etcd(Binaries.Newer);
+        await using var run = await EtcdRun.StartAsync(version, Token);
+        await run.ConvergedAsync(await run.CommitAsync(3, version, Token, EveryMinute), 3, Token);
+        await BackedUpAsync(run, "");
+        var node = await NodeOfSnapshotsAsync(run);
+        foreach (var state in (string[])["delete", "create", "jsonpath={.spec.nodeName}"])
+        {
+            await run.KubectlAsync(["wait", $"--for={state}", "pod/orders-snapshot", "--timeout=150s"], Token);
+        }
+
+        await run.LoseNodeAsync(node, Token);
+
+        // If the backup finishes just before the node is lost, the next backup fails because it cannot reach the volume.
+        var failed = await run.UntilAsync("a backup that fails", status => Said(status) is { Status: "False" }, Token);
+        Assert.Matches($"node {node} has not been ready|cannot be scheduled", Said(failed)!.Message);
     }
 
     [Fact]
@@ -79,6 +93,18 @@ public sealed partial class BackupTests
         var status = await run.UntilAsync("a backup", status => Said(status) is { Status: "True" } said && said.Message != before, Token);
         return Said(status)!.Message;
     }
+
+    private static Task<string> NodeOfSnapshotsAsync(EtcdRun run) =>
+        run.KubectlAsync(
+            [
+                "get",
+                "persistentvolumeclaim",
+                "orders-snapshots",
+                "-o",
+                "jsonpath={.metadata.annotations.volume\\.kubernetes\\.io/selected-node}",
+            ],
+            Token
+        );
 
     private static StatusFile.Condition? Said(StatusFile status) =>
         status.Conditions.FirstOrDefault(condition => condition.Type == "BackedUp");

@@ -185,6 +185,8 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
 
     public SnapshotLive? Restore => Owned(_pods, _names.RestorePod) is { } pod ? SnapshotLive.Read(pod) : null;
 
+    public string? NodeOf(string pod) => Owned(_pods, pod)?.Spec?.NodeName;
+
     public PodLive? Pod(int index) => Owned(_pods, _names.Pod(index)) is { } pod ? EtcdPod.Read(pod, SealedAt(index)) : null;
 
     /// <summary>

@@ -1,0 +1,30 @@
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+// Combines the status of a snapshot or restore pod with the state of its node and with earlier observations.
+public sealed partial class EtcdObserver
+{
+    /// <summary>
+    /// A pod on a lost node keeps its last status, so the pod would appear to run until Kubernetes evicts it. Such a pod is reported as
+    /// waiting for its node. A node that the operator cannot read is assumed to work.
+    /// </summary>
+    private async Task<SnapshotLive?> ObserveToolPodAsync(
+        string name,
+        SnapshotLive? pod,
+        EtcdObjects objects,
+        EtcdHistory history,
+        TimeSpan grace,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            pod is { State: SnapshotState.UnderWay, Terminating: false }
+            && objects.NodeOf(name) is { } node
+            && await nodes.ReadAsync(node, cancellationToken) is { Uid: not null, NotReadyReason: { } reason }
+        )
+        {
+            pod = pod with { WaitingReason = reason, IsProvisioning = false };
+        }
+
+        return history.Pods.MarkIfStuck(name, pod, grace, time);
+    }
+}
