@@ -72,8 +72,8 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
     }
 
     /// <summary>
-    /// Returns whether a gRPC stream failed because of its server or connection. If the connection closes during a write, gRPC passes on the
-    /// transport's exception instead of throwing <see cref="RpcException"/>.
+    /// Returns whether a gRPC stream failed because of its server or connection. If the connection closes during a write, gRPC passes on
+    /// the transport's exception instead of throwing <see cref="RpcException"/>.
     /// </summary>
     internal static bool IsStreamFailure(Exception failure) => failure is RpcException or IOException or HttpRequestException;
 
