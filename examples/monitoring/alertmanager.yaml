@@ -10,7 +10,7 @@ spec:
   # Select every AlertmanagerConfig in every namespace.
   alertmanagerConfigSelector: {}
   alertmanagerConfigNamespaceSelector: {}
-  # Wait one minute between replica restarts, so that Prometheus can resend its alerts to the restarted replica.
+  # Wait at least one minute between replica restarts. A restarted replica also delays its first notifications by this time.
   minReadySeconds: 60
   # Meets the restricted Pod Security Standard. On OpenShift, remove runAsUser, runAsGroup and fsGroup.
   securityContext:

@@ -91,8 +91,12 @@ public static class ReplicaRules
             : null;
     }
 
-    private static string Why(ServerComparison context, ShardLive shard, List<ReplicaLive> others) =>
-        Why(others.Find(other => !CanStandIn(context, shard, other)));
+    /// <summary>Returns the reason why one of the replicas cannot cover for others, in parentheses, or an empty string.</summary>
+    internal static string Why(ServerComparison context, ShardLive shard, List<ReplicaLive> others)
+    {
+        var lagging = others.Find(other => !CanStandIn(context, shard, other));
+        return lagging is not null && context.Processes.DescribeLag(lagging) is { } lag ? Because(lag) : Why(lagging);
+    }
 
     /// <summary>
     /// Returns true if a replica can cover for other replicas while they are restarted or removed. An updated replica qualifies only if its

@@ -146,7 +146,10 @@ internal static class SetRules
         }
 
         return ReplicaRules.Unanswered(context, staying.Select(replica => (shard, replica)), "before scaling down")
-            ?? new Progress($"the remaining replicas in {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp} before scaling down");
+            ?? new Progress(
+                $"the remaining replicas in {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp}"
+                    + $"{ReplicaRules.Why(context, shard, staying)} before scaling down"
+            );
 
         Act Update(int count) =>
             new(context.Pods.ApplySet(shard.Index, count, isNew: false) with { Purpose = PurposeOfUpdate(context, shard) });

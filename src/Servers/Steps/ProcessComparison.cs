@@ -24,6 +24,9 @@ public abstract class ProcessComparison
     /// <summary>Returns true if a replica is serving and has run long enough to cover for the other replicas in its shard.</summary>
     public virtual bool HasCaughtUp(ReplicaLive replica) => Serves(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
 
+    /// <summary>Explains why an operational replica has not caught up, or returns null if there is no specific reason.</summary>
+    public virtual string? DescribeLag(ReplicaLive replica) => null;
+
     /// <summary>Returns whether a replica is fully operational, so that the planner does not need to wait for it.</summary>
     public virtual bool IsOperational(ReplicaLive replica) => Serves(replica);
 

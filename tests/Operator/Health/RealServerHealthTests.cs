@@ -57,6 +57,7 @@ public sealed class RealServerHealthTests : IAsyncDisposable
         var namesReceivers = release == Binaries.Newest;
         await File.WriteAllTextAsync(Path.Combine(_folder, "a-shop.yaml"), Rules, Token);
         var configuration = await ConfigureAsync(paths: []);
+        var alertmanagerStart = TimeProvider.System.GetUtcNow();
         await StartAlertmanagerAsync(Binaries.Alertmanager(release), namesReceivers);
         StartPrometheus(Binaries.Prometheus(release));
 
@@ -92,6 +93,11 @@ public sealed class RealServerHealthTests : IAsyncDisposable
                 ? "! notifications to receiver \"team\" fail (integration \"webhook\")"
                 : "! notifications through integration \"webhook\" fail"
         );
+
+        var process = await alertmanager.StatusAsync(AddressOf(_alertmanagerPort), Token);
+        using var atStart = new AlertmanagerEndpoints(new FakeTimeProvider(alertmanagerStart));
+        Assert.Equal(1, process!.AlertCount);
+        Assert.True((await atStart.StatusAsync(AddressOf(_alertmanagerPort), Token))!.HasStartedRecently);
 
         async Task<ServersLive> ObserveAsync()
         {

@@ -65,6 +65,12 @@ public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool R
     /// <summary>The names of the connected replicas, including this replica.</summary>
     public ImmutableSortedSet<string> PeerNames { get; init; } = [];
 
+    /// <summary>The number of alerts in the memory of the process, including silenced and inhibited alerts.</summary>
+    public long AlertCount { get; init; }
+
+    /// <summary>True if the process is so new that Prometheus may not have resent all firing alerts to it.</summary>
+    public bool HasStartedRecently { get; init; }
+
     /// <summary>Returns whether a replica is a peer. Its name also counts, because it may advertise a different address.</summary>
     public bool IsConnectedTo(ReplicaLive other) =>
         (other.PodIp is { } address && Peers.Contains(address)) || (other.Process()?.Name is { } name && PeerNames.Contains(name));

@@ -27,7 +27,7 @@ public static class AlertmanagerReport
             Health = new(desired, live, [HealthCheck.Notifications]),
             GetRole = _ => "notifying",
             DescribeProcess = (_, replica) =>
-                context.Processes.HasCaughtUp(replica)
+                context.Processes.IsOperational(replica)
                     ? "runs the published configuration"
                     : "runs the published configuration, but is not connected to all peers yet",
         }.Create(decision, note);

@@ -48,10 +48,10 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
     {
         ImmutableSortedSet<string> all = [.. replicas.Select(replica => replica.PodIp).OfType<string>()];
         return replicas.Select(replica =>
-            replica.Process() is { } server && !server.Peers.SetEquals(all)
+            replica.Process() is { } server && (server.HasStartedRecently || !server.Peers.SetEquals(all))
                 ? replica with
                 {
-                    Server = server with { Peers = all },
+                    Server = server with { Peers = all, HasStartedRecently = false },
                 }
                 : replica
         );

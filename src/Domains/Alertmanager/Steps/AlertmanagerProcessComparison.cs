@@ -7,11 +7,16 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
     public override bool RunsPublished(ShardLive shard, ReplicaLive replica) =>
         replica.Process() is { ReloadSucceeded: true } server && server.LoadedHash == context.Files.Published?.LoadedHash;
 
+    /// <summary>Returns true if another replica can stop without interrupting or duplicating notifications, or losing silences.</summary>
+    public override bool HasCaughtUp(ReplicaLive replica) => IsOperational(replica) && !AwaitsAlerts(replica);
+
+    public override string? DescribeLag(ReplicaLive replica) =>
+        IsOperational(replica) && AwaitsAlerts(replica) ? "Prometheus has not resent all firing alerts yet" : null;
+
     /// <summary>
-    /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings. If
-    /// so, another replica can stop without losing silences or causing duplicate notifications.
+    /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings.
     /// </summary>
-    public override bool HasCaughtUp(ReplicaLive replica)
+    public override bool IsOperational(ReplicaLive replica)
     {
         if (!base.HasCaughtUp(replica))
         {
@@ -24,7 +29,13 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
             .All(replica.Process()!.IsConnectedTo);
     }
 
-    public override bool IsOperational(ReplicaLive replica) => HasCaughtUp(replica);
+    /// <summary>
+    /// Replicas neither store nor share alerts, so a new process depends on Prometheus to resend them. An older process never causes a
+    /// wait, because a client may send its alerts to only one replica.
+    /// </summary>
+    private bool AwaitsAlerts(ReplicaLive replica) =>
+        replica.Process() is { HasStartedRecently: true } process
+        && context.Live.Replicas.Any(other => other.Process()?.AlertCount > process.AlertCount);
 
     /// <summary>Returns true if a replica has not started and its ordinal is outside the desired replica count.</summary>
     private bool IsGivenUp(ReplicaLive replica) =>

@@ -44,15 +44,30 @@ public sealed class AlertmanagerEndpointsTests
     public async Task Denied_status_query_reports_the_HTTP_status(HttpStatusCode status) =>
         Assert.Equal(status, (await Assert.ThrowsAsync<AccessDeniedException>(() => QueryAsync("{}", status))).Status);
 
-    private static async Task<AlertmanagerProcess?> QueryAsync(string cluster, HttpStatusCode status = HttpStatusCode.OK)
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(119, true)]
+    [InlineData(120, false)]
+    [InlineData(-5, true)]
+    [InlineData(-3600, false)]
+    public async Task Process_counts_as_recently_started_for_two_minutes(int ageInSeconds, bool expected) =>
+        Assert.Equal(expected, (await QueryAsync("""{"status": "ready"}""", ageInSeconds: ageInSeconds))!.HasStartedRecently);
+
+    private static async Task<AlertmanagerProcess?> QueryAsync(
+        string cluster,
+        HttpStatusCode status = HttpStatusCode.OK,
+        int ageInSeconds = 0
+    )
     {
-        var body = Encoding.UTF8.GetBytes($$"""{"versionInfo": {"version": "0.33.1"}, "cluster": {{cluster}} }""");
+        var time = new FakeTimeProvider();
+        var start = time.GetUtcNow().AddSeconds(-ageInSeconds);
+        var body = Encoding.UTF8.GetBytes($$"""{"versionInfo": {"version": "0.33.1"}, "uptime": "{{start:O}}", "cluster": {{cluster}} }""");
         await using var server = new ServerAnswers(async response =>
         {
             response.StatusCode = (int)status;
             await response.OutputStream.WriteAsync(body);
         });
-        using var endpoints = new AlertmanagerEndpoints(new FakeTimeProvider());
+        using var endpoints = new AlertmanagerEndpoints(time);
         return await endpoints.StatusAsync(new(server.Root, null), TestContext.Current.CancellationToken);
     }
 }

@@ -11,6 +11,10 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 {
     private const string LoadedHash = "alertmanager_config_hash";
     private const string HasLoaded = "alertmanager_config_last_reload_successful";
+    private const string Alerts = "alertmanager_alerts";
+
+    /// <summary>By default, Prometheus resends an alert at the first evaluation after one minute, and evaluates every minute.</summary>
+    private static readonly TimeSpan ResendTime = TimeSpan.FromMinutes(2);
 
     private readonly ServerClient _client = new(time, connections);
 
@@ -32,10 +36,10 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     public void Dispose() => _client.Dispose();
 
-    private static async Task<AlertmanagerProcess?> StatusAsync(ServerSession session, CancellationToken cancellationToken)
+    private async Task<AlertmanagerProcess?> StatusAsync(ServerSession session, CancellationToken cancellationToken)
     {
         var status = await session.GetJsonAsync("api/v2/status", cancellationToken);
-        var metrics = await session.MetricsAsync([LoadedHash, HasLoaded], cancellationToken);
+        var metrics = await session.MetricsAsync([LoadedHash, HasLoaded, Alerts], cancellationToken);
         var cluster = status.GetProperty("cluster");
         List<JsonElement> peers =
             cluster.TryGetProperty("peers", out var list) && list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
@@ -50,8 +54,16 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
             Name = NameOf(cluster),
             PeerNames = [.. peers.Select(NameOf).OfType<string>()],
             HasSettled = cluster.GetProperty("status").GetString() == "ready",
+            AlertCount = (long)metrics.ListSeries(Alerts).Sum(series => series.Value),
+            HasStartedRecently = HasStartedRecently(status),
         };
     }
+
+    /// <summary>The field <c>uptime</c> holds the start time. The absolute value limits the wait if the node's clock is ahead.</summary>
+    private bool HasStartedRecently(JsonElement status) =>
+        status.TryGetProperty("uptime", out var uptime)
+        && uptime.TryGetDateTimeOffset(out var start)
+        && (time.GetUtcNow() - start).Duration() < ResendTime;
 
     private static IEnumerable<string> ReadReceivers(JsonElement status) =>
         status.TryGetProperty("config", out var configuration)

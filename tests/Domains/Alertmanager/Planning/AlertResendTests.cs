@@ -1,0 +1,91 @@
+using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Domains.Alertmanager.Planning;
+using GitOpsOperator.Domains.Alertmanager.Rendering;
+using GitOpsOperator.Domains.Alertmanager.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
+
+namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
+
+/// <summary>A new replica has no alerts, so its peers must keep running until Prometheus has resent them.</summary>
+public sealed class AlertResendTests
+{
+    private const string Two = "replicas: 2";
+    private const string Reason = "(Prometheus has not resent all firing alerts yet)";
+
+    [Theory]
+    [InlineData(0, true, true)]
+    [InlineData(2, true, true)]
+    [InlineData(3, true, false)]
+    [InlineData(4, true, false)]
+    [InlineData(0, false, false)]
+    public async Task Restart_waits_until_a_new_peer_has_as_many_alerts(int alerts, bool isNew, bool waits)
+    {
+        var (desired, live) = await RestartSecondReplicaAsync();
+
+        var decision = AlertmanagerPlanner.Decide(desired, Hold(Hold(live, 0, 3, isNew: false), 1, alerts, isNew)).Decision;
+
+        if (waits)
+        {
+            Assert.EndsWith($"{Reason} before restarting alertmanager-main-0", ExpectWait(decision), StringComparison.Ordinal);
+        }
+        else
+        {
+            Assert.True(decision is Decision<ServerStep>.Act { Step: AlertmanagerStep.RestartMember { Ordinal: 0 } }, $"{decision}");
+        }
+    }
+
+    [Fact]
+    public async Task Plan_continues_past_the_wait_for_alerts()
+    {
+        var (desired, live) = await RestartSecondReplicaAsync();
+        var steps = new List<ServerStep>();
+
+        Follow(desired, Hold(Hold(live, 0, 3, isNew: false), 1, 0, isNew: true), steps);
+
+        Assert.Equal(0, Assert.Single(steps.OfType<AlertmanagerStep.RestartMember>()).Ordinal);
+    }
+
+    [Fact]
+    public async Task Scale_down_waits_until_the_remaining_replicas_have_the_alerts()
+    {
+        var desired = Desired(Two);
+        var live = await (await ReachedAsync(Desired("replicas: 3"))).SeenByAsync(desired);
+        live = Hold(Hold(Hold(live, 0, 0, isNew: true), 1, 0, isNew: true), 2, 3, isNew: false);
+
+        var decision = AlertmanagerPlanner.Decide(desired, live).Decision;
+        while (decision is Decision<ServerStep>.Act { Step: not ServerStep.ApplySet and var step })
+        {
+            live = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered).Apply(live, step);
+            decision = AlertmanagerPlanner.Decide(desired, live).Decision;
+        }
+
+        Assert.EndsWith($"{Reason} before scaling down", ExpectWait(decision), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Convergence_does_not_wait_for_the_alerts_of_the_last_replica()
+    {
+        var desired = Desired(Two);
+        var live = Hold(Hold(await ReachedAsync(desired), 0, 0, isNew: true), 1, 3, isNew: true);
+
+        Assert.IsType<Decision<ServerStep>.Converged>(AlertmanagerPlanner.Decide(desired, live).Decision);
+    }
+
+    private static string ExpectWait(Decision<ServerStep> decision) => Assert.IsType<Decision<ServerStep>.Progress>(decision).Expected;
+
+    private static AlertmanagerLive Hold(AlertmanagerLive live, int ordinal, int alerts, bool isNew) =>
+        live.With(
+            ordinal,
+            replica => replica with { Server = replica.Process()! with { AlertCount = alerts, HasStartedRecently = isNew } }
+        );
+
+    private static async Task<(AlertmanagerDesired Desired, AlertmanagerLive Live)> RestartSecondReplicaAsync()
+    {
+        var desired = Desired($"{Two}\nlogLevel: debug");
+        var model = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered);
+        var live = await (await ReachedAsync(Desired(Two))).SeenByAsync(desired);
+        live = model.Apply(live, new AlertmanagerStep.ApplyStatefulSet(0, desired.Replicas, IsNew: false));
+        return (desired, model.Advance(model.Apply(live, new AlertmanagerStep.RestartMember(0, 1, live.Replicas[1].PodUid))));
+    }
+}
