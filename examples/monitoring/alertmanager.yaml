@@ -10,7 +10,7 @@ spec:
   # Select every AlertmanagerConfig in every namespace.
   alertmanagerConfigSelector: {}
   alertmanagerConfigNamespaceSelector: {}
-  # Wait at least one minute between replica restarts. A restarted replica also delays its first notifications by this time.
+  # Wait at least one minute between replica restarts. In 0.30 and later, this also delays a restarted replica's notifications.
   minReadySeconds: 60
   # Meets the restricted Pod Security Standard. On OpenShift, remove runAsUser, runAsGroup and fsGroup.
   securityContext:

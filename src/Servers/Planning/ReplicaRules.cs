@@ -80,7 +80,7 @@ public static class ReplicaRules
         if (others.Count < expected || !others.TrueForAll(other => CanStandIn(context, shard, other)))
         {
             return new Progress(
-                $"the other replicas in {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp}{Why(context, shard, others)} {before}"
+                $"the other replicas in {context.Names.Shard(shard.Index)} {DescribeCatchUp(context, shard, others)} {before}"
             );
         }
 
@@ -91,11 +91,11 @@ public static class ReplicaRules
             : null;
     }
 
-    /// <summary>Returns the reason why one of the replicas cannot cover for others, in parentheses, or an empty string.</summary>
-    internal static string Why(ServerComparison context, ShardLive shard, List<ReplicaLive> others)
+    /// <summary>Returns what the replicas have to do before they can cover for others, as an infinitive clause.</summary>
+    internal static string DescribeCatchUp(ServerComparison context, ShardLive shard, List<ReplicaLive> others)
     {
         var lagging = others.Find(other => !CanStandIn(context, shard, other));
-        return lagging is not null && context.Processes.DescribeLag(lagging) is { } lag ? Because(lag) : Why(lagging);
+        return lagging is not null && context.Processes.DescribeLag(lagging) is { } lag ? lag : context.Words.ToCatchUp + Why(lagging);
     }
 
     /// <summary>

@@ -147,8 +147,8 @@ internal static class SetRules
 
         return ReplicaRules.Unanswered(context, staying.Select(replica => (shard, replica)), "before scaling down")
             ?? new Progress(
-                $"the remaining replicas in {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp}"
-                    + $"{ReplicaRules.Why(context, shard, staying)} before scaling down"
+                $"the remaining replicas in {context.Names.Shard(shard.Index)} {ReplicaRules.DescribeCatchUp(context, shard, staying)} "
+                    + "before scaling down"
             );
 
         Act Update(int count) =>

@@ -54,6 +54,42 @@ public sealed class AlertmanagerTests
     }
 
     [Fact]
+    public async Task Restart_waits_until_the_new_peer_has_received_the_alerts()
+    {
+        await using var run = await StartAsync();
+        await run.CommitAsync("main.yaml", Alertmanager(replicas: 1), Token);
+        await ConvergedAsync(run, 1);
+        await FireUntilAsync(() =>
+            run.UntilAsync("a notification", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token)
+        );
+        var before = Assert.Single(await UidsAsync(run));
+
+        await run.CommitAsync("main.yaml", Alertmanager("  logLevel: debug", replicas: 1), Token);
+        const string Wait = "to receive the firing alerts from Prometheus before restarting alertmanager-main-0";
+        await run.UntilAsync(
+            "the wait for alerts",
+            _ => Task.FromResult(run.Heard.Any(line => line.Contains(Wait, StringComparison.Ordinal))),
+            Token
+        );
+        Assert.Contains(before, await UidsAsync(run));
+
+        await FireUntilAsync(() =>
+            run.UntilAsync("one restarted pod", async _ => await UidsAsync(run) is [var uid] && uid != before, Token)
+        );
+        await ConvergedAsync(run, 1);
+        await run.DidAsPlannedAsync(Token);
+
+        async Task FireUntilAsync(Func<Task> condition)
+        {
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+            var firing = FireAsync(run, stop.Token);
+            await condition();
+            await stop.CancelAsync();
+            await firing;
+        }
+    }
+
+    [Fact]
     public async Task Volumes_preserve_silences_and_the_notification_log_when_all_pods_restart()
     {
         await using var run = await StartAsync();

@@ -94,9 +94,8 @@ public sealed class RealServerHealthTests : IAsyncDisposable
                 : "! notifications through integration \"webhook\" fail"
         );
 
-        var process = await alertmanager.StatusAsync(AddressOf(_alertmanagerPort), Token);
         using var atStart = new AlertmanagerEndpoints(new FakeTimeProvider(alertmanagerStart));
-        Assert.Equal(1, process!.AlertCount);
+        Assert.Equal(1, await alertmanager.CountAlertsAsync(AddressOf(_alertmanagerPort), Token));
         Assert.True((await atStart.StatusAsync(AddressOf(_alertmanagerPort), Token))!.HasStartedRecently);
 
         async Task<ServersLive> ObserveAsync()

@@ -65,8 +65,11 @@ public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool R
     /// <summary>The names of the connected replicas, including this replica.</summary>
     public ImmutableSortedSet<string> PeerNames { get; init; } = [];
 
-    /// <summary>The number of alerts in the memory of the process, including silenced and inhibited alerts.</summary>
-    public long AlertCount { get; init; }
+    /// <summary>
+    /// The number of alerts, including silenced and inhibited alerts. Before version 0.25, it also includes recently resolved alerts. Null
+    /// if the query has failed or no replica has started recently.
+    /// </summary>
+    public long? AlertCount { get; init; }
 
     /// <summary>True if the process is so new that Prometheus may not have resent all firing alerts to it.</summary>
     public bool HasStartedRecently { get; init; }

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Servers.Observing;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
@@ -13,6 +14,32 @@ internal sealed class ReplicaObserver(
     TimeProvider time
 ) : ReplicaReader(view, AlertmanagerServer.Container, AlertmanagerNames.DataFolder, certificates, time)
 {
+    /// <summary>Also counts the alerts of each replica while any replica is new enough to lack alerts.</summary>
+    public override async Task<ReplicaLive[]> ReadAsync(
+        ServersDesired desired,
+        IEnumerable<(V1Pod Pod, int Ordinal)> pods,
+        DateTime? filesWrittenAt,
+        Func<V1Pod, ReplicaLive, ServerLive?> assume,
+        CancellationToken cancellationToken
+    )
+    {
+        var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, assume, cancellationToken);
+        return replicas.Length > 1 && replicas.Any(replica => replica.Process() is { HasStartedRecently: true })
+            ? await Task.WhenAll(replicas.Select(CountAlertsAsync))
+            : replicas;
+
+        async Task<ReplicaLive> CountAlertsAsync(ReplicaLive replica)
+        {
+            if (replica is not { Server: AlertmanagerProcess process, Address: { } address })
+            {
+                return replica;
+            }
+
+            var count = await endpoints.CountAlertsAsync(address, cancellationToken);
+            return replica with { Server = process with { AlertCount = count } };
+        }
+    }
+
     public override async Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
         await endpoints.StatusAsync(server, cancellationToken);
 

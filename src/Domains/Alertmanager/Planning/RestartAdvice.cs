@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 /// </summary>
 internal static class RestartAdvice
 {
-    /// <summary>By default, Prometheus resends an alert at the first evaluation after one minute, and evaluates every 30 seconds.</summary>
+    /// <summary>The sum of the default resend delay and prometheus-operator's default evaluation interval.</summary>
     private const int ResendSeconds = 90;
 
     /// <summary>The first minor version that receives <c>minReadySeconds</c> as <c>--dispatch.start-delay</c>.</summary>

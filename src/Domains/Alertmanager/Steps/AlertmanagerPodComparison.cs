@@ -51,5 +51,5 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
     /// </summary>
     private bool IsFirstMissing =>
         context.Live.Replicas.Any(replica => replica is { Ordinal: > 0, Terminating: false })
-        && !context.Live.Replicas.Any(replica => replica.Ordinal == 0 && context.Processes.HasCaughtUp(replica));
+        && !context.Live.Replicas.Any(replica => replica.Ordinal == 0 && context.Processes.IsOperational(replica));
 }

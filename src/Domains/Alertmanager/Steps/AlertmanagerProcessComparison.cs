@@ -11,7 +11,7 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
     public override bool HasCaughtUp(ReplicaLive replica) => IsOperational(replica) && !AwaitsAlerts(replica);
 
     public override string? DescribeLag(ReplicaLive replica) =>
-        IsOperational(replica) && AwaitsAlerts(replica) ? "Prometheus has not resent all firing alerts yet" : null;
+        IsOperational(replica) && AwaitsAlerts(replica) ? "to receive the firing alerts from Prometheus" : null;
 
     /// <summary>
     /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings.
@@ -31,11 +31,11 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
 
     /// <summary>
     /// Replicas neither store nor share alerts, so a new process depends on Prometheus to resend them. An older process never causes a
-    /// wait, because a client may send its alerts to only one replica.
+    /// wait, because a client may send its alerts to only one replica. If a count is unknown, the process may lack alerts.
     /// </summary>
     private bool AwaitsAlerts(ReplicaLive replica) =>
         replica.Process() is { HasStartedRecently: true } process
-        && context.Live.Replicas.Any(other => other.Process()?.AlertCount > process.AlertCount);
+        && context.Live.Replicas.Any(other => other.Process() is { } peer && !(process.AlertCount >= peer.AlertCount));
 
     /// <summary>Returns true if a replica has not started and its ordinal is outside the desired replica count.</summary>
     private bool IsGivenUp(ReplicaLive replica) =>

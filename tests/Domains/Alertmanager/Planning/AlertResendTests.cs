@@ -11,15 +11,16 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 public sealed class AlertResendTests
 {
     private const string Two = "replicas: 2";
-    private const string Reason = "(Prometheus has not resent all firing alerts yet)";
+    private const string Reason = "to receive the firing alerts from Prometheus";
 
     [Theory]
     [InlineData(0, true, true)]
     [InlineData(2, true, true)]
+    [InlineData(null, true, true)]
     [InlineData(3, true, false)]
     [InlineData(4, true, false)]
     [InlineData(0, false, false)]
-    public async Task Restart_waits_until_a_new_peer_has_as_many_alerts(int alerts, bool isNew, bool waits)
+    public async Task Restart_waits_until_a_new_peer_has_as_many_alerts(int? alerts, bool isNew, bool waits)
     {
         var (desired, live) = await RestartSecondReplicaAsync();
 
@@ -53,14 +54,21 @@ public sealed class AlertResendTests
         var live = await (await ReachedAsync(Desired("replicas: 3"))).SeenByAsync(desired);
         live = Hold(Hold(Hold(live, 0, 0, isNew: true), 1, 0, isNew: true), 2, 3, isNew: false);
 
-        var decision = AlertmanagerPlanner.Decide(desired, live).Decision;
-        while (decision is Decision<ServerStep>.Act { Step: not ServerStep.ApplySet and var step })
-        {
-            live = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered).Apply(live, step);
-            decision = AlertmanagerPlanner.Decide(desired, live).Decision;
-        }
+        Assert.EndsWith($"{Reason} before scaling down", ExpectWait(DecideScaling(desired, live)), StringComparison.Ordinal);
+    }
 
-        Assert.EndsWith($"{Reason} before scaling down", ExpectWait(decision), StringComparison.Ordinal);
+    [Fact]
+    public async Task Temporary_replica_stays_until_the_single_replica_has_the_alerts()
+    {
+        var desired = Desired("replicas: 1\nlogLevel: debug");
+        var model = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered);
+        var live = await (await ReachedAsync(Desired("replicas: 1"))).SeenByAsync(desired);
+        live = model.Advance(model.Apply(live, new AlertmanagerStep.ApplyStatefulSet(0, 2, IsNew: false)));
+        live = model.Advance(model.Apply(live, new AlertmanagerStep.RestartMember(0, 0, live.Replicas[0].PodUid)));
+        live = Hold(Hold(live, 0, 0, isNew: true), 1, 3, isNew: true);
+
+        Assert.EndsWith($"{Reason} before scaling down", ExpectWait(DecideScaling(desired, live)), StringComparison.Ordinal);
+        Assert.Single(Follow(desired, live, []).Replicas);
     }
 
     [Fact]
@@ -72,9 +80,18 @@ public sealed class AlertResendTests
         Assert.IsType<Decision<ServerStep>.Converged>(AlertmanagerPlanner.Decide(desired, live).Decision);
     }
 
+    /// <summary>Applies the steps that precede a change to the StatefulSet, and returns the next decision.</summary>
+    private static Decision<ServerStep> DecideScaling(AlertmanagerDesired desired, AlertmanagerLive live)
+    {
+        var decision = AlertmanagerPlanner.Decide(desired, live).Decision;
+        return decision is Decision<ServerStep>.Act { Step: not ServerStep.ApplySet and var step }
+            ? DecideScaling(desired, new AlertmanagerModel(desired, AlertmanagerHashes.Rendered).Apply(live, step))
+            : decision;
+    }
+
     private static string ExpectWait(Decision<ServerStep> decision) => Assert.IsType<Decision<ServerStep>.Progress>(decision).Expected;
 
-    private static AlertmanagerLive Hold(AlertmanagerLive live, int ordinal, int alerts, bool isNew) =>
+    private static AlertmanagerLive Hold(AlertmanagerLive live, int ordinal, int? alerts, bool isNew) =>
         live.With(
             ordinal,
             replica => replica with { Server = replica.Process()! with { AlertCount = alerts, HasStartedRecently = isNew } }

@@ -13,7 +13,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
     private const string HasLoaded = "alertmanager_config_last_reload_successful";
     private const string Alerts = "alertmanager_alerts";
 
-    /// <summary>By default, Prometheus resends an alert at the first evaluation after one minute, and evaluates every minute.</summary>
+    /// <summary>The sum of Prometheus's own defaults for the resend delay and the evaluation interval.</summary>
     private static readonly TimeSpan ResendTime = TimeSpan.FromMinutes(2);
 
     private readonly ServerClient _client = new(time, connections);
@@ -30,6 +30,13 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
         CancellationToken cancellationToken
     ) => _client.QueryAsync<ScrapedValues>(server, async (session, stop) => await session.MetricsAsync(names, stop), cancellationToken);
 
+    /// <summary>
+    /// Returns the number of alerts in the process, or null if the request fails. The status query omits this metric, because a feature
+    /// flag splits it by alert group, and it can then have too many series.
+    /// </summary>
+    public async Task<long?> CountAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        (long?)(await MetricsAsync(server, [Alerts], cancellationToken))?.ListSeries(Alerts).Sum(series => series.Value);
+
     /// <inheritdoc cref="ServerClient.ReloadAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.ReloadAsync(server, cancellationToken);
@@ -39,7 +46,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
     private async Task<AlertmanagerProcess?> StatusAsync(ServerSession session, CancellationToken cancellationToken)
     {
         var status = await session.GetJsonAsync("api/v2/status", cancellationToken);
-        var metrics = await session.MetricsAsync([LoadedHash, HasLoaded, Alerts], cancellationToken);
+        var metrics = await session.MetricsAsync([LoadedHash, HasLoaded], cancellationToken);
         var cluster = status.GetProperty("cluster");
         List<JsonElement> peers =
             cluster.TryGetProperty("peers", out var list) && list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
@@ -54,7 +61,6 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
             Name = NameOf(cluster),
             PeerNames = [.. peers.Select(NameOf).OfType<string>()],
             HasSettled = cluster.GetProperty("status").GetString() == "ready",
-            AlertCount = (long)metrics.ListSeries(Alerts).Sum(series => series.Value),
             HasStartedRecently = HasStartedRecently(status),
         };
     }
