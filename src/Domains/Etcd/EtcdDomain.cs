@@ -42,7 +42,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
                 networkPolicies: options.NetworkPolicies
             ),
             new EtcdEndpoints(
-                services.Connections is null ? EtcdEndpoints.DefaultDeadline : PodConnections.Deadline,
+                GetCallTimeout(services),
                 services.Time,
                 services.Connections is null ? null : services.Connections.ConnectAsync
             ),
@@ -78,6 +78,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
                 endpoints,
                 new()
                 {
+                    Freshness = EtcdExecutorOptions.GetFreshness(GetCallTimeout(services)),
                     Leadership = services.Leadership,
                     Writer = writer,
                     Image = image,
@@ -218,4 +219,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
 
     /// <inheritdoc/>
     protected override void Reset(ClusterKey cluster) => _observer.Forget(cluster);
+
+    private static TimeSpan GetCallTimeout(DomainServices services) =>
+        services.Connections is null ? EtcdEndpoints.DefaultDeadline : PodConnections.Deadline;
 }

@@ -2,6 +2,9 @@ namespace GitOpsOperator.EndToEnd.Tests;
 
 public sealed class MemberFaultTests
 {
+    /// <summary>A new writer can pause for longer than a fault takes, so the tests first wait for a steady load.</summary>
+    private const int WarmUpWrites = 100;
+
     [Fact]
     public async Task Killed_member_rejoins_with_the_same_identity()
     {
@@ -9,6 +12,7 @@ public sealed class MemberFaultTests
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);
         await run.StartWriterAsync(cancellationToken);
+        await run.WritesAsync(WarmUpWrites, cancellationToken);
         var members = await run.EtcdctlAsync(["member", "list"], cancellationToken);
 
         var killing = EtcdRun.Now();
@@ -34,6 +38,7 @@ public sealed class MemberFaultTests
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(role), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);
         await run.StartWriterAsync(cancellationToken);
+        await run.WritesAsync(WarmUpWrites, cancellationToken);
         var victim = $"orders-{index}";
 
         var wiping = EtcdRun.Now();
@@ -50,5 +55,29 @@ public sealed class MemberFaultTests
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
         Assert.True(account.History.InFlightBetween(wiping, wiped), "no write was in flight when the member was wiped");
+    }
+
+    /// <summary>
+    /// The operator runs outside a pod, so it uses the longer timeout for members. Both the observation and the final check before the
+    /// removal wait for that timeout, and the observation must still be recent enough afterwards.
+    /// </summary>
+    [Fact]
+    public async Task Member_that_accepts_connections_without_responding_is_replaced()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
+        await run.ResizeAsync(3, cancellationToken);
+        await run.StartWriterAsync(cancellationToken);
+
+        await run.FaultAsync("stop", "orders-1", cancellationToken);
+        var status = await run.UntilAsync(
+            "orders-1 replaced",
+            status => status.Phase == "Converged" && status.HealthyVoters == 3 && status.Members.Any(member => member.Name == "orders-3"),
+            cancellationToken
+        );
+
+        Assert.DoesNotContain(status.Members, member => member.Name == "orders-1");
+        var account = await run.AccountAsync(cancellationToken);
+        Assert.Empty(account.History.Lost(account.Stored));
     }
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
@@ -13,14 +14,19 @@ public sealed record EtcdExecutorOptions
 
     /// <summary>
     /// The operator changes etcd only if its last observation of the cluster is at most this old. The age is checked right before the
-    /// request is sent. Observing a cluster with unresponsive members can take up to 6 seconds (three timeouts of 2 seconds each). The
-    /// default is 10 seconds.
+    /// request is sent. The default is 10 seconds.
     /// </summary>
-    public TimeSpan Freshness { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan Freshness { get; init; } = GetFreshness(EtcdEndpoints.DefaultDeadline);
 
     /// <summary>
     /// The state of the operator's leader election. The executor verifies leadership before a step starts and again right before each
     /// change is sent.
     /// </summary>
     public ILeadership Leadership { get; init; } = Reconcile.Writing.Leadership.Unconditional;
+
+    /// <summary>
+    /// Returns the <see cref="Freshness"/> for the timeout of a call to a member. If members are unresponsive, an observation can take
+    /// three timeouts, and a step's final check takes one more. A lower limit would therefore prevent the removal of those members.
+    /// </summary>
+    internal static TimeSpan GetFreshness(TimeSpan callTimeout) => 5 * callTimeout;
 }
