@@ -15,7 +15,6 @@ public sealed partial class DisconnectedVotersTests
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(3, Token);
-        await run.StartWriterAsync(Token);
         string[] voters = [.. before.Members.Select(member => member.Name)];
         foreach (var (at, voter) in voters.Index())
         {
@@ -30,6 +29,9 @@ public sealed partial class DisconnectedVotersTests
             await Eventually.SucceedsAsync(() => LacksOneAsync(run, voter), () => voter, Token);
         }
 
+        // Start the writer after the restarts. Writes that are forwarded to a restarted leader can block its only incoming connections,
+        // so that it never receives a heartbeat from the new leader.
+        await run.StartWriterAsync(Token);
         var pods = await PodsAsync(run);
         var growing = EtcdRun.Now();
         var commit = await run.CommitSizeAsync(5, Token);
