@@ -91,7 +91,7 @@ public static class ReplicaRules
             : null;
     }
 
-    /// <summary>Returns what the replicas have to do before they can cover for others, as an infinitive clause.</summary>
+    /// <summary>Describes the condition that the replicas must meet to cover for others, as an infinitive clause.</summary>
     internal static string DescribeCatchUp(ServerComparison context, ShardLive shard, List<ReplicaLive> others)
     {
         var lagging = others.Find(other => !CanStandIn(context, shard, other));

@@ -66,7 +66,7 @@ public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool R
     public ImmutableSortedSet<string> PeerNames { get; init; } = [];
 
     /// <summary>
-    /// The number of alerts, including silenced and inhibited alerts. Before version 0.25, it also includes recently resolved alerts. Null
+    /// The number of alerts, including silenced and inhibited alerts. Versions before 0.25 also count recently resolved alerts. Null
     /// if the query has failed or no replica has started recently.
     /// </summary>
     public long? AlertCount { get; init; }

@@ -32,7 +32,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     /// <summary>
     /// Returns the number of alerts in the process, or null if the request fails. The status query omits this metric, because a feature
-    /// flag splits it by alert group, and it can then have too many series.
+    /// flag splits the metric by alert group, which can create too many series.
     /// </summary>
     public async Task<long?> CountAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
         (long?)(await MetricsAsync(server, [Alerts], cancellationToken))?.ListSeries(Alerts).Sum(series => series.Value);
