@@ -9,19 +9,33 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
 {
     private readonly string _namespace = pod.Metadata.NamespaceProperty;
 
+    // The node's refresh loop and a starting container can use the same directory at the same time.
+    private readonly Lock _gate = new();
+
     /// <summary>
     /// Creates the volume directories and writes the current contents of ConfigMaps and Secrets. It is called again whenever those objects
     /// change. Throws <see cref="ContainerConfigException"/> if a required object is missing.
     /// </summary>
     public IReadOnlyDictionary<string, string> Prepare()
     {
-        var folders = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var volume in pod.Spec.Volumes ?? [])
+        lock (_gate)
         {
-            folders[volume.Name] = Folder(volume);
+            return (pod.Spec.Volumes ?? []).ToDictionary(volume => volume.Name, Folder, StringComparer.Ordinal);
         }
+    }
 
-        return folders;
+    /// <summary>
+    /// Checks whether the volumes contain the current contents of their ConfigMaps and Secrets. Throws
+    /// <see cref="ContainerConfigException"/> if a required object is missing.
+    /// </summary>
+    public bool AreUpToDate()
+    {
+        lock (_gate)
+        {
+            return (pod.Spec.Volumes ?? [])
+                .Where(volume => volume is { PersistentVolumeClaim: null, EmptyDir: null } && !ServiceAccountFiles.IsIn(volume))
+                .All(volume => ProjectedFolder.Matches(GetLocalFolder(volume), ReadFiles(volume)));
+        }
     }
 
     /// <summary>Returns the directories of the pod's PVCs, for faults that modify volumes.</summary>
@@ -30,9 +44,12 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
 
     public void Remove()
     {
-        if (Directory.Exists(options.PodFolder(pod.Metadata.Uid)))
+        lock (_gate)
         {
-            Directory.Delete(options.PodFolder(pod.Metadata.Uid), recursive: true);
+            if (Directory.Exists(options.PodFolder(pod.Metadata.Uid)))
+            {
+                Directory.Delete(options.PodFolder(pod.Metadata.Uid), recursive: true);
+            }
         }
     }
 
@@ -51,12 +68,20 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
             return ServiceAccountFiles.FolderIn(options.PodFolder(pod.Metadata.Uid));
         }
 
-        var folder = Path.Combine(options.PodFolder(pod.Metadata.Uid), "volumes", volume.Name);
+        var folder = GetLocalFolder(volume);
         if (volume.EmptyDir is not null)
         {
             return Directory.CreateDirectory(folder).FullName;
         }
 
+        ProjectedFolder.Write(folder, ReadFiles(volume));
+        return folder;
+    }
+
+    private string GetLocalFolder(V1Volume volume) => Path.Combine(options.PodFolder(pod.Metadata.Uid), "volumes", volume.Name);
+
+    private Dictionary<string, byte[]> ReadFiles(V1Volume volume)
+    {
         var files = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         if (volume.ConfigMap is { } configMap)
         {
@@ -96,8 +121,7 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
             throw Unknown(volume.Name);
         }
 
-        ProjectedFolder.Write(folder, files);
-        return folder;
+        return files;
     }
 
     /// <summary>

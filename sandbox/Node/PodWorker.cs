@@ -54,6 +54,7 @@ internal sealed partial class PodWorker : IPodOfContainer
     private volatile string? _account;
     private TimeSpan? _grace;
     private long? _endAsked;
+    private long? _volumesOutdatedSince;
     private string? _published;
 
     public PodWorker(V1Pod pod, NodeServices node)
@@ -144,23 +145,33 @@ internal sealed partial class PodWorker : IPodOfContainer
             );
     }
 
-    /// <summary>Brings projected ConfigMaps and Secrets up to date.</summary>
-    public void RefreshVolumes()
+    /// <summary>
+    /// Updates the mounted ConfigMaps and Secrets once they have been outdated for <see cref="NodeOptions.ProjectionDelay"/>. Returns false
+    /// while an update is waiting for that delay.
+    /// </summary>
+    public bool RefreshVolumes()
     {
-        if (_place is null || _stop.IsCancellationRequested)
-        {
-            return;
-        }
-
         try
         {
-            _volumes.Prepare();
+            if (_place is not null && !_stop.IsCancellationRequested && !_volumes.AreUpToDate())
+            {
+                _volumesOutdatedSince ??= Time.GetTimestamp();
+                if (Time.GetElapsedTime(_volumesOutdatedSince.Value) < Options.ProjectionDelay)
+                {
+                    return false;
+                }
+
+                _volumes.Prepare();
+            }
         }
         catch (ContainerConfigException e)
         {
             // As under a kubelet, a running pod keeps its existing files.
             Logger.LogDebug("cannot update the volumes of pod {Pod}: {Reason}", Pod.Metadata.Name, e.Message);
         }
+
+        _volumesOutdatedSince = null;
+        return true;
     }
 
     public ContainerLaunch Resolve(V1Container container) => Resolve(container, _node.Images.Resolve(container.Image));

@@ -10,17 +10,21 @@ internal static class ProjectedFolder
 {
     private const string DataLink = "..data";
 
+    /// <summary>Checks whether the folder contains exactly these files.</summary>
+    public static bool Matches(string folder, IReadOnlyDictionary<string, byte[]> files) =>
+        new FileInfo(Path.Combine(folder, DataLink)).LinkTarget is { } version && Same(Path.Combine(folder, version), files);
+
     /// <summary>Writes the files if their contents have changed. Returns true if the files were written.</summary>
     public static bool Write(string folder, IReadOnlyDictionary<string, byte[]> files)
     {
         Directory.CreateDirectory(folder);
-        var link = Path.Combine(folder, DataLink);
-        var old = new FileInfo(link).LinkTarget;
-        if (old is not null && Same(Path.Combine(folder, old), files))
+        if (Matches(folder, files))
         {
             return false;
         }
 
+        var link = Path.Combine(folder, DataLink);
+        var old = new FileInfo(link).LinkTarget;
         var version = ".." + Guid.NewGuid().ToString("N");
         foreach (var (path, content) in files)
         {

@@ -97,16 +97,15 @@ internal sealed class SandboxNode
         {
             while (true)
             {
-                await _filesChanged.WaitAsync(cancellationToken);
-                if (_services.Options.ProjectionDelay > TimeSpan.Zero)
-                {
-                    await Task.Delay(_services.Options.ProjectionDelay, _services.Time, cancellationToken);
-                }
-
+                var done = true;
                 foreach (var pod in _pods.Values)
                 {
-                    pod.RefreshVolumes();
+                    done &= pod.RefreshVolumes();
                 }
+
+                await (
+                    done ? _filesChanged.WaitAsync(cancellationToken) : _filesChanged.WaitAsync(Retry, _services.Time, cancellationToken)
+                );
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested) { }

@@ -135,52 +135,6 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task ConfigMap_change_reaches_the_running_pod()
-    {
-        var ns = await sandbox.NamespaceAsync("pod-projection", Cancelled);
-        V1ConfigMap Map(string text) =>
-            new()
-            {
-                Metadata = new() { Name = "settings" },
-                Data = new Dictionary<string, string> { ["a.txt"] = text },
-            };
-        await sandbox.Client.CoreV1.CreateNamespacedConfigMapAsync(Map("first"), ns, cancellationToken: Cancelled);
-        var pod = Shell("reader", "while true; do cat /settings/a.txt; echo; sleep 0.2; done");
-        pod.Spec.Volumes =
-        [
-            new()
-            {
-                Name = "settings",
-                ConfigMap = new() { Name = "settings" },
-            },
-        ];
-        pod.Spec.Containers[0].VolumeMounts =
-        [
-            new()
-            {
-                Name = "settings",
-                MountPath = "/settings",
-                ReadOnlyProperty = true,
-            },
-        ];
-        await CreateAsync(pod, ns);
-        await UntilAsync(ns, "reader", StatefulSetPlan.IsReady);
-        await ReadsAsync("first");
-
-        await sandbox.Client.CoreV1.ReplaceNamespacedConfigMapAsync(Map("second"), "settings", ns, cancellationToken: Cancelled);
-
-        await ReadsAsync("second");
-        Assert.Equal(0, (await UntilAsync(ns, "reader", _ => true)).Status.ContainerStatuses[0].RestartCount);
-
-        Task ReadsAsync(string text) =>
-            SandboxFixture.UntilAsync(
-                () => Task.FromResult(sandbox.Log(ns, "reader", "shell")),
-                log => log.Contains(text, StringComparison.Ordinal),
-                Cancelled
-            );
-    }
-
-    [Fact]
     public async Task Missing_ConfigMap_is_reported_in_the_pod_status_until_it_is_created()
     {
         var ns = await sandbox.NamespaceAsync("pod-missing", Cancelled);

@@ -19,6 +19,9 @@ public sealed class SandboxFixture : IAsyncLifetime
     private string? _skip;
     private Kubernetes? _client;
 
+    /// <summary>See <see cref="SandboxOptions.ProjectionDelay"/>. A test that needs a delay starts its own instance.</summary>
+    public TimeSpan ProjectionDelay { get; init; }
+
     public string Folder => _root.FullName;
 
     public StringWriter Output { get; } = new(new StringBuilder());
@@ -66,7 +69,12 @@ public sealed class SandboxFixture : IAsyncLifetime
         }
 
         _run = SandboxCommand.RunAsync(
-            new SandboxOptions { Directory = Folder, Binaries = Binaries },
+            new SandboxOptions
+            {
+                Directory = Folder,
+                Binaries = Binaries,
+                ProjectionDelay = ProjectionDelay,
+            },
             TextWriter.Synchronized(Output),
             _stop.Token
         );
