@@ -44,13 +44,8 @@ public sealed class MemberFaultTests
         var wiping = EtcdRun.Now();
         await run.WipeAsync(victim, cancellationToken);
         var wiped = EtcdRun.Now();
-        var status = await run.UntilAsync(
-            $"{victim} replaced",
-            status => status.Phase == "Converged" && status.HealthyVoters == 3 && status.Members.Any(member => member.Name == "orders-3"),
-            cancellationToken
-        );
 
-        Assert.DoesNotContain(status.Members, member => member.Name == victim);
+        await AssertReplacedAsync(run, victim, cancellationToken);
         await run.WritesAsync(200, cancellationToken);
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
@@ -70,14 +65,20 @@ public sealed class MemberFaultTests
         await run.StartWriterAsync(cancellationToken);
 
         await run.FaultAsync("stop", "orders-1", cancellationToken);
+
+        await AssertReplacedAsync(run, "orders-1", cancellationToken);
+        var account = await run.AccountAsync(cancellationToken);
+        Assert.Empty(account.History.Lost(account.Stored));
+    }
+
+    private static async Task AssertReplacedAsync(EtcdRun run, string victim, CancellationToken cancellationToken)
+    {
         var status = await run.UntilAsync(
-            "orders-1 replaced",
+            $"{victim} replaced",
             status => status.Phase == "Converged" && status.HealthyVoters == 3 && status.Members.Any(member => member.Name == "orders-3"),
             cancellationToken
         );
 
-        Assert.DoesNotContain(status.Members, member => member.Name == "orders-1");
-        var account = await run.AccountAsync(cancellationToken);
-        Assert.Empty(account.History.Lost(account.Stored));
+        Assert.DoesNotContain(status.Members, member => member.Name == victim);
     }
 }
