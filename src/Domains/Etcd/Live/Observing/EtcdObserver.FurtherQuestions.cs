@@ -22,17 +22,7 @@ public sealed partial class EtcdObserver
             seen = seen with { Auth = await VerifyPasswordsAsync(seen, questions, history, cancellationToken) };
         }
 
-        if (seen.Alarms.Any(alarm => alarm.Name == MemberAlarm.Corrupt))
-        {
-            seen = seen with { Hashes = await questions.HashesAsync(seen, cancellationToken) };
-        }
-
-        if (seen.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace))
-        {
-            seen = seen with { HasHistory = await questions.HasHistoryAsync(seen, cancellationToken) };
-            seen = seen.HasHistory ? seen : seen with { MostKeys = await questions.MostKeysAsync(seen, cancellationToken) };
-        }
-
+        seen = await history.Alarms.InspectAsync(seen, questions, time, cancellationToken);
         return history.AdditionPendingFor(seen, time) is { } pending && pending >= options.Settle
             ? seen with
             {

@@ -52,6 +52,8 @@ internal sealed class EtcdHistory
 
     public PasswordVerifier Passwords { get; } = new();
 
+    public AlarmInspector Alarms { get; } = new();
+
     /// <summary>The user-provided Secrets from the last observation, or null if the manifest references no Secrets.</summary>
     public ExternalSecrets? Outside { get; set; }
 

@@ -1,0 +1,60 @@
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>
+/// Queries the causes of a cluster's alarms, and caches the slow results. On a large database, these queries make an observation too old to
+/// act on. The operator can repair the cluster only because the next observation reuses the results.
+/// </summary>
+internal sealed class AlarmInspector
+{
+    private readonly SlowQueryCache<MemberHashes> _hashes = new();
+    private readonly SlowQueryCache<string?> _prefixes = new();
+    private HashedVoter[] _hashedVoters = [];
+
+    /// <summary>Adds the data hashes during a <c>CORRUPT</c> alarm, and the use of space during a <c>NOSPACE</c> alarm.</summary>
+    public async Task<EtcdLive> InspectAsync(EtcdLive live, MemberQueries queries, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (live.Alarms.Any(alarm => alarm.Name == MemberAlarm.Corrupt))
+        {
+            DiscardOutdatedHashes(live);
+            live = live with { Hashes = await _hashes.GetAsync(() => queries.HashesAsync(live, cancellationToken), time) };
+        }
+        else
+        {
+            _hashes.Clear();
+        }
+
+        if (!live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace))
+        {
+            _prefixes.Clear();
+            return live;
+        }
+
+        return await queries.HasHistoryAsync(live, cancellationToken)
+            ? live with
+            {
+                HasHistory = true,
+            }
+            : live with
+            {
+                MostKeys = await _prefixes.GetAsync(() => queries.MostKeysAsync(live, cancellationToken), time),
+            };
+    }
+
+    /// <summary>
+    /// The planner compares the hashes with each other, so all of them are discarded if any voter restarts or its revision changes.
+    /// </summary>
+    private void DiscardOutdatedHashes(EtcdLive live)
+    {
+        HashedVoter[] voters =
+        [
+            .. live.Voters.Select(voter => new HashedVoter(voter.Pod?.Uid, voter.Pod?.Restarts, MemberHealth.Status(voter)?.Revision)),
+        ];
+        if (!voters.SequenceEqual(_hashedVoters))
+        {
+            _hashes.Clear();
+            _hashedVoters = voters;
+        }
+    }
+
+    private sealed record HashedVoter(string? PodUid, int? Restarts, long? Revision);
+}
