@@ -30,10 +30,12 @@ public sealed class EtcdExecutorProcessTests
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.AddLearner(1)));
         Assert.Equal(1, calls.Of("MemberAdd"));
 
-        // etcd refuses to add a second learner or to promote a learner that has not started. These rejections are not step failures.
+        // etcd refuses to add a second learner or to promote a learner that is behind. These rejections are not step failures.
         Assert.Contains("learner", NotYet(await world.ExecuteAsync(new EtcdStep.AddLearner(2))), StringComparison.Ordinal);
         var learner = (await world.ObserveAsync()).UnknownEntries.Single();
-        Assert.Contains("sync", NotYet(await world.ExecuteAsync(new EtcdStep.PromoteLearner(1, learner.Id))), StringComparison.Ordinal);
+
+        // Only index 0 has an address that responds, so it stands in for a running learner.
+        Assert.Contains("sync", NotYet(await world.ExecuteAsync(new EtcdStep.PromoteLearner(0, learner.Id))), StringComparison.Ordinal);
 
         Assert.Contains(
             "does not belong to orders-2",

@@ -180,10 +180,16 @@ internal sealed class OneMemberWorld : IAsyncDisposable
         await View.Pods.WaitAsync(new("default", "orders-0-0"), item => item?.Status?.Phase == "Running", Token);
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Stops the watches. The cache then keeps its current contents, as it does when a watch stalls.</summary>
+    public async Task StopWatchingAsync()
     {
         await _stop.CancelAsync();
         await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopWatchingAsync();
         Endpoints.Dispose();
         _connection.Dispose();
         await _api.DisposeAsync();

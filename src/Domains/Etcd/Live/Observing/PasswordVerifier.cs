@@ -12,8 +12,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class PasswordVerifier
 {
     /// <summary>
-    /// The pause after a login times out. An observation that waits for such a login is too old to act on, so the next observations must
-    /// skip the logins.
+    /// The pause after a login times out. An observation that waits for such a login can be too old to act on, so the next observations
+    /// must skip the logins.
     /// </summary>
     private static readonly TimeSpan PauseAfterTimeout = TimeSpan.FromMinutes(2);
 

@@ -25,8 +25,8 @@ public sealed record EtcdExecutorOptions
     public ILeadership Leadership { get; init; } = Reconcile.Writing.Leadership.Unconditional;
 
     /// <summary>
-    /// Returns the <see cref="Freshness"/> for the timeout of a call to a member. If members are unresponsive, an observation can take
-    /// three timeouts, and a step's final check takes one more. A lower limit would therefore prevent the removal of those members.
+    /// Returns the <see cref="Freshness"/> for the timeout of a call to a member. With hung members, the observation and a step's final
+    /// check take up to four timeouts together. A lower limit would therefore prevent the removal of those members.
     /// </summary>
     internal static TimeSpan GetFreshness(TimeSpan callTimeout) => 5 * callTimeout;
 }

@@ -55,6 +55,13 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
             }
 
+            if (await FindChangeAsync(execution, cancellationToken) is { } change)
+            {
+                // Restore the record, so that the maintenance run does not skip this member.
+                await WriteAsync(execution.Live.Record!, noted.Metadata.ResourceVersion);
+                return new StepOutcome.NotYet(change);
+            }
+
             await execution.Endpoint(Index).DefragmentAsync(cancellationToken);
             if (await WriteAsync(record with { Defragmenting = null }, noted.Metadata.ResourceVersion) is { } over)
             {
@@ -65,6 +72,27 @@ public abstract partial record EtcdStep
 
             Task<V1ConfigMap?> WriteAsync(EtcdRecord next, string? version) =>
                 execution.Records.TryWriteAsync(execution.Live.Cluster, execution.Owner, next, version, contender: null, cancellationToken);
+        }
+
+        /// <summary>
+        /// Describes a voter failure or an election since the observation, or returns null. Writing the record can take long enough for
+        /// either event. An age limit cannot replace this check, because a consistently slow API server would always exceed it.
+        /// </summary>
+        private static async Task<string?> FindChangeAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        {
+            var changes = await Task.WhenAll(
+                execution
+                    .Live.Voters.Where(MemberHealth.IsHealthyVoter)
+                    .Select(async voter =>
+                        await execution.StatusNowAsync(voter.Index, cancellationToken) switch
+                        {
+                            null => $"{execution.Names.Member(voter.Index)} is not responding",
+                            var now when now.LeaderId != MemberHealth.Status(voter)?.LeaderId => "the etcd leader has changed",
+                            _ => null,
+                        }
+                    )
+            );
+            return changes.FirstOrDefault(change => change is not null);
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

@@ -32,6 +32,12 @@ public abstract partial record EtcdStep
                 return NoVoter;
             }
 
+            // etcd also promotes a learner that has died since it caught up. A cluster with one voter would then lose quorum.
+            if (await execution.StatusNowAsync(Index, cancellationToken) is null)
+            {
+                return new StepOutcome.NotYet($"{execution.Names.Member(Index)} is not responding");
+            }
+
             execution.EnsureFresh();
             await voter.PromoteAsync(MemberId, cancellationToken);
             return Done;

@@ -124,14 +124,7 @@ public abstract partial record EtcdStep
                     : new StepOutcome.NotYet($"{names.Member(Index)} is up to date except for its volume settings");
             }
 
-            // The PVC may have been deleted after the observation. Only this pod then preserves the member's data.
-            var claim = objects.Kinds.Claims.Copy.Objects.GetValueOrDefault(execution.Key(names.Claim(Index)));
-            var isDeleted = claim is not { Metadata.DeletionTimestamp: null };
-            if (
-                member.Claim is { } observed
-                && isDeleted
-                && VolumeHealth.HoldsData(member with { Claim = claim is null ? null : observed with { Terminating = true } })
-            )
+            if (await HoldsDataOfDeletedClaimAsync(member, execution, cancellationToken))
             {
                 return new StepOutcome.NotYet($"PVC {names.Claim(Index)} has been deleted");
             }
@@ -146,6 +139,27 @@ public abstract partial record EtcdStep
                     : objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, pod.Uid, cancellationToken)
             );
             return Done;
+        }
+
+        /// <summary>
+        /// Checks whether the member's PVC has been deleted, so that only the pod preserves the data. The PVC is read from the API server,
+        /// because a lagging watch would miss a recent deletion.
+        /// </summary>
+        private async Task<bool> HoldsDataOfDeletedClaimAsync(
+            MemberLive member,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            if (member.Claim is not { } observed)
+            {
+                return false;
+            }
+
+            var key = execution.Key(execution.Names.Claim(Index));
+            var claim = await OwnedObjects.FindAsync(execution.Objects.Kinds.Claims, key, cancellationToken);
+            return claim is not { Metadata.DeletionTimestamp: null }
+                && VolumeHealth.HoldsData(member with { Claim = claim is null ? null : observed with { Terminating = true } });
         }
 
         /// <summary>
