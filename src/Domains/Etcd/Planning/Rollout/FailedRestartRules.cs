@@ -34,7 +34,9 @@ internal static class FailedRestartRules
         var state = MemberHealth.StateOf(member);
         if (state == MemberState.Responding)
         {
-            return IsAtFormerAddress(context, member) ? new Act(RollingRestartRules.Update(context, member)) : null;
+            return IsAtFormerAddress(context, member) && IsCutOff(context, member)
+                ? new Act(RollingRestartRules.Update(context, member))
+                : null;
         }
 
         // This member is missing from the etcd member list. The member may have shut down because a peer was started with
@@ -88,13 +90,20 @@ internal static class FailedRestartRules
     }
 
     /// <summary>
-    /// Returns whether the operator was interrupted after changing the member's peer URL and before restarting the member's pod. In a
-    /// two-member cluster, the members then cannot reach each other and the etcd member list is unavailable.
+    /// Returns whether a responding member has lost contact with the cluster. The quorum safety checks can never pass in this state, but a
+    /// restart is safe: either quorum is already lost, as in a two-member cluster, or the other voters form a quorum.
+    /// </summary>
+    private static bool IsCutOff(EtcdPlanningContext context, MemberLive member) =>
+        context.Live.Membership is null || (!MemberHealth.IsHealthyVoter(member) && context.HasHealthyQuorum);
+
+    /// <summary>
+    /// Returns whether the member's peer URL has changed while its pod still listens at the previous URL. This happens if the operator was
+    /// interrupted before it restarted the pod, or if Kubernetes created the pod just before the StatefulSet was updated.
     /// </summary>
     private static bool IsAtFormerAddress(EtcdPlanningContext context, MemberLive member)
     {
         var transport = context.Accepted.Transport;
-        if (context.Live.Membership is not null || !transport.Addresses.TryGetValue(member.Index, out var isEncrypted))
+        if (!transport.Addresses.TryGetValue(member.Index, out var isEncrypted))
         {
             return false;
         }

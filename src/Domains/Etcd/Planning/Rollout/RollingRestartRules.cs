@@ -132,11 +132,15 @@ internal static class RollingRestartRules
 
     /// <summary>
     /// Blocks if an updated member reports a different version than the manifest specifies. A tag or digest does not reliably identify the
-    /// version of an image, and all version checks rely on the version in the manifest.
+    /// version of an image, and all version checks rely on the version in the manifest. A member that is shutting down is ignored, because
+    /// its next pod may run a different image.
     /// </summary>
     public static Decision<EtcdStep>? AnotherVersion(EtcdPlanningContext context) =>
         context.Voters.FirstOrDefault(member =>
-            !context.IsOutdated(member) && MemberHealth.VersionOf(member) is { } runs && runs != context.Accepted.Spec.Version
+            member is { StatefulSet.Terminating: false, Pod.Terminating: false }
+            && !context.IsOutdated(member)
+            && MemberHealth.VersionOf(member) is { } runs
+            && runs != context.Accepted.Spec.Version
         )
             is { } other
             ? AnotherVersionAnswers(context, other)
