@@ -263,7 +263,8 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
 
     /// <summary>Starts the writer and returns after its first write is acknowledged.</summary>
     /// <param name="endpoint">The etcd endpoint, or null for <see cref="ClientService"/>.</param>
-    public async Task StartWriterAsync(CancellationToken cancellationToken, string? endpoint = null)
+    /// <param name="pause">The delay between writes on one connection, or null for <see cref="EnvironmentOptions.WriterPause"/>.</param>
+    public async Task StartWriterAsync(CancellationToken cancellationToken, string? endpoint = null, TimeSpan? pause = null)
     {
         _writer = BackgroundProgram.Start(
             Inside([
@@ -274,7 +275,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
                 "--history",
                 HistoryPath,
                 "--pause",
-                _writerPause.TotalMilliseconds.ToString(CultureInfo.InvariantCulture),
+                (pause ?? _writerPause).TotalMilliseconds.ToString(CultureInfo.InvariantCulture),
                 .. WithCertificates(),
             ]),
             Path.Combine(_folder, "writer.log")

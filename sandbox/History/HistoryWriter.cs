@@ -31,8 +31,8 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
     private const int LeaseHolders = 2;
 
     /// <summary>
-    /// Runs <paramref name="connections"/> concurrent writers, so that a put is always in flight. Also runs a watcher for those puts, and
-    /// several clients that use shared keys or hold leases.
+    /// Runs <paramref name="connections"/> concurrent writers. Also runs a watcher for their puts, and several clients that use shared
+    /// keys or hold leases.
     /// </summary>
     /// <param name="pause">
     /// The delay between puts on one connection, and the minimum delay between a client's operations on shared keys.

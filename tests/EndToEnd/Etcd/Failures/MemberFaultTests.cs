@@ -2,8 +2,11 @@ namespace GitOpsOperator.EndToEnd.Tests;
 
 public sealed class MemberFaultTests
 {
-    /// <summary>A new writer can pause for longer than a fault takes, so the tests first wait for a steady load.</summary>
-    private const int WarmUpWrites = 100;
+    /// <summary>
+    /// Killing or wiping a member can take less time than the writer's default pause. The pause must be shorter, so that a write overlaps
+    /// the fault.
+    /// </summary>
+    private static readonly TimeSpan WriterPause = TimeSpan.FromMilliseconds(50);
 
     [Fact]
     public async Task Killed_member_rejoins_with_the_same_identity()
@@ -11,8 +14,7 @@ public sealed class MemberFaultTests
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);
-        await run.StartWriterAsync(cancellationToken);
-        await run.WritesAsync(WarmUpWrites, cancellationToken);
+        await run.Environment.StartWriterAsync(cancellationToken, pause: WriterPause);
         var members = await run.EtcdctlAsync(["member", "list"], cancellationToken);
 
         var killing = EtcdRun.Now();
@@ -37,8 +39,7 @@ public sealed class MemberFaultTests
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(role), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);
-        await run.StartWriterAsync(cancellationToken);
-        await run.WritesAsync(WarmUpWrites, cancellationToken);
+        await run.Environment.StartWriterAsync(cancellationToken, pause: WriterPause);
         var victim = $"orders-{index}";
 
         var wiping = EtcdRun.Now();
@@ -46,7 +47,7 @@ public sealed class MemberFaultTests
         var wiped = EtcdRun.Now();
 
         await AssertReplacedAsync(run, victim, cancellationToken);
-        await run.WritesAsync(200, cancellationToken);
+        await run.WritesAsync((await run.HistoryAsync(cancellationToken)).Acknowledged + 100, cancellationToken);
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
         Assert.True(account.History.InFlightBetween(wiping, wiped), "no write was in flight when the member was wiped");
