@@ -21,7 +21,7 @@ count_shards() {
   case $tiers/$1 in
     long/EndToEnd) echo 20 ;;
     long/Etcd) echo 6 ;;
-    long/Prometheus) echo 4 ;;
+    long/Prometheus) echo 8 ;;
     long/Operator) echo 2 ;;
     storm/Etcd) echo 8 ;;
     *) echo 1 ;;
