@@ -34,6 +34,12 @@ internal sealed class PolicyRules(RealKubernetes kubernetes, CancellationToken c
         ("""{"serviceAccountName": "GAP"}""", "admin", "default", "service account admin"),
         ("""{"volumes": [{"name": "a", "secret": {"secretName": "GAP"}}]}""", "passwords", "orders-tls-0", "Secret passwords"),
         (
+            """{"volumes": [{"name": "a", "projected": GAP}]}""",
+            """{"sources": [{"secret": {"name": "passwords"}}]}""",
+            "{}",
+            "Secret passwords"
+        ),
+        (
             """{"containers": [{"name": "a", "image": "a", "envFrom": [{"secretRef": {"name": "GAP"}}]}]}""",
             "passwords",
             "prometheus-main",

@@ -178,11 +178,13 @@ spec:
     # The messages below contain shell commands, so they include a name only if it matches this pattern.
     - name: name
       expression: "'^[a-z0-9][a-z0-9.-]*$'"
-    # The names of the referenced Secrets, as a list of lists for the volumes and containers.
+    # The names of the referenced Secrets, as a list of lists for the volumes and containers. The API server sets the sources of an
+    # empty projected volume to null.
     - name: namedSecrets
       expression: >-
         variables.volumes.map(v, has(v.secret) ? [v.secret.secretName]
-        : has(v.projected) && has(v.projected.sources) ? v.projected.sources.filter(s, has(s.secret)).map(s, s.secret.name) : [])
+        : has(v.projected) && has(v.projected.sources) && type(v.projected.sources) == list
+        ? v.projected.sources.filter(s, has(s.secret)).map(s, s.secret.name) : [])
         + variables.containers.map(c, has(c.envFrom) ? c.envFrom.filter(e, has(e.secretRef)).map(e, e.secretRef.name) : [])
         + variables.containers.map(c, has(c.env)
         ? c.env.filter(e, has(e.valueFrom) && has(e.valueFrom.secretKeyRef)).map(e, e.valueFrom.secretKeyRef.name) : [])
