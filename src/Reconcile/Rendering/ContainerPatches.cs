@@ -32,7 +32,7 @@ public static class ContainerPatches
                 .Where(patch =>
                     rendered.All(container => container.Name != patch.Name) && patch.Patch["image"]?.ToString() is { Length: > 0 }
                 )
-                .Select(patch => Read(patch.Patch)),
+                .Select(patch => Read(StrategicMerge.Apply([], patch.Patch))),
         ];
     }
 

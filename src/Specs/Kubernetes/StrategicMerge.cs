@@ -24,6 +24,13 @@ public static class StrategicMerge
         ["volumeDevices"] = "devicePath",
     };
 
+    /// <summary>The second field by which server-side apply identifies the entries of a list, in addition to the merge key.</summary>
+    private static readonly Dictionary<string, string> SecondKeys = new(StringComparer.Ordinal)
+    {
+        ["topologySpreadConstraints"] = "whenUnsatisfiable",
+        ["ports"] = "protocol",
+    };
+
     /// <summary>Modifies <paramref name="onto"/> in place and returns it.</summary>
     public static JsonObject Apply(JsonObject onto, JsonObject patch)
     {
@@ -44,7 +51,7 @@ public static class StrategicMerge
                     onto[field] = Apply([], change);
                     break;
                 default:
-                    onto[field] = value.DeepClone();
+                    onto[field] = CopyWithoutDuplicates(field, value);
                     break;
             }
         }
@@ -52,11 +59,40 @@ public static class StrategicMerge
         return onto;
     }
 
+    /// <summary>Copies a field's value, and merges only those list entries that server-side apply would reject as duplicates.</summary>
+    private static JsonNode? CopyWithoutDuplicates(string field, JsonNode? value)
+    {
+        if (value is not JsonArray list || !MergeKeys.TryGetValue(field, out var mergeKey))
+        {
+            return value?.DeepClone();
+        }
+
+        string[] keys = SecondKeys.TryGetValue(field, out var secondKey) ? [mergeKey, secondKey] : [mergeKey];
+        var copy = new JsonArray();
+        foreach (var entry in list.OfType<JsonObject>())
+        {
+            if (FindSame(copy, entry, keys) is { } known)
+            {
+                Apply(known, entry);
+            }
+            else
+            {
+                var fields = entry.Select(pair => KeyValuePair.Create(pair.Key, CopyWithoutDuplicates(pair.Key, pair.Value)));
+                copy.Add((JsonNode)new JsonObject(fields));
+            }
+        }
+
+        return copy;
+    }
+
+    private static JsonObject? FindSame(JsonArray list, JsonObject entry, params string[] keys) =>
+        list.OfType<JsonObject>().FirstOrDefault(known => keys.All(key => JsonNode.DeepEquals(known[key], entry[key])));
+
     private static void ApplyByKey(JsonArray onto, JsonArray patch, string key)
     {
         foreach (var entry in patch.OfType<JsonObject>())
         {
-            if (onto.OfType<JsonObject>().FirstOrDefault(known => JsonNode.DeepEquals(known[key], entry[key])) is { } known)
+            if (FindSame(onto, entry, key) is { } known)
             {
                 Apply(known, entry);
             }

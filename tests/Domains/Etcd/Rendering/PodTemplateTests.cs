@@ -38,6 +38,37 @@ public sealed class PodTemplateTests
     }
 
     [Fact]
+    public void Entries_of_a_new_list_are_merged_only_if_Kubernetes_would_reject_them_as_duplicates()
+    {
+        var pod = Pod(
+            """
+            topologySpreadConstraints:
+              - {topologyKey: rack, whenUnsatisfiable: DoNotSchedule, maxSkew: 1}
+              - {topologyKey: rack, whenUnsatisfiable: ScheduleAnyway, maxSkew: 2}
+              - {topologyKey: rack, whenUnsatisfiable: DoNotSchedule, maxSkew: 3}
+            containers:
+              - name: sidecar
+                image: registry.example/sidecar
+                env: [{name: A, value: first}, {name: A, value: second}]
+                ports: [{containerPort: 53, protocol: TCP}, {containerPort: 53, protocol: UDP}]
+            """
+        );
+
+        Assert.Equal([3, 2], pod.TopologySpreadConstraints.Select(constraint => constraint.MaxSkew));
+        Assert.Equal("second", Assert.Single(pod.Containers[1].Env).Value);
+        Assert.Equal(["TCP", "UDP"], pod.Containers[1].Ports.Select(port => port.Protocol));
+    }
+
+    /// <summary>Released versions rendered the null value, so removing it would restart the members after an operator upgrade.</summary>
+    [Fact]
+    public void Null_value_in_a_new_list_is_kept()
+    {
+        var pod = Pod("initContainers: [{name: setup, image: registry.example/setup, resources: {limits: {cpu: null}}}]");
+
+        Assert.Equal(["cpu"], pod.InitContainers[0].Resources.Limits.Keys);
+    }
+
+    [Fact]
     public void Snapshot_pod_inherits_the_pod_template_settings()
     {
         var desired = Desired(
