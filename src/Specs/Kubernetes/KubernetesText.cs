@@ -60,6 +60,9 @@ internal static partial class KubernetesText
         return name.Length <= 63 && LabelName().IsMatch(name) && (name.Length == text.Length || IsHost(text[..^(name.Length + 1)]));
     }
 
+    /// <summary>Returns true if the path is relative and cannot leave its base directory.</summary>
+    public static bool IsDescendingPath(string path) => !path.StartsWith('/') && !path.Split('/').Contains("..");
+
     /// <summary>.NET accepts abbreviated addresses such as <c>10.1</c>, but Kubernetes rejects them.</summary>
     private static bool IsAddress(string text) =>
         IPAddress.TryParse(text, out var address)

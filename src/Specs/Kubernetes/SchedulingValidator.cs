@@ -11,7 +11,7 @@ internal static class SchedulingValidator
         type switch
         {
             "MatchExpression" => ValidateRequirement(structure, path),
-            "LabelSelector" when IsOfKubernetes(path) => ValidateLabels(structure),
+            "LabelSelector" when IsOfKubernetes(path) => ValidateSelector(structure),
             "NetworkPolicyPeer" => ValidatePeer(structure),
             "IPBlock" => ValidateExceptRanges(structure),
             "PodAffinityTerm" => ValidateLabelKeys(structure).Concat(StructureValidator.ValidateFieldsNotEmpty(type, structure)),
@@ -43,7 +43,7 @@ internal static class SchedulingValidator
         }
 
         var isOfNodes = path.Contains("nodeAffinity", StringComparison.Ordinal);
-        var values = (condition["values"] as YamlSequence)?.Items ?? [];
+        var values = ItemsOf(condition["values"]);
         var fault = comparison switch
         {
             _ when path.Contains("matchFields", StringComparison.Ordinal) => comparison is "In" or "NotIn"
@@ -82,34 +82,47 @@ internal static class SchedulingValidator
             yield return found;
         }
 
-        foreach (var value in isOfNodes ? values.Where(IsNoLabel) : [])
+        var keys = IsOfKubernetes(path) && condition["key"] is { } key ? ValidateKeys("key", [key]) : [];
+        foreach (var error in keys.Concat(ValidateValues("values", isOfNodes ? values : [])))
         {
-            yield return NoLabel("values", value);
+            yield return error;
         }
     }
 
-    private static IEnumerable<StructureError> ValidateLabels(YamlMapping selector)
+    private static IEnumerable<StructureError> ValidateSelector(YamlMapping selector)
     {
-        var equal = ((selector["matchLabels"] as YamlMapping)?.Entries ?? []).Select(pair => pair.Value);
-        var compared = ((selector["matchExpressions"] as YamlSequence)?.Items ?? [])
-            .OfType<YamlMapping>()
-            .SelectMany(condition => (condition["values"] as YamlSequence)?.Items ?? []);
-        return equal
-            .Where(IsNoLabel)
-            .Select(value => NoLabel("matchLabels", value))
-            .Concat(compared.Where(IsNoLabel).Select(value => NoLabel("matchExpressions", value)));
+        var compared = ItemsOf(selector["matchExpressions"]).OfType<YamlMapping>().SelectMany(condition => ItemsOf(condition["values"]));
+        return ValidateLabels("matchLabels", selector["matchLabels"]).Concat(ValidateValues("matchExpressions", compared));
     }
 
-    private static bool IsNoLabel(YamlNode value) => value.TextOf() is { } text && !KubernetesText.IsLabelValue(text);
+    /// <summary>Validates a field that maps label keys to label values.</summary>
+    public static IEnumerable<StructureError> ValidateLabels(string field, YamlNode? map)
+    {
+        var labels = map.GetSetEntries().ToList();
+        return ValidateKeys(field, labels.Select(label => label.Key)).Concat(ValidateValues(field, labels.Select(label => label.Value)));
+    }
 
-    private static StructureError NoLabel(string field, YamlNode value) =>
-        new(
-            field,
-            value,
-            $"invalid label value {DisplayText.Quoted(value.TextOf()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
-                + "starting and ending with a letter or digit",
-            DocumentRules.FieldValue
-        );
+    private static IEnumerable<StructureError> ValidateKeys(string field, IEnumerable<YamlNode> keys) =>
+        keys.Where(key => key.TextOf() is { } text && !KubernetesText.IsLabelKey(text))
+            .Select(key => new StructureError(
+                field,
+                key,
+                $"invalid label key {DisplayText.Quoted(key.TextOf()!)}. Use a key such as disk or example.com/disk",
+                DocumentRules.FieldValue
+            ));
+
+    private static IEnumerable<StructureError> ValidateValues(string field, IEnumerable<YamlNode> values) =>
+        values
+            .Where(value => value.TextOf() is { } text && !KubernetesText.IsLabelValue(text))
+            .Select(value => new StructureError(
+                field,
+                value,
+                $"invalid label value {DisplayText.Quoted(value.TextOf()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                    + "starting and ending with a letter or digit",
+                DocumentRules.FieldValue
+            ));
+
+    private static List<YamlNode> ItemsOf(YamlNode? list) => (list as YamlSequence)?.Items ?? [];
 
     private static IEnumerable<StructureError> ValidatePeer(YamlMapping peer)
     {
@@ -132,7 +145,7 @@ internal static class SchedulingValidator
             return [];
         }
 
-        return ((block["except"] as YamlSequence)?.Items ?? [])
+        return ItemsOf(block["except"])
             .Where(item =>
                 item.TextOf() is { } text
                 && KubernetesText.TryReadRange(text, out var except, out var narrower)
@@ -154,12 +167,25 @@ internal static class SchedulingValidator
             && Enumerable.Range(0, bits).All(bit => ((left[bit / 8] ^ right[bit / 8]) & (0x80 >> (bit % 8))) == 0);
     }
 
-    private static IEnumerable<StructureError> ValidateLabelKeys(YamlMapping term) =>
-        term["labelSelector"] is YamlMapping
-            ? []
-            : ((string[])["matchLabelKeys", "mismatchLabelKeys"])
-                .Where(field => term[field].HasItems())
-                .Select(field => StructureError.Value(term, field, "requires labelSelector, which is not set"));
+    private static IEnumerable<StructureError> ValidateLabelKeys(YamlMapping term)
+    {
+        var fields = ((string[])["matchLabelKeys", "mismatchLabelKeys"]).Where(field => term[field].HasItems());
+        if (term["labelSelector"] is not YamlMapping)
+        {
+            return fields.Select(field => StructureError.Value(term, field, "requires labelSelector, which is not set"));
+        }
+
+        var matched = ItemsOf(term["matchLabelKeys"]).Select(key => key.TextOf());
+        var contradictions = ItemsOf(term["mismatchLabelKeys"])
+            .Where(key => key.TextOf() is { } text && matched.Contains(text))
+            .Select(key => new StructureError(
+                "mismatchLabelKeys",
+                key,
+                $"{DisplayText.Quoted(key.TextOf()!)} is also in matchLabelKeys. Remove the key from one of the two lists",
+                DocumentRules.FieldValue
+            ));
+        return fields.SelectMany(field => ValidateKeys(field, ItemsOf(term[field]))).Concat(contradictions);
+    }
 
     private static IEnumerable<StructureError> ValidateToleration(YamlMapping toleration)
     {

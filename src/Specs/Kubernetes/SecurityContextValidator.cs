@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Yaml;
 using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
@@ -7,6 +8,9 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>Validates the security contexts of pods and containers as the API server does.</summary>
 internal static partial class SecurityContextValidator
 {
+    private const int LongestAppArmorProfile = 4095;
+    private const int LongestCredentialSpec = 64 * 1024;
+
     public static IEnumerable<StructureError> ValidateContext(YamlMapping context) =>
         [
             .. ValidateNumbers(context, 0, int.MaxValue, "runAsUser", "runAsGroup", "fsGroup"),
@@ -26,12 +30,45 @@ internal static partial class SecurityContextValidator
             ),
             .. ValidateText(
                 options,
+                "gmsaCredentialSpec",
+                text => Encoding.UTF8.GetByteCount(text) <= LongestCredentialSpec,
+                "credential spec",
+                "use at most 64 KiB"
+            ),
+            .. ValidateText(
+                options,
                 "runAsUserName",
                 WindowsUser().IsMatch,
                 "Windows user",
                 @"use USER or DOMAIN\USER, where USER has at most 104 characters and no special characters"
             ),
         ];
+
+    /// <summary>Validates a seccomp or AppArmor profile. Both have the same type in the field table.</summary>
+    public static IEnumerable<StructureError> ValidateProfile(YamlMapping profile, string path)
+    {
+        const string Field = "localhostProfile";
+        if ((profile["type"].TextOf() == "Localhost") != profile[Field].TextOf() is { Length: > 0 })
+        {
+            return [StructureError.Value(profile, Field, "must be set if type is Localhost, and must not be set for other types")];
+        }
+
+        return path.EndsWith(".seccompProfile", StringComparison.Ordinal)
+            ? ValidateText(
+                profile,
+                Field,
+                KubernetesText.IsDescendingPath,
+                "profile path",
+                "use a path relative to the kubelet's seccomp directory, without a \"..\" segment"
+            )
+            : ValidateText(
+                profile,
+                Field,
+                name => name == name.Trim() && Encoding.UTF8.GetByteCount(name) <= LongestAppArmorProfile,
+                "profile name",
+                $"use at most {LongestAppArmorProfile} bytes, without leading or trailing spaces"
+            );
+    }
 
     private static IEnumerable<StructureError> ValidateGroups(YamlMapping context) =>
         ((context["supplementalGroups"] as YamlSequence)?.Items ?? [])

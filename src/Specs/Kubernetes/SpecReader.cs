@@ -126,6 +126,7 @@ public sealed partial class SpecReader(
                 }
 
                 json.WriteEndObject();
+                ReportInvalidNodeLabels(mapping, path);
                 break;
             case (FieldType.ListOf list, YamlSequence sequence):
                 json.WriteStartArray();
@@ -157,6 +158,19 @@ public sealed partial class SpecReader(
                 findings.ReportWrongType(node, path, expected);
                 json.WriteNullValue();
                 break;
+        }
+    }
+
+    private void ReportInvalidNodeLabels(YamlMapping map, string path)
+    {
+        if (!path.EndsWith(".nodeSelector", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        foreach (var error in SchedulingValidator.ValidateLabels("nodeSelector", map))
+        {
+            findings.Error(error.At.Location, path, error.Message, error.Rule);
         }
     }
 

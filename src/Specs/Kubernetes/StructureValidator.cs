@@ -13,7 +13,11 @@ internal static class StructureValidator
             "Resources" => ValidateResources(structure),
             "SecurityContext" or "SecurityContext2" => SecurityContextValidator.ValidateContext(structure),
             "WindowsOptions" => SecurityContextValidator.ValidateWindowsOptions(structure),
-            "AppArmorProfile" => ValidateProfile(structure),
+            "AppArmorProfile" => SecurityContextValidator.ValidateProfile(structure, path),
+            "ConfigMapRef" when path.Contains(".envFrom[", StringComparison.Ordinal) && structure["name"].TextOf() is null or "" =>
+            [
+                StructureError.Missing(structure, "name", "specify the name of the ConfigMap or Secret"),
+            ],
             "Container" when path.Contains("podTemplate.spec.initContainers", StringComparison.Ordinal) => ValidateInitContainer(structure),
             _ when structure["dnsPolicy"].TextOf() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
             [
@@ -109,12 +113,6 @@ internal static class StructureValidator
             }
         }
     }
-
-    /// <summary>Checks a seccomp or AppArmor profile.</summary>
-    private static IEnumerable<StructureError> ValidateProfile(YamlMapping profile) =>
-        (profile["type"].TextOf() == "Localhost") == profile["localhostProfile"].TextOf() is { Length: > 0 }
-            ? []
-            : [StructureError.Value(profile, "localhostProfile", "must be set if type is Localhost, and must not be set for other types")];
 
     private static IEnumerable<StructureError> ValidateInitContainer(YamlMapping container)
     {

@@ -24,7 +24,13 @@ internal static partial class VolumeFileValidator
                 .Concat(ValidateNumbers(source, ShortestTokenSeconds, LongestTokenSeconds, "expirationSeconds")),
             "FieldRef" => ValidatePodField(source),
             "ResourceFieldRef" => ValidateResourceField(source),
-            "GitRepo" => ValidateText(source, "directory", IsInsideVolume, "directory", "use a relative path without \"..\""),
+            "GitRepo" => ValidateText(
+                source,
+                "directory",
+                KubernetesText.IsDescendingPath,
+                "directory",
+                "use a relative path without \"..\""
+            ),
             "HostPath" => ValidateText(source, "path", path => !HasParentStep(path), "host path", "use a path without \"..\""),
             _ => [],
         };
@@ -39,12 +45,10 @@ internal static partial class VolumeFileValidator
         ValidateText(
             file,
             "path",
-            path => IsInsideVolume(path) && !path.StartsWith("..", StringComparison.Ordinal),
+            path => KubernetesText.IsDescendingPath(path) && !path.StartsWith("..", StringComparison.Ordinal),
             "file path",
             "use a relative path that does not start with \"..\" and has no \"..\" segment"
         );
-
-    private static bool IsInsideVolume(string path) => !path.StartsWith('/') && !HasParentStep(path);
 
     private static bool HasParentStep(string path) => path.Split('/').Contains("..");
 

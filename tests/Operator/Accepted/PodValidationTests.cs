@@ -46,6 +46,42 @@ public sealed class PodValidationTests
     public void Pod_setting_is_validated_as_in_Kubernetes(string setting, string? field) =>
         Assert.Equal(field is null ? [] : [$"spec.{field}"], FindInvalidFields(Agent, setting));
 
+    [Theory]
+    [InlineData(Etcd, "nodeSelector: {'a,b': c}", "spec.nodeSelector")]
+    [InlineData(Etcd, "nodeSelector: {'a,b': null}", null)]
+    [InlineData(Etcd, "podTemplate: {spec: {nodeSelector: {'a,b': c}}}", "spec.podTemplate.spec.nodeSelector")]
+    [InlineData(
+        Etcd,
+        "networkPolicy: {clients: [{podSelector: {matchLabels: {'a,b': c}}}]}",
+        "spec.networkPolicy.clients[0].podSelector.matchLabels"
+    )]
+    [InlineData(Agent, "serviceMonitorSelector: {matchLabels: {'a,b': c}, matchExpressions: [{key: 'a,b', operator: Exists}]}", null)]
+    public void Label_key_is_validated_only_if_it_reaches_the_API_server(string manifest, string setting, string? field) =>
+        Assert.Equal(field is null ? [] : [field], FindInvalidFields(manifest, setting));
+
+    [Theory]
+    [InlineData("{name: etcd, env: [{name: A, value: b}]}", null)]
+    [InlineData("{name: etdc, env: [{name: A, value: b}]}", 0)]
+    [InlineData("{name: proxy, image: ''}", 0)]
+    [InlineData("{name: proxy, image: a}, {name: proxy, workingDir: /tmp}", null)]
+    [InlineData("{name: proxy, image: a}, {name: proxy, image: null}", 1)]
+    public void Container_that_a_pod_template_adds_requires_an_image(string containers, int? invalid) =>
+        Assert.Equal(
+            invalid is null ? [] : [$"spec.podTemplate.spec.containers[{invalid}].image"],
+            FindInvalidFields(Etcd, $"podTemplate: {{spec: {{containers: [{containers}]}}}}")
+        );
+
+    [Theory]
+    [InlineData("{name: etcd, readinessProbe: {periodSeconds: 5}}", null)]
+    [InlineData("{name: proxy, image: a, readinessProbe: {periodSeconds: 5}}", "containers[0].readinessProbe")]
+    [InlineData("{name: proxy, image: a, startupProbe: {grpc: {port: 80}}}, {name: proxy, startupProbe: {periodSeconds: 5}}", null)]
+    [InlineData("{name: proxy, image: a, livenessProbe: {}}, {name: proxy, livenessProbe: null}", null)]
+    public void Probe_of_a_container_that_a_pod_template_adds_requires_a_handler(string containers, string? field) =>
+        Assert.Equal(
+            field is null ? [] : [$"spec.podTemplate.spec.{field}"],
+            FindInvalidFields(Etcd, $"podTemplate: {{spec: {{containers: [{containers}]}}}}")
+        );
+
     [Fact]
     public void Volume_name_in_a_pod_template_must_be_a_DNS_label() =>
         Assert.Equal(["spec.podTemplate.spec.volumes[0].name"], FindInvalidFields(Etcd, "podTemplate: {spec: {volumes: [{name: a.b}]}}"));
