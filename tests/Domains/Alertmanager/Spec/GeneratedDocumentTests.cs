@@ -51,7 +51,7 @@ public sealed class GeneratedDocumentTests
             count,
             document =>
             {
-                var turned = _generator.Accept(Turned(document.Root!).AsObject());
+                var turned = _generator.Accept(Turned(document.Root ?? DocumentText.Parse(document.Yaml)).AsObject());
                 var first = Text(document);
                 var second = Text(document);
                 var other = turned is null ? "a refused document" : Text(turned);

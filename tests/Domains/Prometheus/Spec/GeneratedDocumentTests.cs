@@ -58,7 +58,7 @@ public sealed class GeneratedDocumentTests
             count,
             document =>
             {
-                var turned = generator.Accept(Turned(document.Root!).AsObject());
+                var turned = generator.Accept(Turned(document.Root ?? DocumentText.Parse(document.Yaml)).AsObject());
                 var first = Text(Desired(document));
                 var second = Text(Desired(document));
                 var other = turned is null ? "a refused document" : Text(Desired(turned));
