@@ -144,6 +144,7 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
             }
             else if (UpstreamContainerNames.Contains(name))
             {
+                spec.Findings.RemoveRejectionsBelow(path);
                 WarnOfMissingContainer(spec, container, at, path);
             }
             else

@@ -93,7 +93,7 @@ public sealed partial class SpecReader(
         {
             var parent = error.Parent is null ? path : $"{path}.{error.Parent}";
             var at = FindingList.Below(parent, error.Field);
-            findings.Add(ClaimValidator.SeverityAt(at), error.At.Location, at, error.Message, error.Rule);
+            findings.AddRejection(new(ClaimValidator.SeverityAt(at), error.At.Location, at, error.Message, error.Rule.Id));
         }
 
         json.WriteEndObject();

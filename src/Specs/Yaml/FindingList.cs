@@ -10,6 +10,7 @@ public sealed class FindingList
     private const string Encrypted = "ENC[AES256_GCM,";
 
     private readonly List<Finding> _findings = [];
+    private readonly HashSet<Finding> _rejections = [];
 
     public bool HasErrors => _findings.Exists(finding => finding.Severity == FindingSeverity.Error);
 
@@ -54,6 +55,17 @@ public sealed class FindingList
         _findings.Add(new(severity, location, field, message, rule.Id));
 
     public void Add(Finding finding) => _findings.Add(finding);
+
+    /// <summary>Reports a value that is well-formed, but that the Kubernetes API server would reject.</summary>
+    public void AddRejection(Finding finding)
+    {
+        _findings.Add(finding);
+        _rejections.Add(finding);
+    }
+
+    /// <summary>Removes the rejections within a structure that the operator never sends to the API server.</summary>
+    public void RemoveRejectionsBelow(string path) =>
+        _findings.RemoveAll(finding => _rejections.Contains(finding) && finding.Field.StartsWith($"{path}.", StringComparison.Ordinal));
 
     public void Clear() => _findings.Clear();
 

@@ -81,6 +81,25 @@ public sealed class PodNameTests
     public void Unusable_field_value_is_reported_at_its_field(string field, string? expected) =>
         Assert.Equal(expected, Findings("main", field).SingleOrDefault()?.Field);
 
+    /// <summary>An ignored entry never reaches the API server, so the API server's checks must not block the manifest.</summary>
+    [Theory]
+    [InlineData("envFrom: [{secretRef: {}}]")]
+    [InlineData("securityContext: {seccompProfile: {type: Localhost, localhostProfile: ../profile}}")]
+    [InlineData("securityContext: {appArmorProfile: {type: Localhost, localhostProfile: ' profile'}}")]
+    public void Value_that_Kubernetes_rejects_is_an_error_only_in_a_container_that_runs(string field)
+    {
+        var entry = $"{{name: config-reloader, {field}}}";
+
+        Assert.Empty(FindErrors($"containers: [{entry}]"));
+        Assert.Equal(["spec.containers[0]"], FindErrors($"listenLocal: true\n  containers: [{entry}]"));
+        Assert.Equal(["spec.containers[1]"], FindErrors($"containers: [{entry}, {{name: proxy, image: proxy, {field}}}]"));
+
+        static IEnumerable<string> FindErrors(string spec) =>
+            Findings("main", spec)
+                .Where(finding => finding.Severity == FindingSeverity.Error)
+                .Select(finding => string.Join('.', finding.Field.Split('.').Take(2)));
+    }
+
     /// <summary>
     /// The number of rule volumes grows with the rules, so validation cannot reject the manifest in advance for a long volume name.
     /// </summary>
