@@ -57,7 +57,8 @@ COPY scripts/image-programs.sh scripts/image-base.txt scripts/
 # On arm64, apt learns the address of the snapshot server from the live archive's Release file, so the first update must use that archive.
 RUN apt-get update \
  && apt-get update ${UBUNTU_SNAPSHOT:+--snapshot "$UBUNTU_SNAPSHOT"} \
- && apt-get install -y --no-install-recommends ${UBUNTU_SNAPSHOT:+--snapshot "$UBUNTU_SNAPSHOT"} curl git openssh-client tzdata tzdata-legacy \
+ && apt-get install -y --no-install-recommends ${UBUNTU_SNAPSHOT:+--snapshot "$UBUNTU_SNAPSHOT"} \
+      busybox-static curl git openssh-client tzdata tzdata-legacy \
  && scripts/image-programs.sh /programs
 
 # Kustomize is the official release, which the script pins by version and checksum. KUSTOMIZE_URL selects a mirror or a file:// URL.
@@ -67,6 +68,11 @@ ARG KUSTOMIZE_URL
 ARG KUSTOMIZE_SHA256
 COPY scripts/image-kustomize.sh scripts/
 RUN scripts/image-kustomize.sh /programs "${TARGETARCH:-amd64}"
+
+# The release archive lacks the licenses of the Go modules in Kustomize. GO_MODULE_PROXY selects a mirror from which to download them.
+ARG GO_MODULE_PROXY
+COPY scripts/image-go-licenses.sh scripts/
+RUN scripts/image-go-licenses.sh /programs/usr/bin/kustomize /programs/usr/share/doc/kustomize/modules
 
 FROM $BASE
 COPY --from=programs /programs/usr /usr

@@ -218,6 +218,7 @@ for product in "$@"; do
       ssh_programs
       command -v bwrap >/dev/null || tool bwrap bookworm bubblewrap
       command -v strace >/dev/null || strace_program
+      tool busybox bookworm busybox-static
       clock_library
       # Prefer the host's ip command, because Debian's build needs libraries that the host may lack.
       command -v ip >/dev/null || [ -x /sbin/ip ] || [ -x /usr/sbin/ip ] || tool ip bookworm iproute2

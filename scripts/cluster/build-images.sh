@@ -73,10 +73,11 @@ build_image() {
 
 buildah inspect --type image localhost/test-base >/dev/null 2>&1 || create_base_images
 
-# The image gets the Kustomize build that the other tests use, so that the build needs no access to GitHub.
+# The image gets the Kustomize build that the other tests use, so that the build needs no access to GitHub. That build has no list of
+# Go modules, so the image omits their licenses.
 kustomize=$work/kustomize/kustomize.tar.gz
 tar -C "$binaries/tools" --dereference --mtime=@0 -c kustomize | gzip --no-name --fast >"$kustomize"
-build_image "$checkout" "$1" operator --volume "$work/kustomize:/kustomize:ro" \
+build_image "$checkout" "$1" operator --volume "$work/kustomize:/kustomize:ro" --build-arg GO_MODULE_PROXY=off \
   --build-arg KUSTOMIZE_URL=file:///kustomize/kustomize.tar.gz --build-arg "KUSTOMIZE_SHA256=$(sha256sum <"$kustomize" | cut -c 1-64)"
 build_image "$checkout" "$2" sandbox --file sandbox/Dockerfile
 

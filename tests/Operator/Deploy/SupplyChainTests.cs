@@ -54,6 +54,7 @@ public sealed partial class SupplyChainTests
         var script = File.ReadAllText(Checkout.File("scripts", "image-kustomize.sh"));
 
         Assert.Contains("RUN scripts/image-kustomize.sh /programs", dockerfile, StringComparison.Ordinal);
+        Assert.Contains("RUN scripts/image-go-licenses.sh /programs/usr/bin/kustomize ", dockerfile, StringComparison.Ordinal);
         // A default value for these arguments would replace the script's pins.
         Assert.Matches(@"(?m)^ARG KUSTOMIZE_URL\nARG KUSTOMIZE_SHA256$", dockerfile);
         Assert.Matches(@"(?m)^version=\d+\.\d+\.\d+$", script);

@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# Copies the license files of the modules that are linked into a Go program. The Dockerfile runs this script for Kustomize.
+#   image-go-licenses.sh PROGRAM FOLDER
+#
+# GO_MODULE_PROXY  the URL of a Go module proxy, which can be a file:// URL. The value "off" omits the licenses.
+set -euo pipefail
+export LC_ALL=C
+program=$1
+folder=$2
+proxy=${GO_MODULE_PROXY:-https://proxy.golang.org}
+
+fail() {
+  echo "image-go-licenses.sh: $*" >&2
+  exit 1
+}
+
+# Prints the path, version and checksum of each module. Go embeds this list as text, in the format of `go version -m`. The program's own
+# modules and replaced modules have no checksum. A replacement has its own line, which starts with "=>".
+list_modules() {
+  grep --text --extended-regexp $'^(dep|=>)\t[^\t]+\tv[^\t]+\th1:[A-Za-z0-9+/]{43}=$' "$program" | cut -f 2- | sort --unique
+}
+
+# Prints Go's checksum of an extracted module: the SHA-256 of the sha256sum output for its sorted files.
+compute_checksum() { # FOLDER
+  (cd "$1" && find . -type f -printf '%P\0' | sort --zero-terminated | xargs --null sha256sum --) \
+    | sha256sum | cut -c 1-64 | tr a-f A-F | basenc --base16 --decode | base64 | sed 's/^/h1:/'
+}
+
+copy_licenses() { # MODULE VERSION CHECKSUM
+  local module=$1@$2 source=$work/source url actual
+  # The proxy protocol writes an uppercase letter as "!" and the lowercase letter.
+  url=${proxy%/}/$(printf '%s/@v/%s.zip' "$1" "$2" | sed 's/[A-Z]/!\L&/g')
+  curl --fail --silent --show-error --location --retry 3 --output "$work/module.zip" "$url" \
+    || fail "cannot download $url. To use a mirror, set the build argument GO_MODULE_PROXY."
+
+  rm -rf "$source"
+  mkdir "$source"
+  # The checksum covers the file names. BusyBox preserves them, whereas Info-ZIP's unzip changes non-ASCII names in Go's archives.
+  busybox unzip -q "$work/module.zip" -d "$source" </dev/null \
+    || fail "cannot extract $url. Check that the build argument GO_MODULE_PROXY is the URL of a Go module proxy."
+  actual=$(compute_checksum "$source")
+  [ "$actual" = "$3" ] \
+    || fail "checksum mismatch for $url: expected $3, got $actual. Set the build argument GO_MODULE_PROXY to another proxy."
+
+  # Subfolders can contain third-party code with its own license.
+  (cd "$source" && find "$module" -type f -regextype posix-extended ! -name '*.go' \
+    -iregex '.*/((un)?licen[cs]e|copying|copyright|notice|patents)[^/]*' -exec install -D -m 644 {} "$work/licenses/{}" ';')
+  [ -d "$work/licenses/$module" ] || fail "cannot find a license file in $module. Check whether this module may be redistributed."
+}
+
+if [ "$proxy" = off ]; then
+  echo "image-go-licenses.sh: GO_MODULE_PROXY is off, so the licenses of the Go modules in $program are omitted" >&2
+  exit 0
+fi
+
+modules=$(list_modules) \
+  || fail "cannot find a list of Go modules in $program. To omit their licenses, set the build argument GO_MODULE_PROXY=off."
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+while read -r path version checksum; do
+  copy_licenses "$path" "$version" "$checksum"
+done <<<"$modules"
+
+mkdir -p "$folder"
+cp -R "$work/licenses/." "$folder"
