@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.IO.Pipelines;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Image;
@@ -9,8 +10,8 @@ public sealed class GoLicensesTests : IDisposable
 {
     // `go mod download -json` computed these checksums from the archives that the constructor writes.
     private const string ParserChecksum = "h1:b79m64CkLvUBdfs4INUscw/zB8P2CpjeFbnNLCunDQ0=";
-    private const string ForkChecksum = "h1:1EctGDZkEFltB3ROVDGQjtFmWxhdGGSHiBhXoVfw2o0=";
-    private const string BareChecksum = "h1:F1io0YSU0fbQ0Wo0pzHvQJFH4kpPDRBOkO5i7I1Bclk=";
+    private const string ForkChecksum = "h1:NlO1LORykAlpfNPKZVNXtx33asuIzCch9gRBclq+g2w=";
+    private const string BareChecksum = "h1:CBKlvuguXHYkPJQozOCMTGM+yXK4CFz3cQ8FRu3y+7E=";
 
     private const string Parser = $"dep\texample.com/Team/parser\tv1.2.0\t{ParserChecksum}";
     private const string Fork = $"dep\texample.com/fork\tv0.3.0\t{ForkChecksum}";
@@ -24,8 +25,8 @@ public sealed class GoLicensesTests : IDisposable
             "example.com/Team/parser@v1.2.0",
             ["NOTICE", "LICENSE.txt", "license.go", "parser.go", "third_party/json/license.md", "testdata/größe 1.txt"]
         );
-        WriteModule("example.com/fork/@v/v0.3.0.zip", "example.com/fork@v0.3.0", ["COPYING", "fork.go"]);
-        WriteModule("example.com/bare/@v/v1.0.0.zip", "example.com/bare@v1.0.0", ["bare.go"]);
+        WriteModule("example.com/fork/@v/v0.3.0.zip", "example.com/fork@v0.3.0", ["COPYING", "LICENSES/MIT.txt", "MIT-LICENSE", "fork.go"]);
+        WriteModule("example.com/bare/@v/v1.0.0.zip", "example.com/bare@v1.0.0", ["bare.go", "scripts/license-check.sh"]);
     }
 
     private string Proxy => Path.Combine(_folder.FullName, "proxy");
@@ -65,7 +66,10 @@ public sealed class GoLicensesTests : IDisposable
         ]);
 
         Assert.True(code == 0, text);
-        Assert.Equal(["example.com/fork@v0.3.0/COPYING"], ListLicenses());
+        Assert.Equal(
+            ["example.com/fork@v0.3.0/COPYING", "example.com/fork@v0.3.0/LICENSES/MIT.txt", "example.com/fork@v0.3.0/MIT-LICENSE"],
+            ListLicenses()
+        );
     }
 
     [Theory]
@@ -73,7 +77,7 @@ public sealed class GoLicensesTests : IDisposable
     [InlineData($"dep\texample.com/bare\tv1.0.0\t{BareChecksum}", "cannot find a license file in example.com/bare@v1.0.0")]
     [InlineData(
         $"dep\texample.com/fork\tv0.4.0\t{ForkChecksum}",
-        "fork/@v/v0.4.0.zip. To use a mirror, set the build argument GO_MODULE_PROXY"
+        "cannot download example.com/fork@v0.4.0. Set the build argument GO_MODULE_PROXY"
     )]
     public async Task Module_without_a_verified_license_fails_the_build(string module, string expected)
     {
@@ -93,7 +97,7 @@ public sealed class GoLicensesTests : IDisposable
         var (code, text) = await RunAsync([Fork]);
 
         Assert.Equal(1, code);
-        Assert.Contains($"cannot extract file://{archive}", text, StringComparison.Ordinal);
+        Assert.Contains("cannot extract example.com/fork@v0.3.0", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -113,7 +117,8 @@ public sealed class GoLicensesTests : IDisposable
     {
         var path = Path.Combine(Proxy, proxyPath);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        using (var archive = ZipFile.Open(path, ZipArchiveMode.Create))
+        // A stream that cannot seek makes ZipArchive write the size of each entry after its data, as Go does.
+        using (var archive = new ZipArchive(PipeWriter.Create(File.Create(path)).AsStream(), ZipArchiveMode.Create))
         {
             foreach (var file in files)
             {
