@@ -95,7 +95,12 @@ public sealed class RealServerHealthTests : IAsyncDisposable
         );
 
         using var atStart = new AlertmanagerEndpoints(new FakeTimeProvider(alertmanagerStart));
-        Assert.Equal(1, await alertmanager.CountAlertsAsync(AddressOf(_alertmanagerPort), Token));
+        // An alert expires after four resend delays, so it disappears briefly if Prometheus stalls for 400 ms.
+        await Eventually.SucceedsAsync(
+            async () => Assert.Equal(1, await alertmanager.CountAlertsAsync(AddressOf(_alertmanagerPort), Token)),
+            () => "expected one active alert",
+            Token
+        );
         Assert.True((await atStart.StatusAsync(AddressOf(_alertmanagerPort), Token))!.HasStartedRecently);
 
         async Task<ServersLive> ObserveAsync()
