@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.EndToEnd.Tests;
 using GitOpsOperator.TestKit.Drift;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -22,7 +23,7 @@ public sealed class RealServerDriftTests
         await run.UntilAsync($"the suspension in {suspension}", status => status.Phase == "Suspended", Token);
         MatrixEdit[] edits =
         [
-            .. (await ListOwnedAsync(run))
+            .. (await ListOwnedAsync(run.KubectlAsync))
                 .Where(item => $"{item["metadata"]!["name"]}" != "orders-ca" && !IsRecord(item))
                 .SelectMany(ChooseEdit),
         ];
@@ -42,12 +43,69 @@ public sealed class RealServerDriftTests
 
         await UntilReportedAsync(run, "spec.containers[etcd].env[GOGC]");
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, "  tls: {}"), 1, Token);
-        Assert.DoesNotContain(await ListOwnedAsync(run), item => edits.Any(edit => edit.IsPresentIn(item)));
+        Assert.DoesNotContain(await ListOwnedAsync(run.KubectlAsync), item => edits.Any(edit => edit.IsPresentIn(item)));
         Assert.Equal(0, (await run.TryOperatorAsync(["diff"], Token)).ExitCode);
 
         await run.KubectlAsync(["delete", "pvc", "data-orders-0-0", "--wait=false"], Token);
         await UntilReportedAsync(run, "PersistentVolumeClaim/data-orders-0-0");
     }
+
+    [Theory]
+    [InlineData("prometheus-main", "ConfigMap Pod PodDisruptionBudget Secret Service StatefulSet")]
+    [InlineData("alertmanager-main", "Pod PodDisruptionBudget Secret Service StatefulSet")]
+    [InlineData("prometheusagent-edge", "DaemonSet Pod Secret Service")]
+    public async Task Edit_of_each_monitoring_kind_is_reported_and_corrected(string server, string kinds)
+    {
+        await using var run = await PrometheusRun.StartOnRealServerAsync(Token);
+        var manifest = server switch
+        {
+            "prometheus-main" =>
+                $"{PrometheusDocuments.Rule("a", "vector(1)")}\n---\n{PrometheusDocuments.Prometheus(AgentScene.Newest, 2)}",
+            "alertmanager-main" => AlertmanagerScene.Alertmanager(replicas: 2),
+            _ => AgentScene.OnEachNode(),
+        };
+        await CommitAsync(manifest, "Converged");
+        await CommitAsync($"{manifest}\n  paused: true", "Suspended");
+        MatrixEdit[] edits =
+        [
+            .. (await ListOwnedAsync(run.KubectlAsync))
+                .Where(item => !RawObjects.FormatTarget(item).Contains("-confirmed", StringComparison.Ordinal))
+                .DistinctBy(item => $"{item["kind"]}")
+                .SelectMany(ChooseMonitoringEdit),
+        ];
+        Assert.Equal(kinds.Split(' '), edits.Select(edit => $"{edit.Original["kind"]}").Order(StringComparer.Ordinal));
+
+        foreach (var edit in edits)
+        {
+            await run.KubectlAsync(["patch", edit.Target, "--type=json", "-p", edit.Patch], Token);
+        }
+
+        await run.UntilFileAsync(
+            $"drift/default/{server}.yaml",
+            "every edit",
+            yaml => yaml.Length > 0 && !edits.Select(edit => edit.Target).Except(ListDrift(yaml).SelectMany(entry => entry.Values)).Any(),
+            Token
+        );
+        await CommitAsync(manifest, "Converged");
+        Assert.DoesNotContain(await ListOwnedAsync(run.KubectlAsync), item => edits.Any(edit => edit.IsPresentIn(item)));
+
+        async Task CommitAsync(string text, string phase)
+        {
+            await run.CommitAsync("main.yaml", text, Token);
+            await run.UntilFileAsync(
+                $"status/default/{server}.yaml",
+                phase,
+                status => status.Contains($"phase: {phase}", StringComparison.Ordinal),
+                Token
+            );
+        }
+    }
+
+    /// <summary>A controller releases a pod that loses a label of its selector, so the pod's edit uses another label.</summary>
+    private static IEnumerable<MatrixEdit> ChooseMonitoringEdit(JsonNode item) =>
+        $"{item["kind"]}" == "Pod"
+            ? [new(item, "/metadata/labels/app.kubernetes.io~1version", "edited")]
+            : MatrixEdit.Create(item, EditOperation.Change);
 
     private static bool IsRecord(JsonNode item) => $"{item["metadata"]!["name"]}" == new EtcdNames(new("etcd", "default", "orders")).Record;
 
@@ -56,10 +114,10 @@ public sealed class RealServerDriftTests
             .SelectMany(operation => MatrixEdit.Create(item, operation))
             .Take(1);
 
-    private static async Task<IEnumerable<JsonNode>> ListOwnedAsync(EtcdRun run)
+    private static async Task<IEnumerable<JsonNode>> ListOwnedAsync(Func<IReadOnlyList<string>, CancellationToken, Task<string>> kubectl)
     {
         var kinds = string.Join(',', RawObjects.Kinds.Select(kind => kind.PluralName));
-        return JsonNode.Parse(await run.KubectlAsync(["get", kinds, "-l", ObjectLabels.Owner, "-o", "json"], Token))!["items"]!
+        return JsonNode.Parse(await kubectl(["get", kinds, "-l", ObjectLabels.Owner, "-o", "json"], Token))!["items"]!
             .AsArray()
             .OfType<JsonNode>();
     }

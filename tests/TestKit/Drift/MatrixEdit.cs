@@ -51,13 +51,13 @@ public sealed record MatrixEdit(JsonNode Original, string Path, JsonNode? Value)
     private static (string Path, string Value)? ChooseField(JsonNode item, EditOperation operation) =>
         ($"{item["kind"]}", operation) switch
         {
-            ("StatefulSet", EditOperation.Change) => ($"{Container}/args/0", "\"--max-request-bytes=1024\""),
-            ("StatefulSet", EditOperation.Add) when Read(item, $"{Container}/env") is null => (
+            ("StatefulSet" or "DaemonSet", EditOperation.Change) => ($"{Container}/args/0", "\"--max-request-bytes=1024\""),
+            ("StatefulSet" or "DaemonSet", EditOperation.Add) when Read(item, $"{Container}/env") is null => (
                 $"{Container}/env",
                 """[{"name":"GOGC","value":"1"}]"""
             ),
-            ("StatefulSet", EditOperation.Add) => ($"{Container}/env/0", """{"name":"GOGC","value":"1"}"""),
-            ("StatefulSet", EditOperation.Remove) => ($"{Container}/livenessProbe", "null"),
+            ("StatefulSet" or "DaemonSet", EditOperation.Add) => ($"{Container}/env/0", """{"name":"GOGC","value":"1"}"""),
+            ("StatefulSet" or "DaemonSet", EditOperation.Remove) => ($"{Container}/livenessProbe", "null"),
             ("Pod", EditOperation.Change) => ("/spec/containers/0/image", $"\"mirror.example/{Read(item, "/spec/containers/0/image")}\""),
             ("Pod", EditOperation.Remove) => ("/metadata/labels/app.kubernetes.io~1managed-by", "null"),
             ("Service", EditOperation.Change) => ("/spec/ports/0/targetPort", "1"),
