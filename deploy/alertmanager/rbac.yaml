@@ -21,9 +21,14 @@ rules:
     resources: [alertmanagerconfigs]
     verbs: [list, watch]
   # Before it adopts an existing Alertmanager, the operator checks whether prometheus-operator still manages it.
+  # It also reads the spec of a server that follows a chart.
   - apiGroups: [monitoring.coreos.com]
     resources: [alertmanagers]
     verbs: [get]
+  # The operator reports the state of the pods in these objects. Without this rule, the status is not updated.
+  - apiGroups: [monitoring.coreos.com]
+    resources: [alertmanagers/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -29,6 +29,9 @@ internal static class Modules
     public static ImmutableArray<IManifestConverter> CreateConverters() =>
         [new StackConverter(AllKinds, new SilenceApproval()), new EtcdConverter(new EtcdModule().KindsOfOthers)];
 
+    /// <inheritdoc cref="ChartOutput.Complete"/>
+    public static Func<ClusterDocument, DesiredState> ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file).Complete;
+
     public static ImmutableArray<DocumentKind> KindsOf(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];
 

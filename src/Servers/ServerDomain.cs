@@ -20,6 +20,7 @@ using GitOpsOperator.Servers.Planning;
 using GitOpsOperator.Servers.Rendering;
 using GitOpsOperator.Servers.Reporting;
 using GitOpsOperator.Servers.Steps;
+using GitOpsOperator.Servers.Upstream;
 using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
@@ -33,6 +34,7 @@ namespace GitOpsOperator.Servers;
 /// <param name="selectable">The kinds of Kubernetes resources that manifests can select, with their plural names.</param>
 public abstract class ServerDomain<TDesired, TLive, TContext>(
     DomainServices services,
+    DocumentKind kind,
     KubernetesView view,
     ImmutableArray<(DocumentKind Kind, string Plural)> selectable
 ) : ClusterDomain<TDesired, TLive, ServerStep>(services, view)
@@ -43,6 +45,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>The pod that each cluster is restarting. Its deletion is not drift.</summary>
     private readonly ConcurrentDictionary<ClusterKey, (string Name, string Uid)> _restarting = [];
 
+    private readonly SpecFollower _specs = new(services.Kubernetes, kind);
+    private readonly UpstreamStatusWriter _statuses = new(services, kind);
     private ArgoAnnotator? _annotator;
     private ServerExecutor? _executor;
 
@@ -75,7 +79,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// compared, because the operator does not store their previous manifests. Changing them also does not restart pods.
     /// </summary>
     public sealed override bool IsChange(ClusterDocument document) =>
-        FindLastApplied(document.Key) is { } applied
+        !(document.AwaitsSpec && ReadAccepted(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster")
+        && FindLastApplied(document.Key) is { } applied
         && Ownership.IsOurs(applied.Metadata, Services.Owner)
         && applied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
         && hash != ServerObjects.DesiredHash(CreateDesired(document, new("", "")));
@@ -112,6 +117,26 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             Reviewed = source.Reviewed,
         };
 
+    protected sealed override async Task<TDesired> CompleteAsync(TDesired desired, CancellationToken cancellationToken) =>
+        desired.Source.AwaitsSpec
+            ? (TDesired)await _specs.CompleteAsync(desired, () => ReadAccepted(desired.Cluster)?.Spec, cancellationToken)
+            : desired;
+
+    protected sealed override Task ExportStatusAsync(
+        TDesired desired,
+        TLive? live,
+        ClusterReport report,
+        CancellationToken cancellationToken
+    ) => _statuses.WriteAsync(desired, live is null ? null : Compare(desired, live), report, cancellationToken);
+
+    protected sealed override void ExpireReferences()
+    {
+        Referenced.Clear();
+        _executor?.Checks.Clear();
+    }
+
+    protected sealed override void Reset(ClusterKey cluster) => _statuses.Forget(cluster);
+
     /// <summary>Watches the resources that the manifest can select for as long as the operator manages the cluster.</summary>
     protected sealed override IDisposable WatchReferences(TDesired desired) => Selectable.Watch(TakesFromCluster(desired));
 
@@ -128,7 +153,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         live = live with
         {
             Drifts = ExcludeOwnRestart(live, CreateDriftDetection(context).Detect(Services.StartedAt)),
-            PodCheck = await CheckPodAsync(context, cancellationToken),
+            PodCheck = Executor.Checks.FindFailure(context) ?? await CheckPodAsync(context, cancellationToken),
         };
         return live with { Shards = live.WithRestarts(desired, Services.Restarts) };
     }
@@ -176,7 +201,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <inheritdoc/>
     protected sealed override TDesired? Accepted(ClusterKey cluster, DocumentSource source)
     {
-        if (FollowedDocument.Read(FindConfirmed(cluster), cluster, Services.Owner) is not { } accepted)
+        if (ReadAccepted(cluster) is not { } accepted)
         {
             return null;
         }
@@ -283,6 +308,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         from replica in shard.Replicas
         where replica is { Running: true, Terminating: false, Server: null, Address: not null }
         select replica.PodName ?? live.Names.Pod(shard.Index, replica.Ordinal);
+
+    private FollowedDocument? ReadAccepted(ClusterKey cluster) => FollowedDocument.Read(FindConfirmed(cluster), cluster, Services.Owner);
 
     private V1Secret? FindConfirmed(ClusterKey cluster) => View.Secrets?.Find(cluster.Namespace, GetNames(cluster).Confirmed);
 }

@@ -37,6 +37,9 @@ public abstract record ClusterDocument(
     /// </summary>
     public const string TombstoneAnnotation = "gitops-operator.dev/tombstone";
 
+    /// <summary>With the value <c>Cluster</c>, the spec comes from the Kubernetes object of the same kind and name.</summary>
+    public const string SpecFromAnnotation = "gitops-operator.dev/spec-from";
+
     private const string OwnAnnotations = "metadata.annotations.gitops-operator.dev/";
 
     /// <summary>Annotations that authorize an action on the live cluster. They are not part of the desired state.</summary>
@@ -52,6 +55,12 @@ public abstract record ClusterDocument(
 
     /// <summary>The paths of the fields that the operator does not know and therefore ignores.</summary>
     public ImmutableArray<string> UnknownFields { get; init; } = [];
+
+    /// <summary>True if the manifest has <see cref="SpecFromAnnotation"/>, and its spec has not been read from Kubernetes yet.</summary>
+    public bool AwaitsSpec { get; init; }
+
+    /// <summary>Completes a manifest that awaits its spec. The metadata and the resources from Git are kept.</summary>
+    public virtual ClusterDocument WithSpecOf(ClusterDocument other) => throw new NotSupportedException($"{Key} needs a spec in Git");
 
     /// <summary>
     /// The location where the manifest is defined or included within the repository's configured folder. The operator uses this location to

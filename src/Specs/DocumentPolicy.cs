@@ -114,6 +114,12 @@ public sealed record DocumentPolicy
             );
         }
 
+        // The remaining checks run when the spec is read from Kubernetes.
+        if (document.AwaitsSpec)
+        {
+            yield break;
+        }
+
         if (document.DeletesVolumes && !VolumeDeletion)
         {
             yield return CreateFinding(

@@ -41,6 +41,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     public AlertmanagerDomain(DomainServices services, AlertmanagerOptions options)
         : base(
             services,
+            AlertmanagerKind.Instance,
             new KubernetesView(services.Cache, secrets: true, claims: AlertmanagerNames.MayBeClaim),
             options.ObjectsFromCluster ? [(AlertmanagerConfigKind.InCluster, AlertmanagerConfigKind.Plural)] : []
         )

@@ -45,6 +45,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     public PrometheusDomain(DomainServices services, PrometheusOptions options, DocumentKind clusters)
         : base(
             services,
+            clusters,
             new KubernetesView(
                 services.Cache,
                 secrets: true,

@@ -48,7 +48,7 @@ internal static class ConvertCommand
         );
     }
 
-    private static async Task<SourceFile> ReadAsync(string path, CancellationToken cancellationToken)
+    public static async Task<SourceFile> ReadAsync(string path, CancellationToken cancellationToken)
     {
         var isPiped = path == StandardInput;
         if (!isPiped && !DocumentReader.IsDocumentFile(path))

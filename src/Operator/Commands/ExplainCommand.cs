@@ -79,6 +79,11 @@ internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal 
             throw new CommandException($"Cannot find {named} in {folder.Path}. {hint}");
         }
 
+        if (found.AwaitsSpec)
+        {
+            throw new CommandException($"Cannot explain {named} offline, because its spec comes from Kubernetes. Omit the path");
+        }
+
         var explainer =
             FindExplainer(found)
             ?? throw new CommandException(

@@ -59,6 +59,10 @@ internal static class PlanCommand
         );
         whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
         var verbose = command.AddOption<bool>("--verbose", "Include the details of the fault analysis in the text output");
+        var chartOutput = command.AddOption<string?>(
+            "--chart-output",
+            "Output of helm template, or - for standard input. Servers that follow a chart are planned with the specs in this file"
+        );
         var render = command.AddOption(new RenderOption());
         command.AddColor();
         var options = new PlanningOptions(command, modules);
@@ -71,6 +75,7 @@ internal static class PlanCommand
             has => has(revision) && has(whatIf),
             "cannot combine --what-if with --revision. Use --what-if with the current commit or a folder"
         );
+        command.Reject(has => has(chartOutput) && !has(path), "--chart-output requires a folder");
         command.Reject(has => has(render) && !has(path), "--render requires a folder");
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
@@ -90,7 +95,10 @@ internal static class PlanCommand
                 else if (parsed.GetValue(path) is { } folder)
                 {
                     var local = new LocalFolder(folder, modules(), render.Read(parsed));
-                    await new FolderPlan(local, result, loss, terminal).AddAsync(options, parsed, cancellationToken);
+                    var chart = parsed.GetValue(chartOutput) is { } file
+                        ? Modules.ReadChartOutput(await ConvertCommand.ReadAsync(file, cancellationToken))
+                        : null;
+                    await new FolderPlan(local, result, loss, terminal, chart).AddAsync(options, parsed, cancellationToken);
                 }
                 else
                 {

@@ -95,7 +95,13 @@ internal static class ValidateCommand
             var findings = state.Findings.RemoveAll(replaced.Contains).AddRange(added);
             findings = config is null ? findings : [.. findings, .. outside, .. IgnoredManifests.FindDisabled(read.Files, modules)];
             var summary = new ValidationSummary(state, read.Files, findings, kinds);
-            var notChecked = results.Select(result => result.Unread).OfType<string>();
+            string[] notChecked =
+            [
+                .. results.Select(result => result.Unread).OfType<string>(),
+                .. from document in state.Documents
+                where document.AwaitsSpec
+                select $"Not checked: the spec of {document.Key}, which comes from Kubernetes. Use plan --chart-output to check it.",
+            ];
             if (parsed.GetValue(output) == "json")
             {
                 terminal.PrintJson(

@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Writing;
@@ -35,7 +36,7 @@ internal sealed partial class AlertPreviewer(
         {
             // The message of an unexpected exception could contain data from the live system.
             LogFailed(error);
-            var cause = error is StaleViewException or KubernetesCallException
+            var cause = error is StaleViewException or KubernetesCallException or MissingSpecException
                 ? error.Message.TrimEnd('.')
                 : $"internal error ({error.GetType().Name}). See the log for details";
             return AlertPreview.Empty with { Notes = [$"the preview is not available: {cause}"] };

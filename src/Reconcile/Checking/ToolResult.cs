@@ -13,7 +13,7 @@ public abstract partial record ToolResult
     public static ToolResult Interpret(string tool, int age, bool isDone, string? error) =>
         error switch
         {
-            null => new Valid(tool, IsNewer: age > 0),
+            null => new Valid(tool, IsSameRelease: age == 0),
             _ when !isDone => new NotChecked(error),
             _ when UnknownDiscovery().IsMatch(error) || (age < 0 && UnknownName().IsMatch(error)) => new NotChecked(
                 $"{tool} does not recognize a setting that the server may support: {error}"
@@ -41,8 +41,8 @@ public abstract partial record ToolResult
     [GeneratedRegex("field [a-z_]+_sd_configs not found in type", RegexOptions.CultureInvariant)]
     private static partial Regex UnknownDiscovery();
 
-    /// <param name="IsNewer">True if the tool is newer than the server, so that it accepts fields that the server rejects.</param>
-    public sealed record Valid(string Tool, bool IsNewer) : ToolResult;
+    /// <param name="IsSameRelease">True if the tool has the minor version of the server, so that both accept the same fields.</param>
+    public sealed record Valid(string Tool, bool IsSameRelease) : ToolResult;
 
     public sealed record Invalid(string Error) : ToolResult;
 

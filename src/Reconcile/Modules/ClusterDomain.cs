@@ -103,6 +103,23 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </param>
     protected internal abstract TDesired DesiredOf(ClusterDocument document, DocumentSource source, TDesired? before);
 
+    /// <summary>Adds the spec to a desired state whose manifest takes it from Kubernetes. Runs before each observation.</summary>
+    /// <exception cref="MissingSpecException">No usable spec is known.</exception>
+    protected internal virtual Task<TDesired> CompleteAsync(TDesired desired, CancellationToken cancellationToken) =>
+        Task.FromResult(desired);
+
+    /// <summary>Copies the result of a pass to objects of other tools. Failures must be logged instead of thrown.</summary>
+    /// <param name="live">The observation, or null if the pass failed.</param>
+    protected internal virtual Task ExportStatusAsync(
+        TDesired desired,
+        TLive? live,
+        ClusterReport report,
+        CancellationToken cancellationToken
+    ) => Task.CompletedTask;
+
+    /// <summary>Makes the next pass read referenced Secrets and ConfigMaps again.</summary>
+    protected internal virtual void ExpireReferences() { }
+
     /// <summary>
     /// Rebuilds the desired state from the last accepted manifest, which is stored in Kubernetes. The reconcile loop calls this method if
     /// the operator has not found a usable manifest in Git after starting. A cluster that was suspended in Git remains suspended. Returns
@@ -265,10 +282,18 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <inheritdoc/>
     public async Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
-        var desired = DesiredAfterCurrent(document, source);
-        var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
-        Services.Connections?.EnsureReached();
-        return PlanView.Create(PlanWithNote(desired, live), source);
+        try
+        {
+            var desired = await ProposeAsync(document, source, cancellationToken);
+            var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
+            Services.Connections?.EnsureReached();
+            var plan = PlanWithNote(desired, live);
+            return PlanView.Create(desired.SpecRejection is { } rejection ? plan.NotNewest(rejection) : plan, source);
+        }
+        catch (MissingSpecException missing)
+        {
+            return PlanView.Create(PlanGuard.Unknown(document.Key, source.Commit, missing.Blocker), source);
+        }
     }
 
     /// <inheritdoc/>
@@ -279,7 +304,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         CancellationToken cancellationToken
     )
     {
-        var desired = DesiredAfterCurrent(document, source);
+        var desired = await ProposeAsync(document, source, cancellationToken);
         var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
         Services.Connections?.EnsureReached();
         try
@@ -310,7 +335,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         CancellationToken cancellationToken
     )
     {
-        var desired = DesiredAfterCurrent(document, source);
+        var desired = await ProposeAsync(document, source, cancellationToken);
         var ledger = new DriftLedger(new(), Services.Time);
         ledger.Take(DriftsOf(await ObserveForCommandAsync(desired, cancellationToken)));
         return ExplainDrift(desired, ledger.Entries);
@@ -319,7 +344,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <inheritdoc/>
     public async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
-        var desired = DesiredAfterCurrent(document, source);
+        var desired = await ProposeAsync(document, source, cancellationToken);
         return Explain(desired, Steady(await ObserveForCommandAsync(desired, cancellationToken)));
     }
 
@@ -353,7 +378,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>Observes the cluster for a manifest that may not be merged yet, without computing a plan.</summary>
     protected async Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterDocument document, CancellationToken cancellationToken)
     {
-        var desired = DesiredAfterCurrent(document, new("", "") { IsProposal = true });
+        var desired = await ProposeAsync(document, new("", "") { IsProposal = true }, cancellationToken);
         return (desired, await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken));
     }
 
@@ -419,8 +444,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// Returns the desired state that the cluster's reconcile loop would use if this manifest were in Git. If a selected resource, such as
     /// a monitor, cannot be read, the result contains the last known good version of that resource.
     /// </summary>
-    private TDesired DesiredAfterCurrent(ClusterDocument document, DocumentSource source) =>
-        DesiredOf(document, source, FindControl(document.Key)?.Desired);
+    private Task<TDesired> ProposeAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
+        CompleteAsync(DesiredOf(document, source, FindControl(document.Key)?.Desired), cancellationToken);
 
     private TLive? Seen(ClusterKey cluster) => FindControl(cluster)?.Observed;
 

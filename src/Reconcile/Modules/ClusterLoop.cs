@@ -143,6 +143,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// <inheritdoc/>
     public Task ReconcileNowAsync()
     {
+        _domain.ExpireReferences();
         var requested = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         requested = Interlocked.CompareExchange(ref _requestedPass, requested, null) ?? requested;
         _requests.Notify();
@@ -150,11 +151,14 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     /// <summary>Explains the cluster's state as of the last reconcile pass. Returns null if no pass is available.</summary>
-    public string? Explain() => _target is { } target && _last is { } last ? _explainer.Explain(target, last) : null;
+    public string? Explain() =>
+        _target is { } target && _last is { } last ? _explainer.Explain(target.CompleteLike(last.Target), last) : null;
 
     /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>
     public PlanView? Plan() =>
-        _target is { } target && _last is { } last ? _explainer.Plan(target, last, _applied?.Source ?? new DocumentSource("", "")) : null;
+        _target is { } target && _last is { } last
+            ? _explainer.Plan(target.CompleteLike(last.Target), last, _applied?.Source ?? new DocumentSource("", ""))
+            : null;
 
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -204,6 +208,11 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
                 requested?.TrySetResult();
             }
 
+            if (Report is { } report)
+            {
+                await _domain.ExportStatusAsync((_last?.Target ?? target).Desired, _last?.Live, report, cancellationToken);
+            }
+
             await _schedule.WaitAsync(cancellationToken);
         }
     }
@@ -235,7 +244,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
     private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
-        var desired = target.Desired;
+        var desired = await _domain.CompleteAsync(target.Desired, cancellationToken);
+        target = target.Complete(desired, desired.SpecRejection);
         var observedAt = _services.Time.GetTimestamp();
         _domain.EnsureReadable(_cluster);
         var observed = await _domain.ObserveAsync(desired, cancellationToken);
@@ -276,7 +286,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         _last = pass;
         var report = _reporter.Report(pass);
-        _reported = pass.Target;
+        _reported = pass.Target.Declared;
         _status.Publish(report);
     }
 

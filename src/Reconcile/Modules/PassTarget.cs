@@ -11,6 +11,15 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <param name="newer">The reason why a newer manifest in Git is not active yet, or null if there is no newer manifest.</param>
 internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? newer)
 {
+    private PassTarget<TDesired>? _completed;
+
+    /// <summary>The target as Git declares it, before <see cref="Complete"/>.</summary>
+    public PassTarget<TDesired> Declared
+    {
+        get => field ?? this;
+        private init;
+    }
+
     public TDesired Desired => desired;
 
     public Blocker? Newer => newer;
@@ -19,4 +28,23 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? newer)
     /// The repository's policy, against which each step is checked. Set only if the manifest was read from Kubernetes instead of Git.
     /// </summary>
     public DocumentPolicy? Policy { get; init; }
+
+    /// <summary>Returns the target for a spec that was read from Kubernetes. An unchanged spec keeps the same target.</summary>
+    public PassTarget<TDesired> Complete(TDesired complete, Blocker? rejection)
+    {
+        if (ReferenceEquals(complete, desired))
+        {
+            return this;
+        }
+
+        if (_completed is null || !ReferenceEquals(complete, _completed.Desired))
+        {
+            _completed = new(complete, newer ?? rejection) { Policy = Policy, Declared = this };
+        }
+
+        return _completed;
+    }
+
+    /// <summary>Returns the last pass's target if its spec came from Kubernetes, because Git alone cannot be planned then.</summary>
+    public PassTarget<TDesired> CompleteLike(PassTarget<TDesired> last) => last.Declared == last ? this : last;
 }

@@ -68,6 +68,9 @@ internal sealed class PlanGuard(ILogger logger)
             $"the simulation failed with {cause}",
             "Report the error from the operator's log as a bug"
         );
-        return new(desired.Cluster, "", desired.Commit, [], [], default, [], PlanVerdict.Unknown, stop) { Noun = "member" };
+        return Unknown(desired.Cluster, desired.Commit, stop);
     }
+
+    public static PlanForecast Unknown(ClusterKey cluster, string commit, Blocker stop) =>
+        new(cluster, "", commit, [], [], default, [], PlanVerdict.Unknown, stop) { Noun = "member" };
 }

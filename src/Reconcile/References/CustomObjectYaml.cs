@@ -9,7 +9,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>Serializes a custom resource as a manifest, so that it can be parsed like a file from Git.</summary>
-internal static partial class CustomObjectYaml
+public static partial class CustomObjectYaml
 {
     /// <summary>
     /// Returns the object as YAML. JSON is valid YAML except for escaped surrogate pairs, which this method converts (YAML 1.2, section

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Text.Json;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using k8s;
@@ -54,6 +55,12 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         );
     }
 
+    /// <summary>Reads a custom resource. Returns null if the resource or its CRD does not exist.</summary>
+    public Task<CustomObject?> ReadResourceAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken) =>
+        FindAsync(() =>
+            client.CustomObjects.GetNamespacedCustomObjectAsync<CustomObject>(Group, Version, @namespace, Plural, name, cancellationToken)
+        );
+
     /// <summary>Returns whether the other operator created a Secret with this name.</summary>
     public async Task<bool> HasMadeSecretAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken) =>
         await FindAsync(() => client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken)) is { } secret
@@ -95,23 +102,8 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
     {
         try
         {
-            var found = await FindAsync(() =>
-                client.CustomObjects.GetNamespacedCustomObjectAsync<JsonElement?>(
-                    Group,
-                    Version,
-                    @namespace,
-                    Plural,
-                    name,
-                    cancellationToken
-                )
-            );
-            return
-                found is not { } item
-                || (
-                    item.TryGetProperty("spec", out var spec)
-                    && spec.TryGetProperty("paused", out var paused)
-                    && paused.ValueKind == JsonValueKind.True
-                )
+            var found = await ReadResourceAsync(client, @namespace, name, cancellationToken);
+            return found is null || found.Spec?["paused"]?.GetValueKind() == JsonValueKind.True
                 ? OtherOperatorState.Released
                 : OtherOperatorState.Managed;
         }

@@ -84,6 +84,8 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         }
     }
 
+    public void Clear() => _read.Clear();
+
     private bool IsFresh(long readAt) => time.GetElapsedTime(readAt) < Freshness;
 
     private async Task<Dictionary<string, string>?> FetchAsync(ReferencedObject reference, CancellationToken cancellationToken)

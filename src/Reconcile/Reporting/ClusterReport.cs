@@ -269,7 +269,10 @@ public sealed record ClusterReport
     /// Returns the report after a failed reconcile pass. The report keeps the last observed state and marks the cluster as blocked.
     /// </summary>
     public ClusterReport AfterFailure(Exception error) =>
-        Stopped(new(ReconcileBlockers.PassFailed, error.Message, "The operator retries automatically with backoff"));
+        Stopped(
+            (error as MissingSpecException)?.Blocker
+                ?? new(ReconcileBlockers.PassFailed, error.Message, "The operator retries automatically with backoff")
+        );
 
     /// <summary>Returns the report for a cluster that the operator is not observing. The report keeps the last observed state.</summary>
     public ClusterReport Stopped(Blocker why) =>

@@ -26,10 +26,15 @@ internal static class MigrationWarnings
                 .Objects.Where(item => item.Kind == ReleaseObject.CiliumNetworkPolicy)
                 .Where(item => item.Name.EndsWith("-prometheus", StringComparison.Ordinal))
                 .Select(item => $"{item} may block the takeover. Allow the operator's pods to reach Prometheus on port 9090"),
-            .. release.Servers.SelectMany(server =>
-                FindCredentials(server.Spec, "spec", "")
-                    .Select(field => $"{server} may have a credential in {field}. Move the credential to a Secret before you commit")
-            ),
+            .. release
+                .Servers.Where(server => release.FollowsChart && release.FindDefaultThanosImage(server) is not null)
+                .Select(server => $"{stackValues} pins the Thanos image of {server}. Update that value when you upgrade the chart"),
+            .. release
+                .Servers.Where(_ => !release.FollowsChart)
+                .SelectMany(server =>
+                    FindCredentials(server.Spec, "spec", "")
+                        .Select(field => $"{server} may have a credential in {field}. Move the credential to a Secret before you commit")
+                ),
         ];
 
     public static IEnumerable<string> FindRepositoryWarnings(OperatorValues values, TargetRepository? repository, string manifests)
@@ -87,6 +92,11 @@ internal static class MigrationWarnings
 
     private static IEnumerable<string> FindChartWarnings(StackRelease release, string stackValues)
     {
+        if (!release.FollowsChart)
+        {
+            yield return "later upgrades of the chart will not change the servers. To keep those upgrades, use --follow-chart";
+        }
+
         if (release.Servers[0].Label("helm.toolkit.fluxcd.io/name") is { } flux)
         {
             yield return $"Flux manages this release and would revert helm upgrade. Add {stackValues} to the HelmRelease {flux} instead";

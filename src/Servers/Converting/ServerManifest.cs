@@ -38,6 +38,11 @@ internal static class ServerManifest
         var metadata = new JsonObject { ["name"] = server.Name, ["namespace"] = server.Namespace };
         var labels = CopyPairs(server.Metadata["labels"], ReleaseLabels);
         var annotations = CopyPairs(server.Metadata["annotations"], []);
+        if (release.FollowsChart)
+        {
+            annotations[ClusterDocument.SpecFromAnnotation] = "Cluster";
+        }
+
         if (approval is not null)
         {
             annotations[ClusterDocument.ApprovalAnnotation] = approval;
@@ -54,16 +59,21 @@ internal static class ServerManifest
             metadata[field] = pairs;
         }
 
+        var manifest = new JsonObject
+        {
+            ["apiVersion"] = server.ApiVersion,
+            ["kind"] = server.Kind,
+            ["metadata"] = metadata,
+        };
+        if (!release.FollowsChart)
+        {
+            manifest["spec"] = CopySpec(release, server);
+        }
+
         return YamlOutput.Write(
             "GitOps Operator reads this manifest from Git. Do not apply it with kubectl, Flux or Argo CD, because it would overwrite\n"
                 + "the paused object that belongs to the Helm release.",
-            new()
-            {
-                ["apiVersion"] = server.ApiVersion,
-                ["kind"] = server.Kind,
-                ["metadata"] = metadata,
-                ["spec"] = CopySpec(release, server),
-            }
+            manifest
         );
     }
 
@@ -72,14 +82,9 @@ internal static class ServerManifest
         var spec = server.Spec.IsMapping ? JsonNode.Parse(server.Spec.ToString())!.AsObject() : [];
         spec.Remove("paused");
 
-        // The chart passes the sidecar's image to prometheus-operator as a flag, so the manifest itself may have no image.
-        if (
-            spec["thanos"] is JsonObject thanos
-            && server.Spec["thanos"]["image"].NonEmptyText is null
-            && release.FindFlag("thanos-default-base-image") is { } image
-        )
+        if (release.FindDefaultThanosImage(server) is { } image)
         {
-            thanos["image"] = image;
+            spec["thanos"]!["image"] = image;
         }
 
         return spec;

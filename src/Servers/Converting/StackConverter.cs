@@ -32,6 +32,7 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
         }
 
         var parsed = request.Parsed;
+        release = release with { FollowsChart = parsed.GetValue(_options.FollowChart) };
         var folder = parsed.GetRequiredValue(_options.Manifests);
         var repository = parsed.GetValue(_options.Repository) is { } url ? TargetRepository.Locate(url, folder) : null;
         var manifests = new List<ConvertedServer>();
@@ -62,7 +63,11 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
         var commands = new MigrationCommands(release, request, operatorNamespace);
         request.Terminal.Print(files.Select(file => $"Wrote {file.Path}"));
         request.Terminal.Warn([.. findings.Select(finding => finding.ToString()), .. warnings.Select(warning => $"warning: {warning}")]);
-        request.Terminal.Print("", hasErrors ? "Correct the errors in the manifests first. Then run:" : "To complete the migration, run:");
+        var specSource = release.FollowsChart ? "chart's values" : "manifests";
+        request.Terminal.Print(
+            "",
+            hasErrors ? $"Correct the errors in the {specSource} first. Then run:" : "To complete the migration, run:"
+        );
         request.Terminal.Print(commands.Describe(manifests.Select(manifest => manifest.File.Path), stackValues.Path, operatorValues.Path));
         return hasErrors ? Verdict.Blocked : Verdict.Done;
     }
@@ -116,13 +121,15 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
 
         if (!request.Parsed.GetValue(_options.DiscardSilences))
         {
-            return converted with
-            {
-                Warning =
-                    $"{server} has one replica and no volume, so its restart loses the silences. The old pod will keep running until you "
-                    + "approve this loss. Save the silences with amtool silence query -o json. Then add the approval that "
-                    + "gitops-operator status shows, or run convert with --discard-silences --force before you upgrade the chart",
-            };
+            return server.Spec["listenLocal"].Boolean != true
+                ? converted
+                : converted with
+                {
+                    Warning =
+                        $"{server} listens only on localhost, so the operator cannot copy its silences. The old pod will keep running "
+                        + "until you approve their loss. Save the silences with amtool silence query -o json. Then add the "
+                        + "approval that gitops-operator status shows, or run convert with --discard-silences --force",
+                };
         }
 
         using var connection = request.Connect();
@@ -136,7 +143,13 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
         ConvertedServer Render(string? approval)
         {
             var text = ServerManifest.Write(release, server, approval);
-            return new(new(path, text), new DocumentReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]));
+            var state = new DocumentReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]);
+            if (state.Documents is [{ AwaitsSpec: true } manifest])
+            {
+                state = new ChartOutput(kinds, [server]).Complete(manifest);
+            }
+
+            return new(new(path, text), state);
         }
     }
 

@@ -42,12 +42,19 @@ internal sealed class StackOptions
     public Option<bool> DiscardSilences { get; } =
         new("--discard-silences")
         {
-            Description = "Approve losing the silences of a single Alertmanager replica that has no volume. Requires access to Kubernetes",
+            Description = "Discard the silences of a single Alertmanager replica without a volume. Requires access to Kubernetes",
+        };
+
+    public Option<bool> FollowChart { get; } =
+        new("--follow-chart")
+        {
+            Description = "Take the servers' specs from the chart, so that helm upgrade keeps working. prometheus-operator stays installed",
         };
 
     public Option<bool> Force { get; } = new("--force") { Description = "Overwrite existing files" };
 
-    public IEnumerable<Option> All => [Release, Repository, Manifests, ValuesDirectory, OperatorNamespace, DiscardSilences, Force];
+    public IEnumerable<Option> All =>
+        [Release, FollowChart, Repository, Manifests, ValuesDirectory, OperatorNamespace, DiscardSilences, Force];
 
     private static void Require(Option<string> option, Func<string, bool> isValid, string fix) =>
         option.Validators.Add(result =>

@@ -40,7 +40,16 @@ internal sealed partial record StackRelease(
     /// <summary>The Deployment of prometheus-operator, or null if the release has none.</summary>
     public ReleaseObject? Operator => Objects.FirstOrDefault(IsOperator);
 
-    public bool RemovesOperator => Operator is not null && Remaining.IsEmpty;
+    /// <summary>True if the servers take their specs from the chart's objects instead of Git.</summary>
+    public bool FollowsChart { get; init; }
+
+    public bool RemovesOperator => Operator is not null && Remaining.IsEmpty && !FollowsChart;
+
+    /// <summary>Returns the sidecar's image if the chart passes it to prometheus-operator as a flag, instead of in the spec.</summary>
+    public string? FindDefaultThanosImage(ReleaseObject server) =>
+        server.Spec["thanos"] is { IsMapping: true } thanos && thanos["image"].NonEmptyText is null
+            ? FindFlag("thanos-default-base-image")
+            : null;
 
     /// <param name="wanted">The release that the user named, or null if the input must contain exactly one release.</param>
     /// <exception cref="CommandException">The objects do not contain a release that can be migrated.</exception>

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Servers.Upstream;
 
 namespace GitOpsOperator.Servers.Converting;
 
@@ -17,7 +19,17 @@ internal static class StackValues
         var values = new JsonObject();
         foreach (var server in release.Servers)
         {
-            var section = new JsonObject { [$"{server.Section}Spec"] = new JsonObject { ["paused"] = true } };
+            var spec = new JsonObject { ["paused"] = true };
+            if (release.FindDefaultThanosImage(server) is { } image)
+            {
+                spec["thanos"] = new JsonObject { ["image"] = image };
+            }
+
+            var section = new JsonObject
+            {
+                [$"{server.Section}Spec"] = spec,
+                ["annotations"] = new JsonObject { [UpstreamStatusWriter.ControllerAnnotation] = ObjectLabels.FieldManager },
+            };
             if (release.FindNetworkPolicy(server) is { } policy)
             {
                 section["networkPolicy"] = AllowOperator(server, policy, operatorNamespace);

@@ -53,8 +53,9 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             .. ListFiles().SelectMany(CompareFiles),
             .. from shard in context.Pods.Running
             from replica in shard.Replicas
-            where replica.Server is not { IsAssumed: true }
-            from fact in replica.Server is null ? [SkipProcess(shard, replica, "cannot query the replica")] : CompareProcess(shard, replica)
+            from fact in replica.Server is null or { IsAssumed: true }
+                ? [SkipProcess(shard, replica, "cannot query the replica")]
+                : CompareProcess(shard, replica)
             select fact,
         ];
     }

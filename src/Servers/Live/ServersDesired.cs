@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reviews;
@@ -23,6 +24,14 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public abstract SpecNode Spec { get; }
 
     public abstract ServerNames Names { get; }
+
+    /// <summary>The Kubernetes object that provides the spec. Null if the spec comes from Git.</summary>
+    public SpecOrigin? SpecOrigin { get; init; }
+
+    /// <inheritdoc/>
+    public Blocker? SpecRejection { get; init; }
+
+    public abstract ServersDesired WithManifest(ClusterDocument manifest);
 
     /// <summary>The plan that a reviewer saw before the merge. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
@@ -81,3 +90,7 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public bool IsUpstream(IKubernetesObject<V1ObjectMeta>? item) =>
         item is not null && !Ownership.IsOurs(item.Metadata, Owner) && Names.Upstream.Made(item.Metadata);
 }
+
+/// <param name="Chart">The name and version of the chart that rendered the object, if its labels state them.</param>
+/// <param name="Warnings">The validation warnings of the object's spec.</param>
+public sealed record SpecOrigin(string? Chart, long? Generation, ImmutableArray<string> Warnings);

@@ -22,8 +22,7 @@ internal static class LossRules
             return null;
         }
 
-        var incarnation = context.Pods.Running.Select(shard => shard.Set!.Uid);
-        var digest = ApprovalDigest.Compute(context.Desired.Cluster, incarnation, losses, approval.Used);
+        var digest = context.ComputeApproval(losses);
         return context.Desired.Source.Approvals.Contains(digest)
             ? new Act(new ServerStep.TakeApproval(approval with { Effects = [.. losses.Select(loss => loss.Name)] }, digest))
             : new Blocked(context.Takeover.AddAdvice(context.NeedsApproval(losses, digest)));

@@ -39,7 +39,13 @@ public sealed class ServerReport(ServerComparison context)
             Cluster = live.Cluster,
             Revision = desired.Commit,
             Path = desired.Source.Entry.Path,
-            Desired = context.DescribeDesired(),
+            Desired =
+                context.DescribeDesired()
+                + (
+                    desired is { SpecRejection: null, SpecOrigin: { } origin }
+                        ? $", from {origin.Chart ?? "Kubernetes"} (generation {origin.Generation})"
+                        : ""
+                ),
             Spec = Spec.ToJsonString(),
             Phase = phase,
             Summary = $"{ready}/{desired.Shards * desired.Replicas} ready{GetSuffix(phase)}{Health.SummarySuffix}",
@@ -55,7 +61,7 @@ public sealed class ServerReport(ServerComparison context)
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
             Blocker = decision.Blocker,
             LeftOut = live.Outcome.LeftOut,
-            Findings = Truncate(live.Outcome.Warnings),
+            Findings = Truncate([.. desired.SpecOrigin?.Warnings ?? [], .. live.Outcome.Warnings]),
         };
     }
 

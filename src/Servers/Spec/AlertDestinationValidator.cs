@@ -19,7 +19,7 @@ public static class AlertDestinationValidator
     public static IEnumerable<Finding> Check(ClusterDocument manifest, IReadOnlyCollection<ClusterDocument> all) =>
         from other in all
         let pair = manifest.Key.Domain == "prometheus" ? (Sender: manifest, Receiver: other) : (Sender: other, Receiver: manifest)
-        where pair is ({ Key.Domain: "prometheus" }, { Key.Domain: "alertmanager" })
+        where pair is ({ Key.Domain: "prometheus" }, { Key.Domain: "alertmanager", AwaitsSpec: false })
         from mismatch in Compare(pair.Sender, pair.Receiver)
         select new Finding(
             FindingSeverity.Warning,

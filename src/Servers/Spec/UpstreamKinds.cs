@@ -7,6 +7,9 @@ namespace GitOpsOperator.Servers.Spec;
 /// </summary>
 public static class UpstreamKinds
 {
+    /// <summary>The release from which the field tables were generated.</summary>
+    public const string Release = "prometheus-operator 0.93";
+
     /// <summary>All kinds of the API group <c>monitoring.coreos.com</c>.</summary>
     public static readonly ImmutableArray<string> PrometheusOperator =
     [

@@ -35,6 +35,9 @@ public abstract class ServerComparison
     /// <summary>The permanent data losses that the desired change would cause.</summary>
     public virtual ImmutableArray<DataEffect> Losses => [];
 
+    public string ComputeApproval(ImmutableArray<DataEffect> losses) =>
+        ApprovalDigest.Compute(Desired.Cluster, Pods.Running.Select(shard => shard.Set!.Uid), losses, Live.Approval.Used);
+
     /// <summary>Returns a blocker that describes the data losses and explains how to approve them.</summary>
     public virtual Blocker NeedsApproval(ImmutableArray<DataEffect> losses, string digest) =>
         ApprovalRules.Needed(Desired.Source, losses, digest);

@@ -22,6 +22,8 @@ public sealed class ServerExecutor(
     private readonly VolumeSync _volumes = new(client, view, leadership);
     private readonly RecentRefusals _refusals = new(time);
 
+    internal ConfigurationChecks Checks { get; } = new();
+
     /// <param name="context">The desired and live states from which the planner chose the step.</param>
     public async Task<StepOutcome> ExecuteAsync(
         ServerComparison context,
@@ -34,10 +36,21 @@ public sealed class ServerExecutor(
         try
         {
             leadership.EnsureLeader();
-            return await step.ExecuteAsync(
-                new(context, rendering, servers, _reloads, _schedule, _volumes, _refusals, _objects, view, leadership, time, generation),
-                cancellationToken
+            var execution = new ServerExecution(
+                context,
+                rendering,
+                servers,
+                _reloads,
+                _schedule,
+                _volumes,
+                _refusals,
+                _objects,
+                view,
+                leadership,
+                time,
+                generation
             );
+            return await Checks.RunBeforeAsync(step, execution, cancellationToken) ?? await step.ExecuteAsync(execution, cancellationToken);
         }
         catch (Exception e) when (TransientWriteError.IsNotYet(e) || e is ServerCallException)
         {

@@ -49,6 +49,9 @@ public abstract class ServerRendering
     /// <summary>Writes the configuration files to the objects that the pods mount.</summary>
     public abstract Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken);
 
+    /// <summary>Returns the commands that validate the published files inside the server's container.</summary>
+    public abstract IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard);
+
     /// <summary>Masks any secrets that a server's error message quotes from the configuration.</summary>
     public abstract string Mask(string words, int shard);
 

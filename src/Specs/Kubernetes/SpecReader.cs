@@ -29,6 +29,9 @@ public sealed partial class SpecReader(
     /// </summary>
     public Func<string, string?>? WordsOfOthers { get; init; }
 
+    /// <summary>The project and release that define the fields, for kinds of other projects.</summary>
+    public string? Schema { get; init; }
+
     public SpecNode Read(YamlMapping spec, string type) => Write(json => Structure(json, spec, type, "spec"));
 
     private static SpecNode Write(Action<Utf8JsonWriter> write)
@@ -52,7 +55,7 @@ public sealed partial class SpecReader(
             var below = FindingList.Below(path, key.Text);
             if (fields.FirstOrDefault(field => field.Name == key.Text) is not { } field)
             {
-                var hint = WordsOfOthers?.Invoke(below) ?? NearestName.Hint(key.Text, [.. fields.Select(known => known.Name)]);
+                var hint = WordsOfOthers?.Invoke(below) ?? SuggestField(key.Text, [.. fields.Select(known => known.Name)]);
                 findings.ReportUnknown(unknown, new(key, value), below, hint);
             }
             else if (isPatch && value is YamlScalar { Type: ScalarType.Null })
@@ -271,4 +274,10 @@ public sealed partial class SpecReader(
         && CoreSchema.IntegerOf(scalar.Text) is var value
         && value >= long.MinValue
         && value <= long.MaxValue;
+
+    /// <summary>A server's spec has too many fields to list them.</summary>
+    private string SuggestField(string name, string[] known) =>
+        Schema is not null && known.Length > 30 && NearestName.Find(name, known) is null
+            ? $"the operator knows the fields of {Schema}"
+            : NearestName.Hint(name, known);
 }

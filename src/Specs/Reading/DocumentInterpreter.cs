@@ -103,8 +103,16 @@ public sealed class DocumentInterpreter(
     private static ClusterDocument? ReadWhole(Fields document, DocumentKind kind, string blobId)
     {
         var metadata = MetadataReader.Read(document, kind, blobId);
+        var awaitsSpec = metadata?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster";
+        var spec = document.Nested("spec", "specify a mapping that describes the desired state");
+        if (awaitsSpec)
+        {
+            spec ??= new(new(document.Location), "spec", document.Findings);
+            RejectIgnoredFields(spec);
+        }
+
         ClusterDocument? read = null;
-        if (document.Nested("spec", "specify a mapping that describes the desired state") is { } spec)
+        if (spec is not null)
         {
             read = ReadSpec(document, kind, metadata, spec);
         }
@@ -120,8 +128,22 @@ public sealed class DocumentInterpreter(
             : read with
             {
                 Fields = DocumentFields.Flatten(document.Mapping),
+                AwaitsSpec = awaitsSpec,
                 UnknownFields = [.. document.Findings.UnknownFields.Where(ClusterDocument.IsDesired)],
             };
+    }
+
+    private static void RejectIgnoredFields(Fields spec)
+    {
+        foreach (var name in spec.Mapping.Entries.Select(entry => entry.Key.Text).Where(name => name != "paused"))
+        {
+            spec.Error(
+                name,
+                "cannot set this field, because the spec comes from Kubernetes. Set it in the chart's values, or remove the annotation "
+                    + ClusterDocument.SpecFromAnnotation,
+                DocumentRules.Annotation
+            );
+        }
     }
 
     /// <summary>Calls the kind's reader for <c>spec</c>. An exception becomes a validation error that affects only this manifest.</summary>

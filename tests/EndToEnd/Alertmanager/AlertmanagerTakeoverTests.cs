@@ -101,17 +101,65 @@ public sealed class AlertmanagerTakeoverTests
         Assert.Equal(before, await UidsAsync(run));
     }
 
+    /// <summary>The operator's own amtool never reads templates, so only the check in the new image finds the unknown function.</summary>
+    [Fact]
+    public async Task Only_replica_outlives_an_invalid_configuration_and_passes_on_its_silences()
+    {
+        await using var run = await StartAsync();
+        await MakeAsync(run, replicas: 1);
+        await SilenceAsync(run, members: 1);
+        var before = await UidsAsync(run);
+        await SetTemplateAsync("{{ misspelled }}");
+        await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: true), Token);
+
+        await run.CommitAsync("main.yaml", Alertmanager(replicas: 1), Token);
+
+        await run.UntilConditionAsync("alertmanager/main", "ConfigurationCheckFailed", Token);
+        Assert.Contains("misspelled", await run.KubectlAsync(["get", "alertmanager/main", "-o", "json"], Token));
+        Assert.Equal(before, await UidsAsync(run));
+
+        await SetTemplateAsync("{{ .Status }}");
+
+        await ConvergedAsync(run, members: 1);
+        Assert.NotEqual(before, await UidsAsync(run));
+        Assert.Equal(1, await SilencedAsync(run));
+        Assert.DoesNotContain("-check", await run.KubectlAsync(["get", "pods", "-o", "name"], Token));
+        await run.UntilConditionAsync("alertmanager/main", "SpecIgnored", Token);
+
+        Task SetTemplateAsync(string text) =>
+            run.ApplyAsync(
+                new
+                {
+                    apiVersion = "v1",
+                    kind = "Secret",
+                    metadata = new { name = "alertmanager-main" },
+                    stringData = new Dictionary<string, string>
+                    {
+                        ["alertmanager.yaml"] = $"{Base}\ntemplates: ['*.tmpl']",
+                        ["a.tmpl"] = text,
+                    },
+                },
+                Token
+            );
+    }
+
     /// <summary>Creates the objects that prometheus-operator would create, and waits until all members are ready.</summary>
     /// <returns>The UID of the Alertmanager object.</returns>
-    private static async Task<string> MakeAsync(PrometheusRun run, string? configuration = null)
+    private static async Task<string> MakeAsync(PrometheusRun run, string? configuration = null, int replicas = Members)
     {
         await run.ApplyAsync(MonitoringDefinitions.Of("Alertmanager"), Token);
         await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: false), Token);
         var uid = await run.KubectlAsync(["get", "alertmanager", "main", "-o", "jsonpath={.metadata.uid}"], Token);
-        await run.ApplyAsync(UpstreamAlertmanager.Objects(uid, Binaries.Alertmanager(Binaries.Newest), configuration ?? Base), Token);
+        await run.ApplyAsync(
+            UpstreamAlertmanager.Objects(uid, Binaries.Alertmanager(Binaries.Newest), configuration ?? Base, replicas),
+            Token
+        );
         await run.UntilAsync(
             "every member",
-            async _ => (await GetAsync(run, "status")).Count(answer => answer.Contains("\"ready\"", StringComparison.Ordinal)) == Members,
+            async _ =>
+                (await GetAsync(run, "status")).Count(answer =>
+                    answer.Contains(replicas > 1 ? "\"ready\"" : "\"disabled\"", StringComparison.Ordinal)
+                ) == replicas,
             Token
         );
         return uid;

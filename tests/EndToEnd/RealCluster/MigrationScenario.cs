@@ -19,11 +19,13 @@ internal sealed class MigrationScenario(ClusterRun run)
     public Task UntilWatchdogAsync() => UntilNotifiedAsync(Watchdog);
 
     /// <summary>Runs the printed commands in a shell. Only the locations of the two charts and the image are replaced.</summary>
-    public async Task MigrateAsync()
+    public async Task MigrateAsync(bool followsChart)
     {
+        await RunAmtoolAsync("add", "--author=test", "--comment=maintenance", "alertname=Quiet");
         var before = await ListPodsAsync();
         var output = await RunShellAsync(
-            $"gitops-operator convert --release {Namespace}/{StackRelease.Name} --repository {ClusterRun.GitUrl} --discard-silences "
+            $"gitops-operator convert --release {Namespace}/{StackRelease.Name} --repository {ClusterRun.GitUrl} "
+                + (followsChart ? "--follow-chart " : "")
                 + $"--kubeconfig '{Kubeconfig}'"
         );
         string[] commands = [.. output.Split('\n').Where(line => line is [' ', ' ', not '#', ..]).Select(line => line.Trim())];
@@ -41,7 +43,45 @@ internal sealed class MigrationScenario(ClusterRun run)
         var after = await ListPodsAsync();
         Assert.Equal(before.Length, after.Length);
         Assert.Empty(before.Intersect(after));
-        Assert.Empty(await ListAsync("-n", Namespace, "get", "deployments", "-o", "name"));
+        Assert.Equal(followsChart ? 1 : 0, (await ListAsync("-n", Namespace, "get", "deployments", "-o", "name")).Length);
+        Assert.Contains("Quiet", await RunAmtoolAsync("query"));
+        await KubectlAsync("-n", Namespace, "wait", "--for=condition=Available", "prometheus/main", "alertmanager/main", WaitLimit);
+    }
+
+    /// <summary>Raises the version of Prometheus with Helm alone, and then shortens its retention.</summary>
+    public async Task UpgradeChartAsync()
+    {
+        var version = Binaries.Prometheus(Binaries.Newest);
+        await UpgradeAsync($"version=v{version}", "--for=condition=Reconciled");
+        Assert.EndsWith(
+            version,
+            await KubectlAsync("-n", Namespace, "get", "pod/prometheus-main-0", "-o=jsonpath={.spec.containers[0].image}")
+        );
+        var pods = await ListPodsAsync();
+
+        await UpgradeAsync("retention=2d", "--for=jsonpath={.status.conditions[1].reason}=NeedsApproval");
+
+        await UntilWatchdogAsync();
+        Assert.Equal(pods, await ListPodsAsync());
+        var plan = await RunShellAsync(
+            $"helm get manifest {StackRelease.Name} -n {Namespace} --kubeconfig '{Kubeconfig}' | sed 's/retention: 2d/retention: 3d/' "
+                + $"| gitops-operator plan clusters --chart-output - --kubeconfig '{Kubeconfig}'; test $? = 4"
+        );
+        Assert.Contains("to 3d", plan);
+
+        static async Task UpgradeAsync(string value, string condition)
+        {
+            await HelmAsync(
+                "upgrade",
+                StackRelease.Name,
+                StackRelease.Chart,
+                "-n",
+                Namespace,
+                "--reuse-values",
+                $"--set=prometheus.prometheusSpec.{value}"
+            );
+            await KubectlAsync("-n", Namespace, "wait", condition, "prometheus/main", WaitLimit);
+        }
     }
 
     /// <summary>Adds a rule and renames the receiver. Each change must take effect with at most two reloads per replica.</summary>
@@ -78,6 +118,19 @@ internal sealed class MigrationScenario(ClusterRun run)
         ClusterRun.Log($"Watchdog arrived {times.Count} times. The longest gap began at {start:T} and lasted {gap.TotalSeconds:0} s");
         Assert.InRange(gap, TimeSpan.Zero, longestGap);
     }
+
+    private static Task<string> RunAmtoolAsync(params string[] arguments) =>
+        KubectlAsync([
+            "-n",
+            Namespace,
+            "exec",
+            "alertmanager-main-0",
+            "--",
+            "/bin/amtool",
+            "--alertmanager.url=http://127.0.0.1:9093",
+            "silence",
+            .. arguments,
+        ]);
 
     private static Task<string[]> ListPodsAsync() => ListAsync("-n", Namespace, "get", "pods", "-o", "jsonpath={.items[*].metadata.uid}");
 

@@ -53,18 +53,27 @@ public sealed class RealClusterTests
 
     /// <summary>The chart runs one replica of each server by default, and notifications pause while that replica restarts.</summary>
     [Theory]
-    [InlineData(1, 180)]
-    [InlineData(2, 45)]
-    public async Task Migration_from_a_chart_takes_five_commands_and_Watchdog_keeps_arriving(int replicas, int longestGapInSeconds)
+    [InlineData(1, true, 180)]
+    [InlineData(2, false, 45)]
+    public async Task Migration_from_a_chart_takes_five_commands_and_Watchdog_keeps_arriving(
+        int replicas,
+        bool followsChart,
+        int longestGapInSeconds
+    )
     {
         await using var run = await StartAsync();
         var migration = new MigrationScenario(run);
 
         await StepAsync("Install the chart", () => StackRelease.InstallAsync(replicas));
         await StepAsync("Receive Watchdog", migration.UntilWatchdogAsync);
-        await StepAsync("Migrate", migration.MigrateAsync);
+        await StepAsync("Migrate", () => migration.MigrateAsync(followsChart));
         await StepAsync("Receive Watchdog", migration.UntilWatchdogAsync);
         await StepAsync("Change the configuration", migration.ChangeConfigurationAsync);
+        if (followsChart)
+        {
+            await StepAsync("Upgrade the chart", migration.UpgradeChartAsync);
+        }
+
         await MigrationScenario.AssertWatchdogNeverStoppedAsync(TimeSpan.FromSeconds(longestGapInSeconds));
         await OperatorChart.UninstallAsync();
         await StackRelease.ClearAsync();

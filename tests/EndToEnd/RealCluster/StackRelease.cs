@@ -34,6 +34,7 @@ internal static class StackRelease
         MonitoringDefinitions.Of("Prometheus", "prometheuses").GetRawText(),
         MonitoringDefinitions.Of("Alertmanager").GetRawText(),
         MonitoringDefinitions.Of("ServiceMonitor").GetRawText(),
+        MonitoringDefinitions.Of("PodMonitor").GetRawText(),
         MonitoringDefinitions.Of("PrometheusRule").GetRawText(),
     ];
 
@@ -55,7 +56,7 @@ internal static class StackRelease
         }
 
         await KubectlAsync(["wait", "--for=condition=Established", .. ListDefinitions(), WaitLimit]);
-        var (prometheus, alertmanager) = (Binaries.Prometheus(Binaries.Newest), Binaries.Alertmanager(Binaries.Newest));
+        var (prometheus, alertmanager) = (Binaries.Prometheus(Binaries.Newer), Binaries.Alertmanager(Binaries.Newest));
         var configuration = AlertmanagerConfiguration("gateway");
         await HelmAsync([
             .. (string[])["install", Name, Chart, "-n", Namespace, "--set", $"replicas={replicas}"],

@@ -8,6 +8,7 @@ using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Operator.Tests.Rollouts;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Servers.Health;
@@ -87,12 +88,24 @@ public sealed class RealServerHealthTests : IAsyncDisposable
 
         using var alertmanager = new AlertmanagerEndpoints(TimeProvider.System);
         var notifications = new HealthObserver(new AlertmanagerProbe(alertmanager), _time);
+        var fleet = new TestFleet(1, 1, 0);
+        fleet.Pass();
+        fleet.Heal(0, 1);
+        await ExpectAsync(ObserveAlertmanagerAsync);
+        fleet.SetHealth(0, [.. (await ObserveAlertmanagerAsync()).Results]);
+        fleet.Push("new");
+        fleet.Heal(0);
+        await ConfigureReceiverAsync(Secret);
+        Assert.Null(await alertmanager.ReloadAsync(AddressOf(_alertmanagerPort), Token));
         await ExpectAsync(
             ObserveAlertmanagerAsync,
             namesReceivers
                 ? "! notifications to receiver \"team\" fail (integration \"webhook\")"
                 : "! notifications through integration \"webhook\" fail"
         );
+
+        fleet.SetHealth(0, [.. (await ObserveAlertmanagerAsync()).Results]);
+        Assert.Contains("notifications", fleet.CompleteWave().Held[TestFleet.Key(1)].Blocker.Reason, StringComparison.Ordinal);
 
         using var atStart = new AlertmanagerEndpoints(new FakeTimeProvider(alertmanagerStart));
         // An alert expires after four resend delays, so it disappears briefly if Prometheus stalls for 400 ms.
@@ -207,14 +220,20 @@ public sealed class RealServerHealthTests : IAsyncDisposable
             "--rules.alert.resend-delay=100ms"
         );
 
-    /// <summary>Debian's build reads its templates from <c>/usr/share</c>. Prometheus returns 404 for the receiver's URL.</summary>
-    private async Task StartAlertmanagerAsync(string version, bool namesReceivers)
+    /// <param name="path">The path on Prometheus that receives the notifications.</param>
+    private Task ConfigureReceiverAsync(string path)
     {
         var text = $$"""
-            route: {receiver: team, group_wait: 0s, group_interval: 1s}
-            receivers: [{name: team, webhook_configs: [{url: "http://127.0.0.1:{{_prometheusPort}}/{{Secret}}"}]}]
+            route: {receiver: team, group_wait: 0s, group_interval: 1s, repeat_interval: 1s}
+            receivers: [{name: team, webhook_configs: [{url: "http://127.0.0.1:{{_prometheusPort}}/{{path}}"}]}]
             """;
-        await File.WriteAllTextAsync(Path.Combine(_folder, "alertmanager.yaml"), text, Token);
+        return File.WriteAllTextAsync(Path.Combine(_folder, "alertmanager.yaml"), text, Token);
+    }
+
+    /// <summary>Debian's build reads its templates from <c>/usr/share</c>.</summary>
+    private async Task StartAlertmanagerAsync(string version, bool namesReceivers)
+    {
+        await ConfigureReceiverAsync("api/v1/query?query=1");
         var package = Path.Combine(Binaries.Folder, "alertmanager", version);
         Start(
             Binaries.RequireBubblewrap(),

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.TestKit.Runs;
 
@@ -236,4 +237,19 @@ internal sealed class PrometheusRun : IAsyncDisposable
     public Task DidAsPlannedAsync(CancellationToken cancellationToken) => _audit.AssertPlansKeptAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => _sandbox.DisposeAsync();
+
+    /// <summary>Waits until the object of a server has a condition with the given reason for its current generation.</summary>
+    public Task UntilConditionAsync(string target, string reason, CancellationToken cancellationToken) =>
+        Watchdog.PollAsync(
+            $"the reason {reason} in {target}",
+            token => KubectlAsync(["get", target, "-o", "json"], token),
+            json =>
+                SpecNode.Parse(json) is var item
+                && item["status"]
+                    ["conditions"]
+                    .Items.Any(condition =>
+                        condition["reason"].Text == reason && condition["observedGeneration"] == item["metadata"]["generation"]
+                    ),
+            cancellationToken
+        );
 }

@@ -32,9 +32,14 @@ rules:
     resources: [servicemonitors/status, podmonitors/status, probes/status, prometheusrules/status, scrapeconfigs/status]
     verbs: [patch]
   # Before it adopts an existing Prometheus or agent, the operator checks whether prometheus-operator still manages it.
+  # It also reads the spec of a server that follows a chart.
   - apiGroups: [monitoring.coreos.com]
     resources: [prometheuses, prometheusagents]
     verbs: [get]
+  # The operator reports the state of the pods in these objects. Without this rule, the status is not updated.
+  - apiGroups: [monitoring.coreos.com]
+    resources: [prometheuses/status, prometheusagents/status]
+    verbs: [patch]
   # The operator maintains a custom resource that shows the status of each Prometheus (see definitions.yaml). It deletes the resource when
   # the Prometheus no longer exists.
   - apiGroups: [gitops-operator.dev]

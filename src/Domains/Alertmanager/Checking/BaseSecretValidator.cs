@@ -39,7 +39,7 @@ internal static class BaseSecretValidator
     }
 
     private static bool IsBaseOf(YamlMapping secret, AlertmanagerDocument server) =>
-        server.BaseConfig is null
+        server is { BaseConfig: null, AwaitsSpec: false }
         && secret["metadata"] is YamlMapping metadata
         && (metadata["name"] as YamlScalar)?.Text == server.BaseSecret
         && ((metadata["namespace"] as YamlScalar)?.Text ?? server.Key.Namespace) == server.Key.Namespace;

@@ -17,6 +17,7 @@ internal sealed class AlertmanagerCodec : StateCodec<AlertmanagerLive>
         new()
         {
             Cluster = names.Cluster,
+            HasSavedSilences = ReadSilences(own.Secrets.GetValueOrDefault(((AlertmanagerNames)names).Silences)) is not null,
             Confirmed = own.Confirmed is null ? null : ConfirmedConfiguration.Read(own.Confirmed),
             Rejected = own.Confirmed is null ? null : ConfirmedConfiguration.Rejection(own.Confirmed),
             KeptVersion = ConfirmedConfiguration.ReadKeptVersion(own.Confirmed),
@@ -46,6 +47,8 @@ internal sealed class AlertmanagerCodec : StateCodec<AlertmanagerLive>
     /// </summary>
     public override Task<bool> HasUpstreamFilesAsync(ServersDesired desired, bool serviceIsOthers, CancellationToken cancellationToken) =>
         Task.FromResult(serviceIsOthers);
+
+    public static byte[]? ReadSilences(V1Secret? secret) => secret?.Data?.AsReadOnly().GetValueOrDefault(AlertmanagerNames.SilencesKey);
 
     private static V1Secret? FindConfiguration(OwnObjects own, AlertmanagerLive live) =>
         own.Secrets.GetValueOrDefault(live.Names.Configuration(0));

@@ -37,6 +37,8 @@ public sealed record AlertmanagerDesired(
     /// <inheritdoc/>
     public override ClusterDocument Source => Document;
 
+    public override ServersDesired WithManifest(ClusterDocument manifest) => this with { Document = (AlertmanagerDocument)manifest };
+
     public override string Kind => AlertmanagerKind.Instance.Name;
 
     public override SpecNode Spec => Document.Spec;

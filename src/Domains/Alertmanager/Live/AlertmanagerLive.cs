@@ -40,6 +40,9 @@ public sealed record AlertmanagerLive : ServersLive
     /// </summary>
     public AlertmanagerVersion? KeptVersion { get; init; }
 
+    /// <summary>True if <see cref="AlertmanagerNames.Silences"/> has silences that still have to be restored.</summary>
+    public bool HasSavedSilences { get; init; }
+
     /// <summary>The configuration rendered from Git. <c>AlertmanagerDomain</c> sets this property after the observer has run.</summary>
     public RenderedConfiguration Rendered { get; init; } = RenderedConfiguration.None;
 

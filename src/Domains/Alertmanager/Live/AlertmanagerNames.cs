@@ -23,6 +23,8 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
     /// <summary>The directory in which Alertmanager stores its silences and notification log.</summary>
     public const string DataFolder = "/alertmanager";
 
+    public const string SilencesKey = "silences.json";
+
     public const int WebPort = 9093;
     public const int ClusterPort = 9094;
 
@@ -45,6 +47,9 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
 
     /// <inheritdoc/>
     public override string Confirmed => $"{Set}-confirmed";
+
+    /// <summary>The Secret that holds the silences while a takeover restarts the only replica. It is empty afterward.</summary>
+    public string Silences => $"{Set}-silences";
 
     public override string Application => "alertmanager";
 

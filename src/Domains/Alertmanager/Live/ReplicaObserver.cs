@@ -14,6 +14,8 @@ internal sealed class ReplicaObserver(
     TimeProvider time
 ) : ReplicaReader(view, AlertmanagerServer.Container, AlertmanagerNames.DataFolder, certificates, time)
 {
+    public SilenceClient Silences => endpoints.Silences;
+
     /// <summary>Also counts the alerts of each replica while a replica is new, or has another template than its peers.</summary>
     public override async Task<ReplicaLive[]> ReadAsync(
         ServersDesired desired,

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 public static class AlertmanagerPlanner
 {
     private static readonly ServerPlanner<AlertmanagerComparison> Planner = new(
-        new() { RestartOutdated = AlertCanary.RestartOutdated },
+        new() { AfterReloads = [new("restore-silences", RestoreSilences)], RestartOutdated = AlertCanary.RestartOutdated },
         context => AlertmanagerForecast.Unfold(context.Desired with { Reviewed = null }, context.Live with { Held = null })
     );
 
@@ -34,4 +34,17 @@ public static class AlertmanagerPlanner
         ServerStep postponed,
         Func<ServerStep, bool> mayRun
     ) => Planner.DecideInstead(context, postponed, mayRun);
+
+    /// <summary>
+    /// Does not wait for readiness, so that the silences are in place before the first notifications. A rollout takes precedence, because
+    /// it may raise a limit that the silences exceed.
+    /// </summary>
+    private static Decision<ServerStep>.Act? RestoreSilences(AlertmanagerComparison context) =>
+        context.Live.HasSavedSilences
+        && context.Pods.Running.All(context.Pods.IsAsDesired)
+        && !context.Pods.Outdated.Any()
+        && context.Pods.Readers.Select(entry => entry.Replica).FirstOrDefault(replica => replica.Server is { IsAssumed: false })
+            is { } target
+            ? new(new AlertmanagerStep.RestoreSilences(target.Ordinal))
+            : null;
 }

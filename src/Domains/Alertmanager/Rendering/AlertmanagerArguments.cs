@@ -2,6 +2,7 @@ using System.Globalization;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
+using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
@@ -24,7 +25,7 @@ internal static class AlertmanagerArguments
         var version = desired.Version;
         yield return $"--config.file={ConfigurationFiles.Folder}/{ConfigurationFiles.ConfigurationKey}";
         yield return $"--storage.path={AlertmanagerNames.DataFolder}";
-        yield return $"--data.retention={spec["retention"].NonEmptyText ?? "120h"}";
+        yield return $"--data.retention={ReadSetting(desired, "retention") ?? "120h"}";
 
         // Unlike prometheus-operator, keep gossip enabled for a single replica. A second replica can then copy the silences before the
         // first replica restarts.
@@ -85,7 +86,7 @@ internal static class AlertmanagerArguments
 
         foreach (var (field, flag) in Flags)
         {
-            if (spec[field].NonEmptyText is { } value)
+            if (ReadSetting(desired, field) is { } value)
             {
                 yield return $"--{flag}={value}";
             }
@@ -126,4 +127,7 @@ internal static class AlertmanagerArguments
             yield return argument["value"].NonEmptyText is { } value ? $"--{argument["name"].Text}={value}" : $"--{argument["name"].Text}";
         }
     }
+
+    private static string? ReadSetting(AlertmanagerDesired desired, string field) =>
+        desired.Spec[field].NonEmptyText is { } value && !FlagFieldValidator.IsRefusedZero(desired.Version, value) ? value : null;
 }

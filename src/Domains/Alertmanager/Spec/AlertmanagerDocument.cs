@@ -59,7 +59,7 @@ public sealed record AlertmanagerDocument(
         PossibleSelection.Join(
             base.Fields,
             Configs
-                .Where(MaySelect)
+                .Where(config => AwaitsSpec || MaySelect(config))
                 .Select(config => KeyValuePair.Create($"{AlertmanagerConfigKind.KindName} {config.Name}", (ClusterDocument)config))
         );
 
@@ -102,6 +102,15 @@ public sealed record AlertmanagerDocument(
         var configs = Unread.Keep(Configs, ((AlertmanagerDocument)before).Configs, BrokenConfigs);
         return this with { Configs = configs, BrokenConfigs = UnreadFiles.AddKept(BrokenConfigs, Configs, configs) };
     }
+
+    public override ClusterDocument WithSpecOf(ClusterDocument other) =>
+        this with
+        {
+            Spec = ((AlertmanagerDocument)other).Spec,
+            Fields = base.Fields.SetItems(other.DesiredFields),
+            UnknownFields = other.UnknownFields,
+            AwaitsSpec = false,
+        };
 
     public bool Equals(AlertmanagerDocument? other) =>
         base.Equals(other)

@@ -13,7 +13,11 @@ public sealed class AlertmanagerKind : DocumentKind
 {
     public static readonly AlertmanagerKind Instance = new();
 
-    private static readonly MetadataStyle Style = MetadataStyle.Cluster with { Noun = "Alertmanager" };
+    private static readonly MetadataStyle Style = MetadataStyle.Cluster with
+    {
+        Noun = "Alertmanager",
+        OwnAnnotations = MetadataStyle.Cluster.OwnAnnotations.Add(ClusterDocument.SpecFromAnnotation, ["Git", "Cluster"]),
+    };
 
     private AlertmanagerKind() { }
 
@@ -34,10 +38,10 @@ public sealed class AlertmanagerKind : DocumentKind
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var read = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, FieldsWithoutEffect.Advise, FindingSeverity.Warning).Read(
-            spec.Mapping,
-            "AlertmanagerSpec"
-        );
+        var read = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, FieldsWithoutEffect.Advise, FindingSeverity.Warning)
+        {
+            Schema = UpstreamKinds.Release,
+        }.Read(spec.Mapping, "AlertmanagerSpec");
         CheckVersion(spec, read);
         AdditionalArgsValidator.Check(spec, read);
         FeatureFlagValidator.Check(spec, read);

@@ -13,6 +13,8 @@ internal static class FlagFieldValidator
     /// <summary>The maximum length of the cluster label, which the gossip library enforces.</summary>
     private const int MaxLabelBytes = 255;
 
+    private static readonly string[] Durations = ["retention", "clusterGossipInterval", "clusterPushpullInterval", "clusterPeerTimeout"];
+
     private static readonly AlertmanagerVersion FirstWithLabel = new(0, 26, 0);
 
     /// <param name="read">The spec with the API server's defaults.</param>
@@ -30,7 +32,20 @@ internal static class FlagFieldValidator
                 $"Use at most {MaxLabelBytes} bytes"
             );
         }
+
+        foreach (var field in Durations.Where(field => read[field].NonEmptyText is { } value && IsRefusedZero(version, value)))
+        {
+            spec.Warn(
+                field,
+                $"Alertmanager {version} rejects a duration of zero, so the default applies. Remove the field",
+                AlertmanagerRules.WithoutEffect
+            );
+        }
     }
+
+    /// <summary>Alertmanager 0.34 and later does not start if a duration is zero.</summary>
+    public static bool IsRefusedZero(AlertmanagerVersion version, string value) =>
+        version.Minor >= 34 && value.All(letter => letter is '0' or 'h' or 'm' or 's');
 
     private static bool IsWebUrl(string url) =>
         (url.StartsWith("http:", StringComparison.OrdinalIgnoreCase) || url.StartsWith("https:", StringComparison.OrdinalIgnoreCase))

@@ -14,6 +14,28 @@ internal static class AlertmanagerLosses
 {
     public static ImmutableArray<DataEffect> Find(AlertmanagerComparison context) => [.. context.Takeover.Losses, .. FindSilences(context)];
 
+    /// <summary>
+    /// Returns true if the operator copies the silences of a single replica that prometheus-operator runs without gossip. An approval of
+    /// their loss takes precedence.
+    /// </summary>
+    public static bool CarriesSilencesOver(AlertmanagerComparison context)
+    {
+        if (context.Live.Replicas is not [{ TemplateHash: null, DataInPod: true } replica] || !replica.Gossip().IsAlone)
+        {
+            return false;
+        }
+
+        var canBeQueried = replica is { Server.IsAssumed: false } or { Terminating: true };
+        return canBeQueried && context is { Desired: { Replicas: 1, ListensLocally: false }, Pods.Claim: null } && !IsLossApproved(context);
+    }
+
+    public static string ComputeSilenceApproval(AlertmanagerComparison context) =>
+        context.ComputeApproval([.. context.Takeover.Losses, .. FindPodLosses(context)]);
+
+    private static bool IsLossApproved(AlertmanagerComparison context) =>
+        FindPodLosses(context).Any(loss => context.Live.Approval.Effects.Contains(loss.Name))
+        || context.Desired.Source.Approvals.Contains(ComputeSilenceApproval(context));
+
     /// <summary>Returns a blocker that explains how to save the silences or approve their loss.</summary>
     public static Blocker Needed(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
     {
@@ -36,7 +58,9 @@ internal static class AlertmanagerLosses
     }
 
     private static ImmutableArray<DataEffect> FindSilences(AlertmanagerComparison context) =>
-        context.Live.Set is not { } set ? [] : [.. set.Claim is null ? FindPodLosses(context) : [], .. FindFirstVolumeLosses(context, set)];
+        context.Live.Set is not { } set || CarriesSilencesOver(context)
+            ? []
+            : [.. set.Claim is null ? FindPodLosses(context) : [], .. FindFirstVolumeLosses(context, set)];
 
     private static IEnumerable<DataEffect> FindPodLosses(AlertmanagerComparison context)
     {

@@ -21,6 +21,11 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
     public override IEnumerable<V1Secret> Remembered(ServersLive live, Func<string, V1Secret?> find) =>
         [AlertmanagerRendering.Confirmed(Desired, (AlertmanagerLive)live)];
 
+    public override IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard) =>
+        [
+            ["/bin/amtool", "check-config", $"{ConfigurationFiles.Folder}/{ConfigurationFiles.ConfigurationKey}"],
+        ];
+
     /// <inheritdoc/>
     public override string Mask(string words, int shard) => output.Mask(words, context.Live, shard);
 

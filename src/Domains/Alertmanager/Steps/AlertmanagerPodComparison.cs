@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
@@ -23,11 +24,13 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
     /// <summary>
     /// Returns the number of replicas to run now, which is normally the desired count. A single replica without a PVC gets a temporary
     /// second replica, so that silences and the notification log survive a restart. The second replica is not added if the data loss has
-    /// been approved.
+    /// been approved, or if the first replica has gossip disabled.
     /// </summary>
     public override int ReplicasOf(ShardLive shard)
     {
-        var isAnyToForget = !context.Live.Approval.InForce && (Outdated.Any(entry => entry.Replica.DataInPod) || IsFirstMissing);
+        var isAnyToForget =
+            !context.Live.Approval.InForce
+            && (Outdated.Any(entry => entry.Replica.DataInPod && !entry.Replica.Gossip().IsAlone) || IsFirstMissing);
         return context.Desired.Replicas == 1 && shard.Set is not null && isAnyToForget ? 2 : context.Desired.Replicas;
     }
 
@@ -38,7 +41,10 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
         && (!IsReached || Outdated.Any());
 
     public override ServerStep.Restart Restart(ShardLive shard, ReplicaLive replica) =>
-        new AlertmanagerStep.RestartMember(shard.Index, replica.Ordinal, replica.PodUid);
+        new AlertmanagerStep.RestartMember(shard.Index, replica.Ordinal, replica.PodUid)
+        {
+            SavesSilences = AlertmanagerLosses.CarriesSilencesOver(context),
+        };
 
     public override ServerStep.ApplySet ApplySet(int shard, int replicas, bool isNew) =>
         new AlertmanagerStep.ApplyStatefulSet(shard, replicas, isNew);

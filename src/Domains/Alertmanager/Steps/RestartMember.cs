@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -8,6 +9,16 @@ public static partial class AlertmanagerStep
     /// <summary>Deletes a replica's pod so that the StatefulSet recreates it.</summary>
     public sealed record RestartMember(int Shard, int Ordinal, string PodUid) : ServerStep.Restart(Shard, Ordinal, PodUid)
     {
+        /// <summary>True if the operator saves the replica's silences for <see cref="RestoreSilences"/>.</summary>
+        public bool SavesSilences { get; init; }
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
+            (SavesSilences ? await RestoreSilences.SaveAsync(execution, Ordinal, cancellationToken) : null)
+            ?? await base.ExecuteAsync(execution, cancellationToken);
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            base.ApplyTo(SavesSilences ? (AlertmanagerLive)live with { HasSavedSilences = true } : live, model);
+
         /// <inheritdoc/>
         protected override string Impact(ServersLive before) =>
             StateOfOthers(before) switch
@@ -16,6 +27,8 @@ public static partial class AlertmanagerStep
                 Availability.Silent => "notifications may not be sent, because no other replica responds",
                 Availability.Serving =>
                     "the other replicas keep notifying. The restarted replica has no alerts until Prometheus sends them again",
+                _ when SavesSilences => "no notifications are sent while the only replica restarts. Its silences are saved first, "
+                    + "and firing alerts are sent again",
                 _ when Forgets(before) => "no notifications are sent while the only replica restarts. The replica has no persistent "
                     + "volume, so silences are lost and firing alerts are sent again",
                 _ => "no notifications are sent while the only replica restarts",
@@ -32,6 +45,6 @@ public static partial class AlertmanagerStep
             return HasOthers(before) ? RiskClass.Availability : RiskClass.Outage;
         }
 
-        private bool Forgets(ServersLive before) => !HasOthers(before) && DeletesData(before);
+        private bool Forgets(ServersLive before) => !SavesSilences && !HasOthers(before) && DeletesData(before);
     }
 }

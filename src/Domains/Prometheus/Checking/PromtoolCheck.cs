@@ -183,17 +183,13 @@ public sealed class PromtoolCheck : IDisposable
         Func<string> text,
         bool isAgent,
         CancellationToken cancellationToken
-    ) =>
-        CheckAsync(
-            version,
-            content,
-            text,
-            ["check", "config", "--syntax-only", .. isAgent ? ["--agent"] : Array.Empty<string>()],
-            WholeConfigurationLimits,
-            cancellationToken
-        );
+    ) => CheckAsync(version, content, text, BuildConfigurationCheckArguments(isAgent), WholeConfigurationLimits, cancellationToken);
 
-    private static string[] BuildRuleCheckArguments(IEnumerable<string> features) =>
+    /// <summary>A full check also requires each credentials file to exist, although Prometheus starts without them.</summary>
+    internal static string[] BuildConfigurationCheckArguments(bool isAgent) =>
+        ["check", "config", "--syntax-only", .. isAgent ? ["--agent"] : Array.Empty<string>()];
+
+    internal static string[] BuildRuleCheckArguments(IEnumerable<string> features) =>
         [
             .. features.Where(PromqlFeatures.Contains).Order(StringComparer.Ordinal).Select(feature => $"--enable-feature={feature}"),
             "check",

@@ -55,6 +55,8 @@ public sealed record PrometheusDesired(
     /// <inheritdoc/>
     public override ClusterDocument Source => Document;
 
+    public override ServersDesired WithManifest(ClusterDocument manifest) => this with { Document = (PrometheusDocument)manifest };
+
     public override SpecNode Spec => Document.Prometheus.Spec;
 
     public override string Kind => Document.Prometheus.Kind;

@@ -14,8 +14,8 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
 {
     public const string ShardLabel = "operator.prometheus.io/shard";
 
-    private const string ConfigurationFolder = "/etc/prometheus/config";
-    private const string RuleFolder = "/etc/prometheus/rules";
+    public const string ConfigurationFolder = "/etc/prometheus/config";
+    public const string RuleFolder = "/etc/prometheus/rules";
 
     private readonly ServerContainer _server = new(desired, PrometheusServer.Container);
     private readonly PodFile? _web = PrometheusServer.Web(desired.Spec);

@@ -20,6 +20,7 @@ public sealed class MonitoringKind : DocumentKind
         OwnAnnotations = ImmutableSortedDictionary.CreateRange<string, ImmutableArray<string>>([
             new(PrometheusDocument.ObjectsFromAnnotation, ["Git", "GitAndCluster"]),
             new(TakeoverComparison.RemoveJobsAnnotation, []),
+            new(ClusterDocument.SpecFromAnnotation, ["Git", "Cluster"]),
         ]),
     };
 
@@ -165,6 +166,7 @@ public sealed class MonitoringKind : DocumentKind
             DefinesCluster ? FindingSeverity.Warning : UnknownFields
         )
         {
+            Schema = UpstreamKinds.Release,
             WordsOfOthers = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
         }.Read(spec.Mapping, $"{Name}Spec");
         if (Name == PrometheusRule.Name)

@@ -83,6 +83,18 @@ public sealed record PrometheusDocument(
         return this with { _fields = new(shared) };
     }
 
+    public override ClusterDocument WithSpecOf(ClusterDocument other)
+    {
+        var complete = Prometheus with
+        {
+            Spec = ((PrometheusDocument)other).Prometheus.Spec,
+            Fields = Prometheus.Fields.SetItems(other.DesiredFields),
+            UnknownFields = other.UnknownFields,
+            AwaitsSpec = false,
+        };
+        return Create(complete, Objects, BrokenObjects) with { Unread = Unread, Policy = Policy, Origin = Origin };
+    }
+
     public bool Equals(PrometheusDocument? other) =>
         base.Equals(other)
         && Prometheus == other.Prometheus
@@ -106,6 +118,7 @@ public sealed record PrometheusDocument(
         {
             _fields = new(() => FieldsOf(prometheus, objects)),
             UnknownFields = prometheus.UnknownFields,
+            AwaitsSpec = prometheus.AwaitsSpec,
             BrokenObjects =
             [
                 .. broken.Where(key => MonitoringKind.All.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain)).Order(),
@@ -120,7 +133,7 @@ public sealed record PrometheusDocument(
         PossibleSelection.Join(
             prometheus.Fields,
             objects
-                .Where(candidate => MonitorSelection.MaySelect(prometheus, candidate))
+                .Where(candidate => prometheus.AwaitsSpec || MonitorSelection.MaySelect(prometheus, candidate))
                 .Select(candidate =>
                     KeyValuePair.Create($"{candidate.Kind} {candidate.Key.Namespace}/{candidate.Key.Name}", (ClusterDocument)candidate)
                 )

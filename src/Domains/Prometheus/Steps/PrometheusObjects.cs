@@ -1,3 +1,5 @@
+using GitOpsOperator.Domains.Prometheus.Checking;
+using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using k8s;
@@ -22,6 +24,29 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     /// <inheritdoc/>
     protected override IKubernetesObject<V1ObjectMeta>? RevertedFiles(string target, string? generation) =>
         RevertedObject.Render(desired, live, target, generation);
+
+    public override IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard)
+    {
+        const string Promtool = "/bin/promtool";
+        var configuration = $"{PrometheusPod.ConfigurationFolder}/{PrometheusNames.ConfigurationKey}";
+        var published = (PrometheusFiles)files;
+
+        // A syntax check does not follow scrape_config_files.
+        var jobCount = shard < published.ShardCount ? published.JobsOf(shard).Length : 0;
+        var jobFiles = Enumerable.Range(0, jobCount).Select(index => $"{JobFiles.Folder}/{JobFiles.NameOf(index, jobCount)}");
+        yield return [Promtool, .. PromtoolCheck.BuildConfigurationCheckArguments(desired.IsAgent), configuration, .. jobFiles];
+
+        string[] ruleFiles =
+        [
+            .. from map in published.Rules.Index()
+            from name in map.Item.Files.Keys
+            select $"{PrometheusPod.RuleFolder}/{desired.Names.RuleFolder(map.Index)}/{name}",
+        ];
+        if (ruleFiles.Length > 0)
+        {
+            yield return [Promtool, .. PromtoolCheck.BuildRuleCheckArguments(desired.Spec["enableFeatures"].Texts), .. ruleFiles];
+        }
+    }
 
     /// <inheritdoc/>
     public override string Mask(string words, int shard) => output.Mask(words, live, shard);

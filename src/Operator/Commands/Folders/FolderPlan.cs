@@ -12,7 +12,13 @@ namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Implements <c>plan PATH</c>, which shows the effect of committing a local folder.</summary>
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
-internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? loss, Terminal terminal)
+internal sealed class FolderPlan(
+    LocalFolder local,
+    CommandResult result,
+    Loss? loss,
+    Terminal terminal,
+    Func<ClusterDocument, DesiredState>? addChartSpec
+)
 {
     /// <summary>Plans each manifest in the folder, using the settings of the operator that manages its cluster.</summary>
     public async Task AddAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
@@ -26,6 +32,7 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
             var status = await running.ReadAsync(cancellationToken).NullIfUnansweredAsync();
             AdoptPlainReadings(configuration, status);
             var folder = FolderDocuments.Interpret(local, configuration, status?.Clusters ?? []);
+            folder = ApplyChartOutput(folder);
             result.Warnings.AddRange(StaleCheckout.FindWarnings(local.Path, folder.Files, folder.Place, status));
             result.Findings.AddRange(folder.Findings.Where(finding => finding.Subject is not { } cluster || IsOwn(cluster)));
             folder = folder with { Documents = folder.Documents.RemoveAll(document => !IsOwn(document.Cluster)) };
@@ -42,6 +49,29 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
         {
             result.Problems.Add(new(Verdict.Unknown, $"cannot create a plan: {local.Path} contains no cluster manifests"));
         }
+    }
+
+    private FolderDocuments ApplyChartOutput(FolderDocuments folder)
+    {
+        if (addChartSpec is null)
+        {
+            return folder;
+        }
+
+        result.NotChecked.Add(
+            folder.Documents.Any(entry => entry.Document.AwaitsSpec)
+                ? "Not checked: the chart's changes to monitors, rules and Secrets. The plan uses their current versions in Kubernetes."
+                : "Not checked: the chart's output, because no manifest in the folder follows a chart."
+        );
+        var completed = folder.Documents.Select(entry => (entry.Source, State: addChartSpec(entry.Document))).ToList();
+        return folder with
+        {
+            Documents =
+            [
+                .. from entry in completed from document in entry.State.Documents select new SourcedDocument(document, entry.Source),
+            ],
+            Findings = folder.Findings.AddRange(completed.SelectMany(entry => entry.State.Findings)),
+        };
     }
 
     /// <param name="status">The status of the running operator, or null if it does not respond.</param>

@@ -46,14 +46,14 @@ public sealed class TakeoverTests
 
     /// <summary>prometheus-operator disables gossip for a single replica, so that replica cannot pass its silences to a peer.</summary>
     [Fact]
-    public async Task Takeover_of_a_single_replica_requires_approval_to_lose_silences()
+    public async Task Takeover_of_a_single_replica_requires_approval_if_silences_cannot_be_copied()
     {
-        var desired = Desired("replicas: 1");
+        var desired = Desired("listenLocal: true");
         var live = await MadeByOtherAsync(desired, OtherOperatorState.Released);
         live = live.WithAll(member =>
             member with
             {
-                Server = member.Process()! with { Peers = [] },
+                Server = member.Process()! with { Peers = [], IsAssumed = false },
                 Arguments = ["--cluster.listen-address="],
             }
         );
@@ -106,13 +106,33 @@ public sealed class TakeoverTests
     }
 
     [Fact]
+    public async Task Takeover_of_a_single_replica_copies_its_silences()
+    {
+        var desired = Desired("replicas: 1");
+        var live = (await MadeByOtherAsync(desired, OtherOperatorState.Released)).WithAll(member =>
+            member with
+            {
+                Arguments = ["--cluster.listen-address="],
+            }
+        );
+        var steps = new List<ServerStep>();
+
+        Assert.False(Follow(desired, live, steps).HasSavedSilences);
+
+        var restart = Assert.Single(steps.OfType<AlertmanagerStep.RestartMember>());
+        Assert.True(restart.SavesSilences);
+        Assert.IsType<AlertmanagerStep.RestoreSilences>(steps[steps.IndexOf(restart) + 1]);
+        Assert.DoesNotContain(steps, step => step is ServerStep.ApplySet { Replicas: > 1 });
+    }
+
+    [Fact]
     public async Task One_approval_covers_lost_receivers_and_silences()
     {
         var desired = Desired("replicas: 1");
         var live = WithReceivers(await MadeByOtherAsync(desired, OtherOperatorState.Released), "pager")
             .WithAll(member => member with { Arguments = ["--cluster.listen-address="] });
 
-        var stop = AlertmanagerForecast.Unfold(desired, live).Stop;
+        var stop = AlertmanagerForecast.Unfold(Desired("listenLocal: true"), live).Stop;
 
         Assert.Equal("silences-in-pod", stop?.Rule);
         Assert.Contains("\"pager\"", stop!.Reason, StringComparison.Ordinal);
@@ -132,20 +152,20 @@ public sealed class TakeoverTests
     }
 
     [Theory]
-    [InlineData(1, true, true)]
-    [InlineData(1, false, false)]
-    [InlineData(2, true, false)]
-    public async Task Plan_warns_if_the_only_replica_restarts_with_an_untested_configuration(int replicas, bool isToolNewer, bool warns)
+    [InlineData(1, true, true, true)]
+    [InlineData(2, true, false, false)]
+    [InlineData(1, false, false, true)]
+    [InlineData(1, false, true, false)]
+    public async Task Only_replica_is_replaced_after_a_check_with_its_new_image(int replicas, bool isTakeover, bool hasTool, bool isChecked)
     {
-        var desired = Desired(
-            $"replicas: {replicas}\n" + "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}"
-        );
-        var live = await MadeByOtherAsync(desired, OtherOperatorState.Released);
-        live = live with { Rendered = live.Rendered with { Validation = new ToolResult.Valid("amtool", isToolNewer) } };
+        var spec = $"replicas: {replicas}\n" + "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}";
+        var desired = Desired($"{spec}\nversion: v0.27.0");
+        var live = await (isTakeover ? MadeByOtherAsync(desired, OtherOperatorState.Released) : ReachedAsync(Desired(spec)));
+        live = live with { Rendered = (await RenderAsync(desired)) with { Validation = new ToolResult.Valid("amtool", hasTool) } };
 
-        var warnings = AlertmanagerForecast.Unfold(desired, live).Warnings;
+        var assumptions = AlertmanagerForecast.Unfold(desired, live).Assumptions;
 
-        Assert.Equal(warns, warnings.Any(line => line.Contains("first test", StringComparison.Ordinal)));
+        Assert.Equal(isChecked, assumptions.Any(line => line.Contains("temporary pod", StringComparison.Ordinal)));
     }
 
     private static AlertmanagerLive WithReceivers(AlertmanagerLive live, params string[] names) =>

@@ -184,4 +184,14 @@ public sealed class FieldsInEffectTests
 
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
+
+    [Theory]
+    [InlineData("v0.33.1", true)]
+    [InlineData("v0.34.0", false)]
+    public void Zero_durations_are_omitted_if_the_version_rejects_them(string version, bool isPassed)
+    {
+        var arguments = AlertmanagerArguments.Render(AlertmanagerScene.Desired($"version: {version}\nclusterGossipInterval: 0s"));
+
+        Assert.Equal(isPassed, arguments.Contains("--cluster.gossip-interval=0s"));
+    }
 }

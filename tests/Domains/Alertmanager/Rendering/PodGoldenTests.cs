@@ -51,6 +51,13 @@ public sealed class PodGoldenTests
         );
     }
 
+    [Fact]
+    public void Pod_differs_from_that_of_prometheus_operator_only_as_intended() =>
+        UpstreamPod.AssertOnlyIntendedDifferences(
+            Golden.ReadManifest("upstream/plain"),
+            AlertmanagerRendering.StatefulSet(Read("plain"), 2).Spec.Template
+        );
+
     private static AlertmanagerDesired Read(string name)
     {
         var state = AlertmanagerScene.Read(Golden.ReadManifest(name));

@@ -57,5 +57,12 @@ public sealed class PodGoldenTests
         );
     }
 
+    [Fact]
+    public void Pod_differs_from_that_of_prometheus_operator_only_as_intended() =>
+        UpstreamPod.AssertOnlyIntendedDifferences(
+            Golden.ReadManifest("upstream/plain"),
+            PrometheusRendering.StatefulSet(Read("plain"), 0, 1).Spec.Template
+        );
+
     private static PrometheusDesired Read(string name) => Of(("clusters/main.yaml", Golden.ReadManifest(name)));
 }

@@ -1,8 +1,10 @@
 # The test sets the empty values.
 replicas: 1
 prometheus:
-  prometheusSpec: {version: "", paused: false}
+  annotations: {}
+  prometheusSpec: {version: "", paused: false, retention: 10d}
 alertmanager:
+  annotations: {}
   alertmanagerSpec: {version: "", paused: false}
   configuration: ""
 prometheusOperator:

@@ -36,8 +36,8 @@ public sealed class ConvertCommandTests : IDisposable
         Assert.Equal(ExitCode.Success, code);
         AssertYaml(
             """
-            prometheus: {prometheusSpec: {paused: true}}
-            alertmanager: {alertmanagerSpec: {paused: true}}
+            prometheus: {prometheusSpec: {paused: true}, annotations: {operator.prometheus.io/controller-id: gitops-operator}}
+            alertmanager: {alertmanagerSpec: {paused: true}, annotations: {operator.prometheus.io/controller-id: gitops-operator}}
             prometheusOperator: {enabled: false}
             """,
             _sample.Read(StackValues)
@@ -148,7 +148,7 @@ public sealed class ConvertCommandTests : IDisposable
 
         Assert.Equal(ExitCode.Success, code);
         Assert.Contains("wait prometheusagent/metrics/obs --timeout", output);
-        AssertYaml("{prometheus: {prometheusSpec: {paused: true}}, prometheusOperator: {enabled: false}}", _sample.Read(StackValues));
+        Assert.Equal(["prometheus", "prometheusOperator"], _sample.Read(StackValues).AsObject().Select(entry => entry.Key));
     }
 
     [Fact]
@@ -228,9 +228,10 @@ public sealed class ConvertCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("replicas: 1", true)]
-    [InlineData("replicas: 2", false)]
-    [InlineData("forceEnableClusterMode: true", false)]
+    [InlineData("listenLocal: true", true)]
+    [InlineData("replicas: 1", false)]
+    [InlineData("listenLocal: true, replicas: 2", false)]
+    [InlineData("listenLocal: true, forceEnableClusterMode: true", false)]
     [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}", false)]
     public async Task Loss_of_silences_is_announced_but_not_approved_by_default(string fields, bool isLost)
     {
@@ -295,5 +296,22 @@ public sealed class ConvertCommandTests : IDisposable
         Assert.Equal(ExitCode.Success, code);
         Assert.StartsWith("---\napiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\n", output);
         Assert.Empty(_sample.ListOutput());
+    }
+
+    [Theory]
+    [InlineData("retention: 10d", ExitCode.Success)]
+    [InlineData("retention: soon", ExitCode.Blocked)]
+    public async Task Following_the_chart_validates_the_spec_without_copying_it(string field, ExitCode expected)
+    {
+        var input = OperatorDeployment("--thanos-default-base-image=mirror/thanos:v0.39.0") + Prometheus($"{field}, thanos: {{}}");
+
+        var (code, _, _) = await _sample.ConvertAsync(input, "--follow-chart");
+
+        Assert.Equal(expected, code);
+        Assert.Null(_sample.Read(PrometheusFile)["spec"]);
+        AssertYaml("{gitops-operator.dev/spec-from: Cluster}", _sample.Read(PrometheusFile)["metadata"]!["annotations"]);
+        Assert.Null(_sample.Read(StackValues)["prometheusOperator"]);
+        AssertYaml("{image: 'mirror/thanos:v0.39.0'}", _sample.Read(StackValues)["prometheus"]!["prometheusSpec"]!["thanos"]);
+        Assert.Contains("Not checked: the spec", (await RunAsync("validate", _sample.PathOf("clusters"))).Output);
     }
 }

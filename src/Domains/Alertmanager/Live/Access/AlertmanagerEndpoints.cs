@@ -18,6 +18,8 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     private readonly ServerClient _client = new(time, connections);
 
+    internal SilenceClient Silences => new(_client, time);
+
     /// <summary>Returns the status that the process reports, or null if the process does not respond.</summary>
     /// <exception cref="AccessDeniedException">The process denies access.</exception>
     public Task<AlertmanagerProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>

@@ -2,6 +2,8 @@ apiVersion: monitoring.coreos.com/v1
 kind: Alertmanager
 metadata:
   name: main
+  namespace: {{ .Release.Namespace }}
+  annotations: {{ toJson .Values.alertmanager.annotations }}
   labels: { {{- include "labels" . -}} }
 spec:
   version: {{ .Values.alertmanager.alertmanagerSpec.version }}

@@ -2,13 +2,15 @@ apiVersion: monitoring.coreos.com/v1
 kind: Prometheus
 metadata:
   name: main
+  namespace: {{ .Release.Namespace }}
+  annotations: {{ toJson .Values.prometheus.annotations }}
   labels: { {{- include "labels" . -}} }
 spec:
   version: {{ .Values.prometheus.prometheusSpec.version }}
   paused: {{ .Values.prometheus.prometheusSpec.paused }}
   replicas: {{ .Values.replicas }}
   portName: http-web
-  retention: 10d
+  retention: {{ .Values.prometheus.prometheusSpec.retention }}
   scrapeInterval: 30s
   serviceAccountName: prometheus
   securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 2000, fsGroup: 2000}

@@ -1,0 +1,52 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Reconcile.Serving;
+
+namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
+
+/// <summary>Exports and imports silences in the JSON format of Alertmanager's API.</summary>
+internal sealed class SilenceClient(ServerClient client, TimeProvider time)
+{
+    private const string Path = "api/v2/silences";
+
+    /// <summary>Alertmanager assigns a new ID and start time to an imported silence, so these fields identify it instead.</summary>
+    private static readonly string[] IdentifyingFields = ["matchers", "endsAt", "createdBy", "comment"];
+
+    /// <summary>Returns the active and pending silences.</summary>
+    /// <exception cref="ServerCallException">The server does not respond.</exception>
+    public async Task<byte[]> ExportAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        JsonSerializer.SerializeToUtf8Bytes(
+            await client.QueryAsync<List<JsonElement>>(server, async (session, token) => await ListAsync(session, token), cancellationToken)
+                ?? throw new ServerCallException($"cannot read the silences from {server.Root}")
+        );
+
+    /// <summary>Creates the silences that the server lacks, so an interrupted import can be repeated.</summary>
+    /// <returns>The silences that the server rejected, or null if it did not respond.</returns>
+    public Task<List<JsonElement>?> ImportAsync(ServerAddress server, byte[] exported, CancellationToken cancellationToken) =>
+        client.QueryAsync<List<JsonElement>>(server, (session, token) => ImportAsync(session, exported, token), cancellationToken);
+
+    private async Task<List<JsonElement>?> ImportAsync(ServerSession session, byte[] exported, CancellationToken cancellationToken)
+    {
+        var existing = await ListAsync(session, cancellationToken);
+        var rejected = new List<JsonElement>();
+        foreach (var silence in SelectUnexpired(JsonElement.Parse(exported)).ExceptBy(existing.Select(Identify), Identify))
+        {
+            var request = JsonObject.Create(silence)!;
+            request.Remove("id");
+            if (!await session.PostJsonAsync(Path, request.ToJsonString(), cancellationToken))
+            {
+                rejected.Add(silence);
+            }
+        }
+
+        return rejected;
+    }
+
+    private async Task<List<JsonElement>> ListAsync(ServerSession session, CancellationToken cancellationToken) =>
+        [.. SelectUnexpired(await session.GetJsonAsync(Path, cancellationToken))];
+
+    private IEnumerable<JsonElement> SelectUnexpired(JsonElement silences) =>
+        silences.EnumerateArray().Where(silence => silence.GetProperty("endsAt").GetDateTimeOffset() > time.GetUtcNow());
+
+    private static string Identify(JsonElement silence) => JsonSerializer.Serialize(IdentifyingFields.Select(silence.GetProperty));
+}

@@ -1,0 +1,84 @@
+using System.Text.Json;
+using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Domains.Alertmanager.Live.Access;
+using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Servers.Live;
+using GitOpsOperator.Servers.Rendering;
+using GitOpsOperator.Servers.Steps;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Alertmanager.Steps;
+
+public static partial class AlertmanagerStep
+{
+    /// <summary>Creates the saved silences in a new replica, and then empties their Secret.</summary>
+    public sealed record RestoreSilences(int Ordinal) : ServerStep
+    {
+        public override StepDescription Describe(ServersLive before) =>
+            Note(before, $"restore the silences in {before.PodOf(0, Ordinal)}") with
+            {
+                IsMinor = false,
+                Undo = "expire the silences",
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var live = (AlertmanagerLive)execution.Live;
+            if (AlertmanagerCodec.ReadSilences(execution.View.Secrets?.Find(live.Cluster.Namespace, live.Names.Silences)) is not { } saved)
+            {
+                return Done;
+            }
+
+            var address = live.Replicas.First(replica => replica.Ordinal == Ordinal).Address!;
+            var rejected = await ((ReplicaObserver)execution.Servers).Silences.ImportAsync(address, saved, cancellationToken);
+            if (rejected is null)
+            {
+                return new StepOutcome.NotYet("the import of the silences did not finish");
+            }
+
+            // Imported silences leave the Secret, so that a retry cannot revive a silence that a user has expired.
+            await WriteSecretAsync(execution, rejected is [] ? null : JsonSerializer.SerializeToUtf8Bytes(rejected), cancellationToken);
+            return rejected is []
+                ? Done
+                : new StepOutcome.NotYet(
+                    $"Alertmanager rejects {rejected.Count} of the silences. Check spec.limits. "
+                        + $"To continue without those silences, delete Secret {live.Names.Silences}"
+                );
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            (AlertmanagerLive)live with
+            {
+                HasSavedSilences = false,
+            };
+
+        /// <summary>Stores the silences of a replica that is about to stop.</summary>
+        /// <returns>Null on success, or otherwise the reason to wait.</returns>
+        internal static async Task<StepOutcome?> SaveAsync(ServerExecution execution, int ordinal, CancellationToken cancellationToken)
+        {
+            var address = execution.Live.Shard(0)!.Replicas.First(replica => replica.Ordinal == ordinal).Address!;
+            try
+            {
+                var silences = await ((ReplicaObserver)execution.Servers).Silences.ExportAsync(address, cancellationToken);
+                await WriteSecretAsync(execution, silences, cancellationToken);
+                return null;
+            }
+            catch (Exception error) when (error is ServerCallException or KubernetesCallException)
+            {
+                var approval = AlertmanagerLosses.ComputeSilenceApproval((AlertmanagerComparison)execution.Context);
+                return new StepOutcome.NotYet(
+                    $"{error.Message}. To discard the silences, add the annotation {ClusterDocument.ApprovalAnnotation}: \"{approval}\""
+                );
+            }
+        }
+
+        private static Task WriteSecretAsync(ServerExecution execution, byte[]? silences, CancellationToken cancellationToken)
+        {
+            Dictionary<string, byte[]> data = silences is null ? [] : new() { [AlertmanagerNames.SilencesKey] = silences };
+            var metadata = ServerObjects.Metadata(execution.Desired, ((AlertmanagerNames)execution.Names).Silences);
+            return execution.ApplyAsync(execution.Objects.Kinds.Secrets, ServerObjects.Secret(metadata, data), cancellationToken);
+        }
+    }
+}

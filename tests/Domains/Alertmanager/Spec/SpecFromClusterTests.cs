@@ -1,0 +1,67 @@
+using System.Text;
+using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Servers.Upstream;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
+
+public sealed class SpecFromClusterTests
+{
+    private const string Manifest = """
+        apiVersion: monitoring.coreos.com/v1
+        kind: Alertmanager
+        metadata: {name: main, annotations: {gitops-operator.dev/spec-from: Cluster}}
+
+        """;
+
+    [Theory]
+    [InlineData("""{"image": "mirror.example/am", "serviceAccountName": "am"}""", null)]
+    [InlineData("""{"image": "other.example/am", "serviceAccountName": "am"}""", "spec.image")]
+    [InlineData("""{"image": "mirror.example/am"}""", "spec.serviceAccountName")]
+    [InlineData("""{"image": "mirror.example/am", "serviceAccountName": "am", "hostNetwork": true}""", "spec.hostNetwork")]
+    [InlineData("""{"replicas": "many"}""", "spec.replicas")]
+    public void Validation_and_policy_apply_to_the_spec_of_the_object(string json, string? rejectedField)
+    {
+        var policy = new DocumentPolicy
+        {
+            Images = ["mirror.example"],
+            ServiceAccounts = ["am"],
+            Privileges = [],
+        };
+        var state = new DocumentReader([AlertmanagerKind.Instance], policy: policy).Read([
+            new("a.yaml", "", Encoding.UTF8.GetBytes(Manifest)),
+        ]);
+
+        var spec = ObjectSpec.Read(AlertmanagerKind.Instance, Assert.Single(state.Documents), json);
+
+        Assert.Equal(rejectedField, spec.Findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error)?.Field);
+        Assert.Equal(rejectedField is null, spec.Manifest is { AwaitsSpec: false });
+    }
+
+    [Theory]
+    [InlineData("", """{"paused": true}""", false)]
+    [InlineData("spec: {paused: true}", "{}", true)]
+    public void Only_Git_pauses_the_server(string spec, string json, bool isPaused)
+    {
+        var manifest = Assert.Single(AlertmanagerScene.Read(Manifest + spec).Documents);
+
+        Assert.Equal(isPaused, ObjectSpec.Read(AlertmanagerKind.Instance, manifest, json).Manifest!.IsSwitchedOff);
+    }
+
+    [Fact]
+    public void Field_that_would_be_ignored_is_an_error()
+    {
+        var state = AlertmanagerScene.Read(Manifest + "spec: {replicas: 3}");
+
+        Assert.Empty(state.Documents);
+        Assert.Equal("spec.replicas", Assert.Single(state.Findings).Field);
+    }
+
+    [Fact]
+    public void Resource_in_Git_counts_as_a_change_although_the_selectors_are_unknown()
+    {
+        var after = AlertmanagerScene.Read($"{Manifest}---\n{AlertmanagerScene.Config("shop", "team", "receivers: [{name: a}]")}");
+
+        Assert.True(after.Documents[0].DiffersFrom(AlertmanagerScene.Read(Manifest).Documents[0]));
+    }
+}
