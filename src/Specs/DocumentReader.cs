@@ -99,7 +99,7 @@ public sealed class DocumentReader
         // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
         string[] cut = [.. contents.Where(content => EndsInInvalidManifest(content.Value)).Select(content => content.Key.Path)];
         var state = Combine(
-            [.. contents.Select(content => content.Value)],
+            DeliverySemantics.RemoveOverridden(yaml, [.. contents.Select(content => content.Value)]),
             findings => Unread(findings, refused, skipped, cut, yaml),
             meter
         );
@@ -148,7 +148,9 @@ public sealed class DocumentReader
                 .. content
                     .Documents.Select(document => document.Valid)
                     .OfType<ClusterDocument>()
-                    .SelectMany(document => _policy.Findings(document, Kind(document).Name)),
+                    .SelectMany(document =>
+                        _policy.Findings(document, Kind(document).Name).Concat(DeliverySemantics.WarnOfSkipAnnotations(document))
+                    ),
             ],
         };
 
@@ -197,7 +199,8 @@ public sealed class DocumentReader
         return new(
             [.. valid.Where(document => !parts.Contains(document.Key.Domain)).Select(Assemble)],
             [
-                .. findings
+                .. WarningGroups
+                    .Combine(findings)
                     .OrderBy(finding => finding.Location.Path, StringComparer.Ordinal)
                     .ThenBy(finding => finding.Location.Line)
                     .ThenBy(finding => finding.Location.Column)

@@ -26,6 +26,12 @@ public sealed record Finding(
     /// </summary>
     public bool IsOfUnknownDocument => Subject is null && (Severity == FindingSeverity.Error || Rule == DocumentRules.UnknownKind.Id);
 
+    /// <summary>Warnings with the same rule and cause are shown as one warning. Null if the finding is always shown separately.</summary>
+    public string? Cause { get; init; }
+
+    /// <summary>The warnings that this warning summarizes. Empty for a single finding.</summary>
+    public IReadOnlyList<Finding> Members { get; init; } = [];
+
     /// <summary>Formats the finding as a log line.</summary>
     public override string ToString() =>
         LogLine.Sanitize(

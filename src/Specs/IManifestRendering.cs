@@ -9,6 +9,9 @@ public interface IManifestRendering
 {
     ManifestOrigin Origin { get; }
 
+    /// <summary>The number of the Argo CD Application that applies the file, and the index in its <c>sources</c>.</summary>
+    (int Application, int Index)? ArgoSource { get; }
+
     /// <summary>True if the content is one manifest from Kustomize's output. False if the content is a file from the repository.</summary>
     bool IsBuilt { get; }
 

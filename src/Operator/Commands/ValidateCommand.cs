@@ -51,6 +51,15 @@ internal static class ValidateCommand
         );
         var output = command.AddOutput();
         var render = command.AddOption(new RenderOption());
+        var destinations = command.AddOption<string[]>(
+            "--argo-destination",
+            "Name or server URL of your Kubernetes cluster in Argo CD. Can be repeated. Defaults to in-cluster"
+        );
+        var urls = command.AddOption<string[]>(
+            "--repository-url",
+            "Another URL that Flux or Argo CD uses for this repository. Can be repeated"
+        );
+        var verbose = command.AddOption<bool>("--verbose", "List each warning, instead of one warning for each cause");
         command.AddColor();
         checks.SelectMany(check => check.Options).ToList().ForEach(command.Options.Add);
         command.Reject(has => has(repositoryOption) && !has(configOption), "--repository requires --config");
@@ -58,7 +67,10 @@ internal static class ValidateCommand
 
         async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
         {
-            var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), known, render.Read(parsed));
+            var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), known, render.Read(parsed))
+            {
+                Identity = new([.. parsed.GetValue(urls) ?? []], Ref: null) { ArgoDestinations = parsed.GetValue(destinations) ?? [] },
+            };
             var (path, config, repository) = (folder.Path, parsed.GetValue(configOption), parsed.GetValue(repositoryOption));
             var configuration = config is null
                 ? new OperatorConfiguration(factory())
@@ -94,10 +106,12 @@ internal static class ValidateCommand
             var replaced = added.Select(finding => finding with { Severity = FindingSeverity.Warning }).ToHashSet();
             var findings = state.Findings.RemoveAll(replaced.Contains).AddRange(added);
             findings = config is null ? findings : [.. findings, .. outside, .. IgnoredManifests.FindDisabled(read.Files, modules)];
+            findings = parsed.GetValue(verbose) ? [.. WarningGroups.Split(findings)] : findings;
             var summary = new ValidationSummary(state, read.Files, findings, kinds);
             string[] notChecked =
             [
                 .. results.Select(result => result.Unread).OfType<string>(),
+                .. summary.ListNotChecked(),
                 .. from document in state.Documents
                 where document.AwaitsSpec
                 select $"Not checked: the spec of {document.Key}, which comes from Kubernetes. Use plan --chart-output to check it.",
@@ -123,9 +137,9 @@ internal static class ValidateCommand
 
             // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
             // hook passes every changed file.
-            if (Directory.Exists(path) && findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
+            if (Directory.Exists(path) && summary.ExplainNoManifests() is { } cause)
             {
-                throw new CommandException($"cannot validate {path}: the folder contains no supported manifests. Check the path");
+                throw new CommandException($"cannot validate {path}: {cause}");
             }
 
             return read.Files.IsEmpty && !outside.IsEmpty

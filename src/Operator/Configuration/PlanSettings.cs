@@ -30,6 +30,8 @@ internal static class PlanSettings
         "formerUrls",
         "ref",
         "path",
+        "render",
+        "argoDestination",
         "alsoRead",
         "mode",
         "allow",
@@ -99,6 +101,8 @@ internal static class PlanSettings
         section switch
         {
             OperatorConfiguration => ExportedOperatorOptions.Contains(option),
+            // Commands of earlier releases reject this option, so it is exported only if it is set.
+            RepositoryConfiguration repository when option == "argoDestinations" => repository.ArgoDestinations.Count > 0,
             RepositoryConfiguration => ExportedRepositoryOptions.Contains(option),
             LeaderElectionConfiguration => option is "namespace" or "name",
             _ => true,

@@ -46,15 +46,20 @@ public sealed class RepositoryConfiguration
     /// <summary>
     /// How the operator reads the folder. <c>kustomize</c> builds Kustomize folders and follows Flux Kustomizations and Argo CD
     /// Applications. <c>plain</c> reads every YAML file unmodified. <c>auto</c> selects <c>kustomize</c>, unless that would change running
-    /// clusters that were created from plain files.
+    /// clusters that were created from plain files. <c>kustomizeV1</c> and <c>kustomizeV2</c> select a version of <c>kustomize</c>.
     /// </summary>
     public RenderMode Render { get; set; } = RenderMode.Auto;
 
     /// <summary>
-    /// The name or server URL of this Kubernetes cluster in Argo CD. The operator follows only Applications with this destination. If
+    /// The names and server URLs of this Kubernetes cluster in Argo CD. The operator follows only Applications with these destinations. If
     /// empty, the destination is the cluster that runs Argo CD (<c>in-cluster</c>).
     /// </summary>
+    public IList<string> ArgoDestinations { get; set; } = [];
+
+    /// <summary>A single entry for <c>argoDestinations</c>.</summary>
     public string ArgoDestination { get; set; } = "";
+
+    internal string[] ListArgoDestinations() => [.. ArgoDestinations.Append(ArgoDestination).Where(name => !string.IsNullOrEmpty(name))];
 
     /// <summary>
     /// API groups of other operators whose manifests this operator also reads, such as <c>operator.etcd.io</c>. This operator then creates
@@ -200,7 +205,7 @@ public sealed class RepositoryConfiguration
         {
             Url = Url,
             FormerUrls = [.. FormerUrls],
-            ArgoDestination = ArgoDestination,
+            ArgoDestinations = ListArgoDestinations(),
             Ref = Ref,
             Path = Path,
             Username = Username,

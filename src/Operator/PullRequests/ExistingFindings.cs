@@ -16,7 +16,11 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     /// the target branch.
     /// </summary>
     public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files) =>
-        [.. GroupByIdentity(findings, files).SelectMany(same => same.Skip(_counts.GetValueOrDefault(same.Key)))];
+        [
+            .. WarningGroups
+                .Combine(GroupByIdentity(findings, files).SelectMany(same => same.Skip(_counts.GetValueOrDefault(same.Key))))
+                .Select(finding => finding with { Members = [] }),
+        ];
 
     private static IEnumerable<IGrouping<FindingIdentity, Finding>> GroupByIdentity(
         IEnumerable<Finding> findings,
@@ -24,19 +28,21 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     )
     {
         var texts = new DocumentTexts(files);
-        return findings.GroupBy(finding => new FindingIdentity(
-            finding.Severity,
-            finding.Location.Path,
-            finding.Subject,
-            finding.Field,
-            finding.Message,
-            finding.Rule,
-            // If an author edits an invalid manifest without fixing the error, the edit has no effect on the cluster. Report the error
-            // again so that the author notices.
-            finding.Severity == FindingSeverity.Error
-                ? texts.Of(finding)
-                : ""
-        ));
+        return WarningGroups
+            .Split(findings)
+            .GroupBy(finding => new FindingIdentity(
+                finding.Severity,
+                finding.Location.Path,
+                finding.Subject,
+                finding.Field,
+                finding.Message,
+                finding.Rule,
+                // If an author edits an invalid manifest without fixing the error, the edit has no effect on the cluster. Report the error
+                // again so that the author notices.
+                finding.Severity == FindingSeverity.Error
+                    ? texts.Of(finding)
+                    : ""
+            ));
     }
 
     /// <summary>

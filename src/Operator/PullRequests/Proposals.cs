@@ -96,7 +96,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private Proposal Compare(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
     {
-        files = files.RejectLostSource(Targets.Read(target).Sources);
+        files = files.RejectLostSource(Targets.Read(target).Sources, path => mirror.HasInTree(tree, path));
         var blocker = files switch
         {
             RevisionFiles.PathMissing missing => new ReviewBlocker(

@@ -32,7 +32,8 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
     /// <summary>
     /// Returns a failure if a source from the applied revision can no longer be resolved. Otherwise, returns the given files.
     /// </summary>
-    public RevisionFiles Check(RevisionFiles files) => files.RejectLostSource(_applied ?? SourceSummary.Empty);
+    public RevisionFiles Check(string revision, RevisionFiles files) =>
+        files.RejectLostSource(_applied ?? SourceSummary.Empty, path => mirror.Has(revision, path));
 
     public void MarkApplied(RevisionFiles.Read read) => _applied = read.Sources;
 }

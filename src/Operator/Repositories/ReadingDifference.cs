@@ -2,26 +2,26 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Compares a revision's plain YAML manifests with the manifests that Kustomize, Flux and Argo CD would render.</summary>
+/// <summary>Compares the manifests that two render modes produce from one revision.</summary>
 internal static class ReadingDifference
 {
     private const int MaxNames = 3;
 
-    /// <param name="plain">The result of reading plain YAML, or null if that failed.</param>
+    /// <param name="earlier">The result of the earlier mode, or null if that failed.</param>
     /// <param name="rendered">The result of rendering, or null if that failed.</param>
     /// <returns>
-    /// A sentence that describes the difference, or null if both modes produce the same manifests. The text has no trailing period.
+    /// A clause that describes the difference, or null if both modes produce the same manifests.
     /// </returns>
-    public static string? Describe(DesiredState? plain, DesiredState? rendered)
+    public static string? Describe(DesiredState? earlier, DesiredState? rendered)
     {
         if (rendered is null)
         {
-            return plain is null ? null : "The folder cannot be rendered with Kustomize";
+            return earlier is null ? null : "the folder cannot be rendered";
         }
 
-        var (before, after) = (Index(plain), Index(rendered));
+        var (before, after) = (Index(earlier), Index(rendered));
         var common = before.Keys.Intersect(after.Keys);
-        var newErrors = FindUnreadableFiles(rendered).Except(FindUnreadableFiles(plain));
+        var newErrors = FindUnreadableFiles(rendered).Except(FindUnreadableFiles(earlier));
         string?[] effects =
         [
             List("add", after.Keys.Except(before.Keys).Order()),
@@ -29,9 +29,7 @@ internal static class ReadingDifference
             List("change", common.Where(key => !IsSame(before[key], after[key])).Order()),
             List("reject", newErrors),
         ];
-        return effects.OfType<string>().ToList() is { Count: > 0 } listed
-            ? $"With Kustomize, the operator would {string.Join("; ", listed)}"
-            : null;
+        return effects.OfType<string>().ToList() is { Count: > 0 } listed ? $"the operator would {string.Join("; ", listed)}" : null;
     }
 
     /// <summary>

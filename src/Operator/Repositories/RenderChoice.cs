@@ -9,9 +9,8 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Resolves <c>render: auto</c> for one repository. Running clusters may have been created in plain mode, which reads every YAML file as a
-/// complete manifest. An operator upgrade must not move or change those clusters, so plain mode is kept if Kustomize would produce a
-/// different result.
+/// Selects the render mode of one repository. An operator upgrade must not create, move or change a cluster, so the mode of an earlier
+/// release is kept if the current mode would produce a different result.
 /// </summary>
 internal sealed class RenderChoice(
     RepositoryScope scope,
@@ -21,11 +20,16 @@ internal sealed class RenderChoice(
     RepositoryRecords records
 )
 {
-    private const string Kustomize = "kustomize";
-    private const string Plain = "plain";
+    /// <summary>The stored name of each mode.</summary>
+    private static readonly Dictionary<string, RenderMode> RecordedModes = new()
+    {
+        ["plain"] = RenderMode.Plain,
+        ["kustomize"] = RenderMode.KustomizeV1,
+        ["kustomize-v2"] = RenderMode.KustomizeV2,
+    };
 
     private bool _isDecided;
-    private bool _isPlainKept;
+    private bool _isEarlierModeKept;
     private (string Revision, Finding Warning)? _reported;
 
     private string RecordKey => $"{scope.Name}.render";
@@ -50,10 +54,10 @@ internal sealed class RenderChoice(
         }
 
         var inForce = await FindModeInForceAsync(revision, cancellationToken);
-        if (mirror.Mode == RenderMode.Auto)
+        if (mirror.Mode is RenderMode.Auto or RenderMode.Kustomize)
         {
-            mirror.Mode = inForce ?? RenderMode.Kustomize;
-            _isPlainKept = inForce == RenderMode.Plain;
+            _isEarlierModeKept = (inForce, mirror.Mode) is (RenderMode.KustomizeV1, _) or (RenderMode.Plain, RenderMode.Auto);
+            mirror.Mode = _isEarlierModeKept ? inForce!.Value : RenderMode.KustomizeV2;
         }
 
         PreviousMode = inForce == mirror.Mode ? null : inForce;
@@ -67,60 +71,74 @@ internal sealed class RenderChoice(
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RememberAsync(CancellationToken cancellationToken)
     {
-        var mode = mirror.Mode == RenderMode.Plain ? Plain : Kustomize;
-        if (_isDecided && await records.WriteAsync(RecordKey, mode, cancellationToken))
+        if (
+            _isDecided
+            && await records.WriteAsync(RecordKey, RecordedModes.First(entry => entry.Value == mirror.Mode).Key, cancellationToken)
+        )
         {
             PreviousMode = null;
         }
     }
 
-    /// <returns>
-    /// The mode that the running clusters depend on. Null if no cluster is running or both modes produce the same result.
-    /// </returns>
+    /// <returns>The mode that the installation depends on, or null if it depends on none.</returns>
     private async Task<RenderMode?> FindModeInForceAsync(string revision, CancellationToken cancellationToken)
     {
         var running = clusters.RunningInAllShardsFrom(scope.Name).ToList();
-        if (running.Count == 0)
-        {
-            return null;
-        }
+        RenderMode? recorded = RecordedModes.TryGetValue(await records.ReadAsync(RecordKey, cancellationToken) ?? "", out var mode)
+            ? mode
+            : null;
 
-        if (await records.ReadAsync(RecordKey, cancellationToken) is (Plain or Kustomize) and var recorded)
+        // The first version may have found no cluster where the second version would create some.
+        if (recorded != RenderMode.KustomizeV1 && (running.Count == 0 || recorded is not null))
         {
-            return recorded == Plain ? RenderMode.Plain : RenderMode.Kustomize;
+            return running.Count == 0 ? null : recorded;
         }
 
         // Compare the render modes at the revision that the clusters run, because a newer revision may already rely on Kustomize.
         var admitted = await records.ReadAsync(AdmittedDocuments.KeyFor(scope.Name), cancellationToken);
         var inForce = admitted is not null && mirror.Has(admitted) ? admitted : revision;
-        var rendered = mirror.ReadFiles(inForce, mode: RenderMode.Kustomize);
-        if (running.Exists(cluster => WasRendered(cluster, rendered)))
+        var first = mirror.ReadFiles(inForce, mode: RenderMode.KustomizeV1);
+        var second = mirror.ReadFiles(inForce, mode: RenderMode.KustomizeV2);
+        if (recorded is null && running.Exists(cluster => WasRendered(cluster, second) && !Defines(first, cluster.Key)))
         {
-            return RenderMode.Kustomize;
+            return RenderMode.KustomizeV2;
         }
 
-        return Compare(inForce, rendered, meter: null) is null ? null : RenderMode.Plain;
+        if (recorded is null && !running.Exists(cluster => WasRendered(cluster, first)))
+        {
+            var plain = mirror.ReadFiles(inForce, mode: RenderMode.Plain);
+            return Compare(plain, second, meter: null) is null ? null : RenderMode.Plain;
+        }
+
+        var canSwitch =
+            mirror.Mode != RenderMode.KustomizeV1 && second is RevisionFiles.Read && Compare(first, second, meter: null) is null;
+        return canSwitch ? RenderMode.KustomizeV2 : RenderMode.KustomizeV1;
     }
 
-    /// <summary>
-    /// If <c>render: auto</c> selected plain mode, returns a warning that describes how the manifests would differ with Kustomize.
-    /// </summary>
+    private bool Defines(RevisionFiles files, ClusterKey cluster) =>
+        files is RevisionFiles.Read read && read.Files.Any(file => reader.ListClusters(file).Contains(cluster));
+
+    /// <summary>If an earlier mode was kept, returns a warning that describes what the current mode would change.</summary>
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public IEnumerable<Finding> Report(string revision, IReadingMeter? meter)
     {
-        if (!_isPlainKept)
+        if (!_isEarlierModeKept)
         {
             return [];
         }
 
         if (_reported?.Revision != revision)
         {
+            var (kept, next, rule) =
+                mirror.Mode == RenderMode.Plain
+                    ? ("plain", "kustomize", RepositoryRules.PlainReadingKept)
+                    : ("kustomizeV1", "kustomizeV2", RepositoryRules.PreviousReadingKept);
             var message =
-                "the operator still reads this folder as plain YAML, because the running clusters were created without Kustomize. "
-                + $"{DescribeDifference(revision, meter)}. Preview the change with \"plan PATH --render kustomize\". Then set \"render: "
-                + "kustomize\" for the repository in the operator's configuration, or set \"render: plain\" to keep the current mode";
+                $"the operator keeps the render mode {kept} from before its upgrade. With {next}, {DescribeDifference(revision, meter)}. "
+                + $"Preview the change with \"plan PATH --render {next}\". Then set \"render: {next}\" for the repository in the "
+                + $"operator's configuration, or set \"render: {kept}\" to keep the current mode";
             var folder = mirror.Options.Path.Length == 0 ? "." : mirror.Options.Path;
-            _reported = (revision, new(FindingSeverity.Warning, new(folder, 1, 1), "", message, RepositoryRules.PlainReadingKept.Id));
+            _reported = (revision, new(FindingSeverity.Warning, new(folder, 1, 1), "", message, rule.Id));
         }
 
         return [_reported.Value.Warning];
@@ -130,21 +148,21 @@ internal sealed class RenderChoice(
     {
         try
         {
-            var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.Spend, RenderMode.Kustomize);
-            return Compare(revision, rendered, meter is null ? null : new SpendOnlyMeter(meter))
-                ?? "Kustomize now produces the same manifests";
+            var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.Spend, RenderMode.KustomizeV2);
+            return Compare(mirror.ReadFiles(revision), rendered, meter is null ? null : new SpendOnlyMeter(meter))
+                ?? "the manifests are now the same";
         }
         catch (OverBudgetException)
         {
-            return "The Kustomize output exceeds the repository's limits";
+            return "the output exceeds the repository's limits";
         }
     }
 
-    /// <returns>A sentence that describes the difference between the two modes, or null if their results are equal.</returns>
-    private string? Compare(string revision, RevisionFiles rendered, IReadingMeter? meter) =>
+    /// <returns>A clause that describes the difference between the two modes, or null if their results are equal.</returns>
+    private string? Compare(RevisionFiles earlier, RevisionFiles rendered, IReadingMeter? meter) =>
         rendered is RevisionFiles.BuildFailed { Error: var error }
-            ? $"With Kustomize, the build fails at {error.Location}: {error.Message.TrimEnd('.')}"
-            : ReadingDifference.Describe(Interpret(mirror.ReadFiles(revision, mode: RenderMode.Plain), meter), Interpret(rendered, meter));
+            ? $"the build fails at {error.Location}: {error.Message.TrimEnd('.')}"
+            : ReadingDifference.Describe(Interpret(earlier, meter), Interpret(rendered, meter));
 
     private DesiredState? Interpret(RevisionFiles files, IReadingMeter? meter) =>
         files is RevisionFiles.Read read && reader.ReadBeside(read.Files, read.Refused, read.Skipped, meter) is var state

@@ -113,7 +113,13 @@ internal sealed partial class RepositoryFollower(
         known.Set(
             after with
             {
-                Report = after.Report with { Revision = revision, Error = error, IsReadPlain = mirror.Mode == RenderMode.Plain },
+                Report = after.Report with
+                {
+                    Revision = revision,
+                    Error = error,
+                    IsReadPlain = mirror.Mode == RenderMode.Plain,
+                    IsReadAsKustomizeV1 = mirror.Mode == RenderMode.KustomizeV1,
+                },
                 LastPolled = error is null ? time.GetTimestamp() : before.LastPolled,
                 IsPolled = true,
                 AwaitsStatuses = documents.AwaitsStatuses,
@@ -153,7 +159,7 @@ internal sealed partial class RepositoryFollower(
         var revision = mirror.Revision!;
         await rendering.DecideAsync(revision, cancellationToken);
         await sources.RecallAsync(revision, cancellationToken);
-        var files = sources.Check(mirror.ReadFiles(revision));
+        var files = sources.Check(revision, mirror.ReadFiles(revision));
         if (files is not RevisionFiles.Read read)
         {
             throw new IOException(((RevisionFiles.Unusable)files).Message);
@@ -231,7 +237,7 @@ internal sealed partial class RepositoryFollower(
         try
         {
             using var meter = memory.BeginReading(revision);
-            return sources.Check(mirror.ReadFiles(revision, meter.Spend)) switch
+            return sources.Check(revision, mirror.ReadFiles(revision, meter.Spend)) switch
             {
                 RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
                 RevisionFiles.Unusable unusable => (before, unusable.Message),

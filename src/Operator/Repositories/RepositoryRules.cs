@@ -41,6 +41,11 @@ internal static class RepositoryRules
         "The operator continues to read the folder as plain YAML, because switching to Kustomize would change the running clusters."
     );
 
+    public static readonly Rule PreviousReadingKept = new(
+        "previous-reading-kept",
+        "The operator continues to use the render mode kustomizeV1, because kustomizeV2 would produce different manifests."
+    );
+
     public static readonly ImmutableArray<Rule> All =
     [
         OtherRepository,
@@ -50,6 +55,7 @@ internal static class RepositoryRules
         NotRenamed,
         PatternUnused,
         PlainReadingKept,
+        PreviousReadingKept,
     ];
 
     /// <param name="why">The description of the conflict, including how to resolve it.</param>

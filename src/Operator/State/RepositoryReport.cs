@@ -29,4 +29,6 @@ public sealed record RepositoryReport(string Repository, string? Revision, strin
 
     /// <summary>True if the YAML files are read as plain manifests, without Kustomize.</summary>
     public bool IsReadPlain { get; init; }
+
+    public bool IsReadAsKustomizeV1 { get; init; }
 }

@@ -17,6 +17,6 @@ public static class ServerBlockers
     /// promtool or amtool from the server's own image has rejected the configuration. The only working replica keeps running,
     /// because its replacement might not start.
     /// </summary>
-    /// <remarks>Fix the error in the message. To restart the replica without the check, add the annotation that the message shows.</remarks>
+    /// <remarks>Fix the error in the message. To skip the check, add the annotation that the message shows.</remarks>
     public static readonly BlockerRule ConfigurationCheckFailed = new("configuration-check-failed");
 }

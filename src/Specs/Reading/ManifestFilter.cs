@@ -34,6 +34,8 @@ public sealed partial class ManifestFilter
     /// <summary>The Helm charts whose installations can be migrated to this operator.</summary>
     public ImmutableArray<string> MigratableCharts { get; }
 
+    public bool IsOwnKind(string kind) => _kinds.Contains(kind);
+
     public bool IsClusterKind(string kind) => _clusterKinds.Contains(kind);
 
     /// <summary>

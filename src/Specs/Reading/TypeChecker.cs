@@ -24,12 +24,16 @@ internal static class TypeChecker
     /// <param name="advice">The fix if the scalar is a number or a boolean.</param>
     public static string? ReadText(this FindingList findings, YamlScalar scalar, string field, string advice)
     {
-        if (findings.ReportIfAmbiguous(scalar, field, "put the value in quotes"))
+        var variableAdvice = scalar.Expression is { } expression
+            ? $"Kustomize removes the quotes around variables. Write ${{quote}}{DisplayText.Shorten(expression)}${{quote}}, "
+                + "and add quote: '\"' to postBuild.substitute"
+            : null;
+        if (findings.ReportIfAmbiguous(scalar, field, variableAdvice ?? "put the value in quotes"))
         {
             return null;
         }
 
-        return findings.Expect(scalar.Type == ScalarType.Text, scalar, field, advice) ? scalar.Text : null;
+        return findings.Expect(scalar.Type == ScalarType.Text, scalar, field, variableAdvice ?? advice) ? scalar.Text : null;
     }
 
     /// <summary>Reports a wrong type unless the value fits. Returns <paramref name="fits"/>.</summary>

@@ -24,6 +24,9 @@ public sealed class YamlScalar(SourceLocation location, string text, bool plain)
     /// <summary>True for a block scalar that starts with <c>|</c>. Only this style keeps the line breaks of the file.</summary>
     public bool IsLiteralBlock { get; init; }
 
+    /// <summary>The text with Flux variables that produced this value, or null.</summary>
+    public string? Expression { get; init; }
+
     /// <summary>Returns the location of a zero-based line of the text. For other styles than a literal block, returns the start.</summary>
     public SourceLocation LocateLine(int line) => IsLiteralBlock ? new(Location.Path, Location.Line + 1 + line, 1) : Location;
 

@@ -48,6 +48,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     /// </summary>
     public Func<string, bool> KeepsJson { get; init; } = _ => false;
 
+    public Func<ReadOnlySpan<byte>, string> Decode { get; init; } = Encoding.UTF8.GetString;
+
     /// <param name="name">The name of the tree, for use in messages.</param>
     public RevisionFiles Read(SourceEntry root, string name, string path)
     {
@@ -177,7 +179,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         switch (entry.Kind)
         {
             case SourceEntryKind.SymbolicLink:
-                NotFollowed(path, "entry-symlink", "symbolic links are not supported. Replace the link with the actual file");
+                NotFollowed(path, RevisionFiles.LinkRule, "symbolic links are not supported. Replace the link with the actual file");
                 break;
             case SourceEntryKind.Submodule:
                 NotFollowed(path, "entry-submodule", "Git submodules are not supported. Copy the files into this repository");
@@ -275,7 +277,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
         _inspectedBytes += size;
         spend?.Invoke(0);
-        return Encoding.UTF8.GetString(entry.Read().Content);
+        return Decode(entry.Read().Content);
     }
 
     private void NotFollowed(string path, string rule, string message)

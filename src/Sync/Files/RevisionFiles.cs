@@ -8,14 +8,24 @@ namespace GitOpsOperator.Sync.Files;
 /// </summary>
 public abstract record RevisionFiles
 {
+    public const string LinkRule = "entry-symlink";
+
     private RevisionFiles() { }
 
     /// <summary>
     /// Returns a build failure if manifests have disappeared because their source is newly skipped. The source can be a Flux, Argo CD or
     /// Kustomize source. Otherwise, returns this object.
     /// </summary>
-    public RevisionFiles RejectLostSource(SourceSummary before) =>
-        this is Read read && read.Sources.FindLostSource(before) is { } error ? new BuildFailed(error) : this;
+    /// <param name="exists">Returns true if this revision has a file at the path.</param>
+    public RevisionFiles RejectLostSource(SourceSummary before, Func<string, bool> exists) =>
+        this is Read read
+        && read.Sources.FindLostSource(
+            before,
+            path => exists(path) && !read.Refused.Contains(path) && !read.Files.Any(file => file.Path == path)
+        )
+            is { } error
+            ? new BuildFailed(error)
+            : this;
 
     /// <param name="Findings">The errors and warnings. A file or folder with an error was not read.</param>
     /// <param name="Refused">The files and folders that were not read. Their last known good content remains in effect.</param>
@@ -38,7 +48,7 @@ public abstract record RevisionFiles
 
         /// <summary>Returns whether a finding is the warning for a skipped symbolic link or submodule.</summary>
         public static bool IsSkipped(Finding finding) =>
-            finding is { Severity: FindingSeverity.Warning, Rule: "entry-symlink" or "entry-submodule" };
+            finding is { Severity: FindingSeverity.Warning, Rule: LinkRule or "entry-submodule" };
     }
 
     /// <summary>The operator cannot determine the desired state from this revision, so it does not change any cluster.</summary>

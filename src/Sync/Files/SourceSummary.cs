@@ -9,7 +9,11 @@ namespace GitOpsOperator.Sync.Files;
 /// </summary>
 /// <param name="Owner">The Flux Kustomization, Argo CD Application or kustomization that refers to the source.</param>
 /// <param name="Reference">The path, URL or chart name.</param>
-public sealed record SkippedSource(string Owner, string Reference, Finding Warning);
+public sealed record SkippedSource(string Owner, string Reference, Finding Warning)
+{
+    /// <summary>True for a chart from a Helm repository, which cannot apply the files of this repository.</summary>
+    public bool IsExternal { get; init; }
+}
 
 /// <summary>
 /// Records which sources provided a revision's manifests, so that the operator does not mistake an unreadable source for deleted manifests.
@@ -22,26 +26,65 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
 {
     public static readonly SourceSummary Empty = new(ImmutableDictionary<string, int>.Empty, []);
 
+    /// <summary>For each file with manifests, the number of sources that read it.</summary>
+    public ImmutableDictionary<string, int> ReaderCounts { get; init; } = ImmutableDictionary<string, int>.Empty;
+
+    /// <summary>The files with manifests that are read without any source.</summary>
+    public ImmutableHashSet<string> PlainFiles { get; init; } = [];
+
+    /// <summary>The warning for each file that is omitted because its folder belongs to a source.</summary>
+    public ImmutableDictionary<string, Finding> ClaimedFiles { get; init; } = ImmutableDictionary<string, Finding>.Empty;
+
     /// <summary>
     /// Returns an error if manifests have disappeared because the operator now skips their source. This happens, for example, after a Flux
     /// source is pinned to a tag. Flux or Argo CD still applies those manifests. Treating the manifests as deleted would make the operator
     /// drop alerts and stop managing clusters.
     /// </summary>
-    public Finding? FindLostSource(SourceSummary before)
+    /// <param name="isOmitted">Returns true if a file exists, but the operator does not read it.</param>
+    public Finding? FindLostSource(SourceSummary before, Func<string, bool> isOmitted)
     {
         var known = before.Skipped.Select(source => (source.Owner, source.Reference)).ToHashSet();
-        var lost = Skipped.FirstOrDefault(source =>
-            !known.Contains((source.Owner, source.Reference))
-            && ManifestCounts.GetValueOrDefault(source.Owner) < before.ManifestCounts.GetValueOrDefault(source.Owner)
+        var added = Skipped.RemoveAll(source => known.Contains((source.Owner, source.Reference)));
+        var lost = added.FirstOrDefault(source =>
+            ManifestCounts.GetValueOrDefault(source.Owner) < before.ManifestCounts.GetValueOrDefault(source.Owner)
         );
-        return lost is null
+
+        // A skipped source with a new name may have replaced the source that read a file.
+        if (
+            lost is null
+            && added.FirstOrDefault(source => !source.IsExternal) is { } first
+            && (before.PlainFiles.Any(isOmitted) || before.ReaderCounts.Any(HasLostReader))
+        )
+        {
+            lost = first;
+        }
+
+        var warning = lost?.Warning ?? FindNewlyClaimed(before);
+        return warning is null
             ? null
-            : lost.Warning with
+            : warning with
             {
                 Severity = FindingSeverity.Error,
                 Message =
                     "this change makes the operator skip a source that used to provide manifests. Revert the change. If you meant to stop "
-                    + $"managing those manifests, first remove them in a separate commit. Details: {lost.Warning.Message}",
+                    + $"managing those manifests, first remove them in a separate commit. Details: {warning.Message}",
             };
+
+        bool HasLostReader(KeyValuePair<string, int> file) =>
+            ReaderCounts.TryGetValue(file.Key, out var count) ? count < file.Value : PlainFiles.Contains(file.Key) || isOmitted(file.Key);
+    }
+
+    /// <summary>Finds a plain file that a source now claims, or a file that may have moved into a skipped source.</summary>
+    private Finding? FindNewlyClaimed(SourceSummary before)
+    {
+        var vanished = before
+            .PlainFiles.Union(before.ReaderCounts.Keys)
+            .Except([.. PlainFiles, .. ReaderCounts.Keys, .. ClaimedFiles.Keys]);
+        var movedNames = Skipped.Any(source => !source.IsExternal) ? vanished.Select(Path.GetFileName).ToHashSet() : [];
+        return ClaimedFiles
+            .RemoveRange(before.ClaimedFiles.Keys)
+            .OrderBy(file => file.Key, StringComparer.Ordinal)
+            .FirstOrDefault(file => before.PlainFiles.Contains(file.Key) || movedNames.Contains(Path.GetFileName(file.Key)))
+            .Value;
     }
 }

@@ -12,10 +12,8 @@ public sealed record RepositoryOptions
     /// <summary>Other URLs under which Flux and Argo CD sources may refer to this repository.</summary>
     public IReadOnlyList<string> FormerUrls { get; init; } = [];
 
-    /// <summary>
-    /// The name or server URL of this Kubernetes cluster in Argo CD. It is needed only if the name is not <c>in-cluster</c>.
-    /// </summary>
-    public string ArgoDestination { get; init; } = "";
+    /// <summary>The names and server URLs of this Kubernetes cluster in Argo CD.</summary>
+    public IReadOnlyList<string> ArgoDestinations { get; init; } = [];
 
     /// <summary>The short or full name of a branch or tag (<c>main</c>, <c>refs/tags/v1</c>), or a 40-digit commit ID.</summary>
     public string Ref { get; init; } = "refs/heads/main";

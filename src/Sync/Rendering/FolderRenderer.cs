@@ -35,8 +35,7 @@ internal sealed class FolderRenderer(
     /// </summary>
     private readonly HashSet<string> _alwaysRead = new(StringComparer.Ordinal);
 
-    /// <summary>The subfolders that must not be read, because they belong to a Flux or Argo CD source that the operator skips.</summary>
-    private readonly HashSet<string> _claimed = new(StringComparer.Ordinal);
+    private readonly FolderClaims _claims = new(tree, path);
 
     public RevisionFiles Render()
     {
@@ -53,26 +52,27 @@ internal sealed class FolderRenderer(
         for (var count = 0; count < MaxWalks; count++)
         {
             var entries = files
-                .Where(file => IsUnclaimed(file.Path))
+                .Where(file => IsVisible(file.Path))
                 .Select(RenderFile)
-                .Concat(buildFolders.Where(IsUnclaimed).Select(RenderBuild))
+                .Concat(buildFolders.Select(FindKustomizationFile).Where(IsVisible).Select(RenderBuild))
                 .ToList();
-            var own = entries.Where(entry => !_included.Contains(entry.Path)).Select(entry => entry.Source).ToList();
-            var walk = new SourceWalk(tree, sources, identity, previous, IsSkipped);
+            var own = entries
+                .Where(entry => !_included.Contains(entry.Path))
+                .Select(entry => _claims.Covers(entry.Path) ? KeepOnlySources(entry.Source) : entry.Source)
+                .ToList();
+            var claimCount = _claims.Count;
+            var walk = new SourceWalk(tree, sources, identity, _claims, previous, IsSkipped);
             walk.Run(own, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
 
             var hasChanged = sources.WantVariableSources(walk.Catalog.VariableSourceNames);
             hasChanged |= UpdateIncluded(walk, entries.Select(entry => entry.Path));
-            foreach (var folder in walk.ClaimedFolders.Where(folder => folder != path && TreePath.IsWithin(folder, path)))
-            {
-                hasChanged |= _claimed.Add(folder);
-            }
+            hasChanged |= _claims.Count != claimCount;
 
             if (!hasChanged && walk.Followed.Keys.ToHashSet().SetEquals(previous?.Followed.Keys ?? Enumerable.Empty<string>()))
             {
                 return walk.Failure is { } failure
                     ? new RevisionFiles.BuildFailed(failure)
-                    : new RenderedFiles(tree).Combine(plain, [.. own, .. walk.Followed.Values], walk.Warnings, walk.Skipped);
+                    : Combine(plain, [.. own, .. walk.Followed.Values], walk);
             }
 
             previous = walk;
@@ -81,7 +81,25 @@ internal sealed class FolderRenderer(
         throw new RenderLimitException("has a circular dependency between Flux variables");
     }
 
-    private bool IsUnclaimed(string entry) => _claimed.Count == 0 || !TreePath.FromRoot(entry).Any(_claimed.Contains);
+    private RevisionFiles.Read Combine(RevisionFiles.Read plain, List<ReachedSource> reached, SourceWalk walk)
+    {
+        var used = reached.SelectMany(source => source.Rendered.PlainFile is { } file ? [file.Path] : source.Rendered.Inputs);
+        var omitted = new OmittedManifests(tree, scanner, _claims).Find(
+            path,
+            used.Concat(plain.Findings.Select(finding => finding.Location.Path))
+        );
+        return new RenderedFiles(tree).Combine(plain, reached, [.. walk.Warnings, .. omitted], walk.Skipped);
+    }
+
+    private bool IsVisible(string file) => !_claims.Hides(file);
+
+    private static ReachedSource KeepOnlySources(ReachedSource source)
+    {
+        var rendered = new RenderedSource { Failure = source.Rendered.Failure };
+        rendered.DeliveryManifests.AddRange(source.Rendered.DeliveryManifests);
+        rendered.Skipped.AddRange(source.Rendered.Skipped);
+        return source with { Rendered = rendered };
+    }
 
     /// <summary>
     /// Returns true if a Flux or Argo CD source is ignored or redundant. A source is redundant if it applies the configured folder without
@@ -116,11 +134,10 @@ internal sealed class FolderRenderer(
         return (file.Path, new(rendered, tree.StartOf(file.Path), []));
     }
 
-    private (string Path, ReachedSource Source) RenderBuild(string folder)
-    {
-        var file = TreePath.Child(folder, Kustomization.FindFileName(tree.Find(folder)!)!);
-        return (file, new(sources.Render(new(folder, tree.StartOf(file))), tree.StartOf(file), []));
-    }
+    private string FindKustomizationFile(string folder) => TreePath.Child(folder, Kustomization.FindFileName(tree.Find(folder)!)!);
+
+    private (string Path, ReachedSource Source) RenderBuild(string file) =>
+        (file, new(sources.Render(new(TreePath.Parent(file), tree.StartOf(file))), tree.StartOf(file), []));
 
     /// <returns>True if <c>_included</c> has changed.</returns>
     private bool UpdateIncluded(SourceWalk walk, IEnumerable<string> entries)

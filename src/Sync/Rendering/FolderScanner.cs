@@ -49,6 +49,19 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
             []
         );
 
+    /// <summary>Lists the YAML and JSON files that are not ignored, without reading them. Returns null if there are too many.</summary>
+    public List<string>? ListFiles(string path)
+    {
+        var files = new List<string>();
+        return Read(path, Collect, _ => true) is RevisionFiles.TooLarge ? null : files.FindAll(IsYamlOrJson);
+
+        bool Collect(string file)
+        {
+            files.Add(file);
+            return false;
+        }
+    }
+
     public void Dispose()
     {
         _ignored.Dispose();
@@ -83,6 +96,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
         new FolderReader(repository, tree.Limits, holesAreDamage, tree.Spend)
         {
             Filter = tree.Filter,
+            Decode = tree.Decode,
             ReadsFile = readsFile,
             ReadsFolder = readsFolder,
             KeepsJson = text => DeliveryManifests.MayContain(text, tree.Filter),

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -29,6 +30,15 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
 
     internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
     {
+        if (TreePath.FromRoot(request.Path).FirstOrDefault(step => tree.Find(step)?.Kind == SourceEntryKind.SymbolicLink) is { } link)
+        {
+            var message =
+                $"the configured path uses a symbolic link to {DisplayText.Quoted(tree.Find(link)!.ReadLink())}. "
+                + "Set the repository's path to the target of the link";
+            return new RevisionFiles.BuildFailed(new(FindingSeverity.Error, tree.StartOf(link), "", message, RevisionFiles.LinkRule));
+        }
+
+        tree.IsFirstVersion = request.Mode == RenderMode.KustomizeV1;
         using var scanner = new FolderScanner(tree, repository, request.Name, request.HolesAreDamage);
         if (request.Mode == RenderMode.Plain)
         {

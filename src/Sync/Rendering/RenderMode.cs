@@ -14,4 +14,13 @@ public enum RenderMode
 
     /// <summary>Reads every YAML file as a complete manifest.</summary>
     Plain,
+
+    /// <summary>
+    /// The reading of release a1aff899. It skips ApplicationSets, rejects repeated resources, ignores byte order marks, and reads some
+    /// folders of Flux and Argo CD sources as plain files.
+    /// </summary>
+    KustomizeV1,
+
+    /// <summary>The current reading. Unlike <see cref="Kustomize"/>, it also applies if it changes an existing installation.</summary>
+    KustomizeV2,
 }

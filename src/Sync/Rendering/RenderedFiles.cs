@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
@@ -20,12 +19,12 @@ internal sealed class RenderedFiles(SourceTree tree)
     public RevisionFiles.Read Combine(
         RevisionFiles.Read scanned,
         List<ReachedSource> sources,
-        IEnumerable<Finding> warnings,
+        IReadOnlyList<Finding> warnings,
         IEnumerable<SkippedSource> skipped
     )
     {
         var inputs = sources.SelectMany(source => source.Rendered.Inputs).ToHashSet();
-        var plain = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.Show);
+        var plain = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.Show).ToList();
 
         // Remove duplicates, because two Flux or Argo CD sources may apply the same file with the same result.
         var rendered = sources
@@ -50,11 +49,28 @@ internal sealed class RenderedFiles(SourceTree tree)
                 source.Rendered.PlainFile is null || source.Rendered.DeliveryManifests.Exists(one => DeliveryManifests.IsOne(one.Manifest))
             )
             .Select(source => source.Entry.Path);
-        return new([.. plain, .. rendered], [.. HelmCharts.WithoutRepeatedAdvice(findings)], [.. refused.Distinct().Select(tree.Show)])
+        return new(
+            [.. plain, .. rendered],
+            [.. WarningGroups.Combine(HelmCharts.WithoutRepeatedAdvice(findings))],
+            [.. refused.Distinct().Select(tree.Show)]
+        )
         {
             Inputs = [.. inputs.Select(tree.Show)],
             Entries = [.. including],
-            Sources = new(CountManifests(sources), [.. skipped, .. sources.SelectMany(source => source.Rendered.Skipped)]),
+            Sources = new(CountManifests(sources), [.. skipped, .. sources.SelectMany(source => source.Rendered.Skipped)])
+            {
+                ReaderCounts = sources
+                    .SelectMany(source => source.Rendered.Files.Where(HasManifests).Select(file => file.Path).Distinct())
+                    .CountBy(path => path)
+                    .ToImmutableDictionary(),
+                ClaimedFiles = warnings
+                    .Where(warning => warning.Cause == OmittedManifests.Claimed)
+                    .ToImmutableDictionary(warning => warning.Location.Path),
+                PlainFiles =
+                [
+                    .. plain.Where(file => tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span))).Select(file => file.Path),
+                ],
+            },
         };
     }
 
@@ -62,12 +78,14 @@ internal sealed class RenderedFiles(SourceTree tree)
         (
             from source in sources
             from file in source.Rendered.Files
-            where file.IsBuilt || tree.Filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span))
+            where HasManifests(file)
             from owner in source.Owners.Concat(source.Inputs.Union(file.Inputs).Where(IsKustomization))
             select owner
         )
             .CountBy(owner => owner)
             .ToImmutableDictionary();
+
+    private bool HasManifests(RenderedFile file) => file.IsBuilt || tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span));
 
     private static bool IsKustomization(string path) => Kustomization.FileNames.Contains(TreePath.Name(path));
 
@@ -85,13 +103,15 @@ internal sealed class RenderedFiles(SourceTree tree)
         var ownFile = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.BlobIdOf(file.Path);
         return new(tree.Show(file.Path), BuildInput.Digest([file.Identity, ownFile, shared.Digest]), file.Content)
         {
-            Rendering = new Rendering(shared.Origin, file),
+            Rendering = new Rendering(shared.Origin, file) { ArgoSource = source.ArgoSource },
         };
     }
 
     private sealed class Rendering(ManifestOrigin origin, RenderedFile file) : IManifestRendering
     {
         public ManifestOrigin Origin => origin;
+
+        public (int Application, int Index)? ArgoSource { get; init; }
 
         public bool IsBuilt => file.IsBuilt;
 

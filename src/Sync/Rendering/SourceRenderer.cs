@@ -65,7 +65,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     /// <exception cref="BuildException">One of these manifests is malformed, so some of its settings would be lost.</exception>
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
-        var text = Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF');
+        var text = tree.Decode(file.Content.Span).TrimStart('\uFEFF');
         if (!MayBeNeeded(text))
         {
             return [];
@@ -76,8 +76,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         [
             .. from part in DocumentSplitter.Split(text)
             where MayBeNeeded(part.Text)
-            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.Show(file.Path), part, isTemplate))
-            where DeliveryManifests.IsOne(manifest) || manifest.Text("kind") is "ConfigMap" or "Secret"
+            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.Show(file.Path), part, isTemplate, !tree.IsFirstVersion))
+            where DeliveryManifests.IsOne(manifest) || manifest.Text("kind") is "ConfigMap" or "Secret" or TemplatedSources.HelmKind
             select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []),
         ];
 
@@ -136,11 +136,23 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
             return [];
         }
 
+        // Without an unreadable override, an earlier source's definition would take effect.
+        if (source.ArgoSource?.Index > 0)
+        {
+            rendered.Failure = read.Findings.Select(tree.Show).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
+        }
+
         rendered.Findings.AddRange(read.Findings.Select(tree.Show));
         rendered.Refused.AddRange(read.Refused);
         rendered.Inputs.UnionWith(read.Files.Select(file => file.Path).Concat(read.Refused));
         var marker = Encoding.UTF8.GetBytes(ArgoSkipMarker);
-        return read.Files.Where(file => source.Directory is null || file.Content.Span.IndexOf(marker) < 0);
+        var marked = read.Files.RemoveAll(file => source.Directory is null || file.Content.Span.IndexOf(marker) < 0);
+        rendered.Findings.AddRange(
+            from file in marked
+            where tree.Filter.ContainsOwnManifest(tree.Decode(file.Content.Span))
+            select OmittedManifests.Warn(tree.StartOf(file.Path), $"it contains {ArgoSkipMarker}. To manage it, remove that comment")
+        );
+        return read.Files.Except(marked);
     }
 
     private void AddFile(SourceFile file, YamlScalar? defaultNamespace, RenderedSource rendered)

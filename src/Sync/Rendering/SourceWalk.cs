@@ -16,6 +16,9 @@ internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Ent
 {
     /// <summary>The IDs of the Flux Kustomizations and Argo CD Applications through which the operator found this source.</summary>
     public IReadOnlyList<string> Owners { get; init; } = [];
+
+    /// <inheritdoc cref="ManifestSource.ArgoSource"/>
+    public (int Application, int Index)? ArgoSource { get; init; }
 }
 
 /// <summary>
@@ -32,6 +35,8 @@ internal sealed class SourceWalk
     private readonly SourceMatcher _matcher;
     private readonly FluxKustomization _flux;
     private readonly ArgoApplication _argo;
+    private readonly ApplicationSet _sets;
+    private readonly FolderClaims _claims;
 
     /// <param name="previous">The previous rendering pass, or null for the first pass.</param>
     /// <param name="isSkipped">Returns true for a source that must be skipped without a warning.</param>
@@ -39,6 +44,7 @@ internal sealed class SourceWalk
         SourceTree tree,
         SourceRenderer renderer,
         RepositoryIdentity identity,
+        FolderClaims claims,
         SourceWalk? previous,
         Func<ManifestSource, bool> isSkipped
     )
@@ -47,15 +53,14 @@ internal sealed class SourceWalk
         _renderer = renderer;
         _isSkipped = isSkipped;
         Catalog = new(previous?.Catalog);
-        _matcher = new(tree, identity, Warnings);
+        _matcher = new(tree, identity, claims, Warnings);
+        _claims = claims;
+        _sets = new(tree, _matcher);
         _flux = new(tree, _matcher, Catalog);
         _argo = new(tree, _matcher);
     }
 
     public FluxCatalog Catalog { get; }
-
-    /// <inheritdoc cref="SourceMatcher.ClaimedFolders"/>
-    public IReadOnlySet<string> ClaimedFolders => _matcher.ClaimedFolders;
 
     public IReadOnlyList<SkippedSource> Skipped => _matcher.Skipped;
 
@@ -101,14 +106,14 @@ internal sealed class SourceWalk
     {
         var reached = new List<ReachedSource>();
         var warningCount = Warnings.Count;
-        foreach (var manifest in parent.Rendered.DeliveryManifests)
+        _claims.Origin = parent.Entry.Path;
+        foreach (var manifest in parent.Rendered.DeliveryManifests.SelectMany(_sets.Expand))
         {
             try
             {
-                foreach (
-                    var source in ToSources(manifest)
-                        .Where(source => isWanted(source) && !_isSkipped(source) && !Followed.ContainsKey(source.Key))
-                )
+                var sources = ToSources(manifest).FindAll(source => isWanted(source) && !_isSkipped(source));
+                sources.ForEach(source => _claims.Add(source.Folder, isFollowed: true));
+                foreach (var source in sources.Where(source => !Followed.ContainsKey(source.Key)))
                 {
                     if (Followed.Count == MaxSources)
                     {
@@ -123,6 +128,7 @@ internal sealed class SourceWalk
                     Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
                     {
                         Owners = [.. parent.Owners, SourceMatcher.IdOf(manifest.Manifest)],
+                        ArgoSource = source.ArgoSource,
                     };
                     reached.Add(Followed[source.Key]);
                 }
@@ -145,20 +151,19 @@ internal sealed class SourceWalk
             Warnings.Add(advice);
         }
 
-        if (DeliveryManifests.IsTemplate(manifest))
+        if (delivery.Kind is "ResourceSet" or TemplatedSources.HelmKind)
         {
-            _matcher.Skip(
-                manifest,
-                path: "",
-                "the sources are generated at run time, so the operator cannot read them. If they contain manifests for this operator, "
-                    + "add each folder under repositories in the operator's configuration"
-            );
+            TemplatedSources.Skip(manifest, _matcher);
+        }
+        else if (delivery.Kind == "FluxInstance")
+        {
+            _flux.WarnOfPatchedRoot(manifest);
         }
 
         return (manifest.Group(), delivery.Kind) switch
         {
             (DeliveryManifests.FluxKustomizeGroup, "Kustomization") => _flux.ToSource(delivery) is { } source ? [source] : [],
-            (DeliveryManifests.ArgoGroup, "Application") => _argo.ToSources(manifest),
+            (DeliveryManifests.ArgoGroup, "Application") => _argo.ToSources(delivery),
             _ => [],
         };
     }

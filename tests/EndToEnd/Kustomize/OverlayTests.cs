@@ -55,6 +55,39 @@ public sealed class OverlayTests
     }
 
     [GitHubFact]
+    public async Task Etcd_follows_a_reviewed_change_behind_an_ApplicationSet()
+    {
+        const string Status = "status/shop/orders.yaml";
+        const string Set = """
+            apiVersion: argoproj.io/v1alpha1
+            kind: ApplicationSet
+            metadata: {name: teams, namespace: argocd}
+            spec:
+              generators:
+                - git: {repoURL: 'https://git.example/a.git', directories: [{path: 'teams/*'}]}
+              template:
+                metadata: {name: '{{path.basename}}'}
+                spec:
+                  source: {repoURL: 'https://git.example/a.git', path: '{{path}}'}
+                  destination: {name: in-cluster, namespace: '{{path.basename}}'}
+            """;
+        await using var forge = await GitHubStandIn.StartAsync();
+        await using var run = await KustomizeRun.CreateAsync(forge, settings: "formerUrls: ['https://git.example/a.git']");
+        await run.KubectlAsync("create", "namespace", "shop");
+        var first = await run.CommitAsync(("clusters/set.yaml", Set), ("teams/shop/orders.yaml", Etcd(size: 1)));
+        run.StartOperator();
+        await run.WaitForConvergedAsync(Status, first, members: 1);
+
+        var head = await run.OpenPullRequestAsync(forge, PullRequest, ("teams/shop/orders.yaml", Etcd(size: 3)));
+        await run.WaitForCommentAsync(forge, PullRequest, "add member orders-2 as a learner");
+        await run.MergeAsync(forge, PullRequest);
+
+        await run.WaitForConvergedAsync(Status, head, members: 3);
+        await run.WaitForCommentAsync(forge, PullRequest, "**Done:");
+        Assert.Equal(3, await run.CountVotersAsync("shop"));
+    }
+
+    [GitHubFact]
     public async Task Prometheus_follows_a_reviewed_variable_of_a_Flux_Kustomization()
     {
         const string Status = "status/metrics/prometheus-main.yaml";

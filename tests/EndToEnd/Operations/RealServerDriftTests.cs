@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.EndToEnd.Tests;
 using GitOpsOperator.TestKit.Drift;
 
 namespace GitOpsOperator.EndToEnd.Tests;

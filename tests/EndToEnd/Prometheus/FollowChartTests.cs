@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Documents;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

@@ -73,8 +73,11 @@ public sealed class ArgoTests : IDisposable
     [Fact]
     public void Configured_destination_replaces_the_cluster_that_runs_Argo_CD()
     {
-        _folder.ArgoDestination = "https://west.example";
-        _folder.Write(("root/west.yaml", Application("app", server: _folder.ArgoDestination)), ("root/hub.yaml", Application("app/sub")));
+        _folder.ArgoDestinations = ["https://west.example"];
+        _folder.Write(
+            ("root/west.yaml", Application("app", server: _folder.ArgoDestinations[0])),
+            ("root/hub.yaml", Application("app/sub"))
+        );
 
         Assert.Equal(["own/b", "shop/a"], _folder.Read("root").Names);
     }
@@ -94,5 +97,59 @@ public sealed class ArgoTests : IDisposable
         _folder.Write(("root/app.yaml", Application("app/sub", server: "https://other.example", url: "https://git.example/other.git")));
 
         Assert.Contains("default/c", _folder.Read("").Names);
+    }
+
+    [Fact]
+    public void Last_definition_in_an_Application_wins_unless_it_is_unreadable()
+    {
+        var sources = $"  sources: [{{repoURL: '{Url}', path: shared}}, {{repoURL: '{Url}', path: live}}]";
+        _folder.Write(
+            ("root/app.yaml", Application("unused") + sources),
+            ("shared/a.yaml", Etcd(size: "1")),
+            ("live/a.yaml", Etcd(size: "0")),
+            ("live/b.yaml", Etcd(size: "5"))
+        );
+        var reading = _folder.Read("root");
+
+        Assert.Equal("5", reading.Field("shop/orders", "spec.size"));
+        Assert.Equal(["live/a.yaml:1", "shared/a.yaml:1"], reading.Locate("defined-twice"));
+        Assert.Empty(_folder.Write(("live/a.yaml", ""), ("live/b.yaml", "apiVersion: [")).Read("root").Names);
+    }
+
+    [Fact]
+    public void Two_Applications_cannot_override_each_other()
+    {
+        _folder.Write(("root/apps.yaml", $"{Application("a")}---\n{Application("b")}"), ("a/a.yaml", Etcd()), ("b/b.yaml", Etcd()));
+
+        Assert.Equal(["a/a.yaml:1 defined-twice", "b/b.yaml:1 defined-twice"], _folder.Read("root").Errors);
+    }
+
+    [Fact]
+    public void Values_file_gets_no_warning()
+    {
+        _folder.Write(
+            ("root/app.yaml", Application("", "chart: web\n    helm: {valueFiles: [$values/root/values.yaml]}")),
+            ("root/values.yaml", "a: b")
+        );
+
+        Assert.Empty(_folder.Read("root").Findings);
+    }
+
+    [Theory, InlineData("root"), InlineData("")]
+    public void Application_that_its_parent_excludes_is_reported_instead_of_followed(string path)
+    {
+        var reading = _folder.Write(("root/root.yaml", Application("root")), ("root/disabled/app.yaml", Application("app"))).Read(path);
+
+        Assert.Empty(reading.Names);
+        Assert.Contains("root/disabled/app.yaml:1", reading.Locate("manifest-omitted"));
+    }
+
+    [Theory, InlineData("Secret", 1), InlineData("PrometheusRule", 0)]
+    public void Replacement_from_a_skipped_chart_fails_only_if_it_targets_a_manifest(string kind, int read)
+    {
+        var replacement = $"{{source: {{kind: Secret, name: a}}, targets: [{{select: {{kind: {kind}}}, fieldPaths: [metadata.name]}}]}}";
+        _folder.Write(("app/kustomization.yaml", $"resources: [a.yaml]\nhelmCharts: [{{name: a}}]\nreplacements: [{replacement}]"));
+
+        Assert.Equal(read, _folder.Read("app").Names.Length);
     }
 }

@@ -156,6 +156,34 @@ public sealed class FollowedOverlayTests : IDisposable
         Assert.Equal(["etcd/shop/a let go", "etcd/shop/b let go"], await repository.PassAsync());
     }
 
+    [Theory, InlineData("{clusters: {}}", true), InlineData("{list: {elements: [{}]}}", false)]
+    public async Task Replacing_an_Application_with_a_set_removes_no_cluster(string generator, bool isRejected)
+    {
+        CommitApplications(Application("base"));
+        await using var repository = Follow(new());
+        Assert.NotEmpty(await repository.PassAsync());
+
+        CommitApplications(ApplicationSet(generator, "base"));
+
+        Assert.DoesNotContain("etcd/shop/a let go", await repository.PassAsync());
+        Assert.Equal(isRejected, repository.Follower.Report.Error is not null);
+    }
+
+    [Fact]
+    public async Task File_that_moves_into_a_skipped_source_is_not_a_removal()
+    {
+        CommitApplications(ApplicationSet("{clusters: {}}", "live/addons"));
+        _git.Commit("Add", ("live/c.yaml", Etcd("c")));
+        await using var repository = Follow(new());
+        Assert.NotEmpty(await repository.PassAsync());
+
+        _git.Commit("Move", ("live/c.yaml", null), ("live/addons/c.yaml", Etcd("c")));
+        Assert.Empty(await repository.PassAsync());
+
+        _git.Commit("Ignore", (".gitopsignore", "addons"));
+        Assert.Equal(["etcd/c let go"], await repository.PassAsync());
+    }
+
     [Theory]
     [InlineData("targetRevision: v1", "https://kubernetes.default.svc")]
     [InlineData("", "https://renamed.example")]

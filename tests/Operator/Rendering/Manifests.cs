@@ -109,4 +109,21 @@ internal static class Manifests
                 {{more}}
 
             """;
+
+    /// <param name="more">A further field of <c>spec</c>.</param>
+    public static string ApplicationSet(string generator, string path = "{{path}}", string @namespace = "shop", string more = "") =>
+        $$"""
+            apiVersion: argoproj.io/v1alpha1
+            kind: ApplicationSet
+            metadata: {name: set, namespace: argocd}
+            spec:
+              generators: [{{generator}}]
+              template:
+                metadata: {name: '{{path}}'}
+                spec:
+                  destination: {name: in-cluster, namespace: '{{@namespace}}'}
+                  source: {repoURL: '{{Url}}', path: '{{path}}'}
+              {{more}}
+
+            """;
 }

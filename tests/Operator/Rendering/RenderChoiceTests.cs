@@ -108,6 +108,27 @@ public sealed class RenderChoiceTests : IDisposable
         }
     }
 
+    [Theory, InlineData(RenderMode.Auto), InlineData(RenderMode.Kustomize)]
+    public async Task Upgrade_does_not_expand_an_ApplicationSet_until_the_user_selects_the_new_mode(RenderMode render)
+    {
+        await using var kept = await KeptRecords.StartAsync();
+        await kept.Open().WriteAsync("platform.render", "kustomize", TestContext.Current.CancellationToken);
+        _git.Commit("Files", ("app/etcd.yaml", Etcd()), ("set.yaml", ApplicationSet("{list: {elements: [{path: app}]}}")));
+        for (var start = 0; start < 2; start++)
+        {
+            await using var upgraded = Start(kept.Open(), render, "app/etcd.yaml");
+            Assert.Equal(["etcd/orders with size 3"], await upgraded.PassAsync());
+            var warning = Assert.Single(upgraded.Follower.Report.Findings, finding => finding.Rule == "previous-reading-kept");
+            Assert.Contains("add etcd/shop/orders", warning.Message, StringComparison.Ordinal);
+        }
+
+        foreach (var mode in (RenderMode[])[RenderMode.KustomizeV2, render])
+        {
+            await using var switched = Start(kept.Open(), mode, "app/etcd.yaml");
+            Assert.Contains("etcd/shop/orders with size 3", await switched.PassAsync());
+        }
+    }
+
     private FollowedRepository Start(
         RepositoryRecords? records = null,
         RenderMode render = RenderMode.Auto,

@@ -67,11 +67,45 @@ public sealed class RenderCommandTests : IDisposable
         Assert.Equal((0, "patch-skipped"), (code, $"{Assert.Single(result["findings"]!.AsArray())!["rule"]}"));
     }
 
+    [Fact]
+    public async Task Skipping_every_source_fails_with_one_warning_and_the_options_read_the_sources()
+    {
+        const string Mirror = "https://mirror.example/platform.git";
+        _folder.Write(
+            (".git/config", $"[remote \"origin\"]\n  url = {Mirror}\n"),
+            ("argocd/a.yaml", Application("live", server: "west")),
+            ("argocd/b.yaml", Application("staging", server: "east"))
+        );
+
+        var (code, result) = await ValidateAsync("argocd");
+        Assert.Equal((2, "Not checked: 2 skipped sources."), (code, $"{result["notChecked"]![0]}"));
+        Assert.Contains("and 1 more", $"{Assert.Single(result["findings"]!.AsArray())}", StringComparison.Ordinal);
+        Assert.Equal(2, (await ValidateAsync("argocd", "--verbose")).Result["findings"]!.AsArray().Count);
+
+        (code, result) = await ValidateAsync("argocd", "--argo-destination", "west", "--argo-destination", "east", "--repository-url", Url);
+        Assert.Equal((0, 2), (code, result["clusters"]!.AsArray().Count));
+    }
+
+    [Theory, InlineData("."), InlineData("linked"), InlineData("live")]
+    public async Task Configured_path_that_is_a_link_is_an_error(string folder)
+    {
+        _folder.Write(
+            (".git/config", $"[remote \"origin\"]\n  url = {Url}\n"),
+            ("../config.yaml", $"repositories: [{{name: live, url: '{Url}', path: linked}}]")
+        );
+        Directory.CreateSymbolicLink(Path.Combine(_folder.Root, "linked"), "live");
+
+        var (code, result) = await ValidateAsync(folder, "--config", Path.Combine(_folder.Root, "..", "config.yaml"));
+
+        Assert.Equal(4, code);
+        Assert.Contains("link to \"live\"", $"{result["findings"]![0]!["message"]}", StringComparison.Ordinal);
+    }
+
     private async Task<(int Code, JsonNode Result)> ValidateAsync(string folder, params string[] options)
     {
         using var output = new StringWriter();
         string[] arguments = ["validate", Path.Combine(_folder.Root, folder), "--output", "json", .. options];
-        var code = await CommandLine.RunAsync(arguments, Modules.Create, new() { Output = output, Error = output });
+        var code = await CommandLine.RunAsync(arguments, Modules.Create, new() { Output = output, Error = TextWriter.Null });
         return (code, JsonNode.Parse(output.ToString())!);
     }
 }

@@ -10,7 +10,9 @@ internal sealed class RenderedFolder : IDisposable
 {
     private readonly DirectoryInfo _parent = Directory.CreateTempSubdirectory("rendering-");
 
-    public string ArgoDestination { get; set; } = "";
+    public string[] ArgoDestinations { get; set; } = [];
+
+    public RenderMode Mode { get; set; }
 
     public string Root => Path.Combine(_parent.FullName, "repository");
 
@@ -34,8 +36,8 @@ internal sealed class RenderedFolder : IDisposable
         var scratch = _parent.CreateSubdirectory($"scratch-{Guid.NewGuid()}").FullName;
         var files = new WorkingFolder(Root, Root, Renderer).Read(
             scratch,
-            RenderMode.Auto,
-            new([Manifests.Url], "main") { ArgoDestination = ArgoDestination },
+            Mode,
+            new([Manifests.Url], "main") { ArgoDestinations = ArgoDestinations },
             path
         );
         if (files is RevisionFiles.BuildFailed failed)
@@ -45,7 +47,7 @@ internal sealed class RenderedFolder : IDisposable
 
         var read = Assert.IsType<RevisionFiles.Read>(files);
         var state = new DocumentReader(Modules.AllKinds, policy: policy).Read(read.Files, read.Refused, read.Skipped);
-        return new([.. state.Documents, .. state.Parts], [.. read.Findings, .. state.Findings]);
+        return new([.. state.Documents, .. state.Parts], [.. WarningGroups.Split([.. read.Findings, .. state.Findings])]);
     }
 
     public void Dispose() => _parent.Delete(recursive: true);

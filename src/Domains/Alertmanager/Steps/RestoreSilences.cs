@@ -1,10 +1,8 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Servers.Live;
 using GitOpsOperator.Servers.Rendering;
 using GitOpsOperator.Servers.Steps;
 using GitOpsOperator.Specs;

@@ -30,7 +30,7 @@ internal sealed class FolderPlan(
             using var asked = running;
             var configuration = await options.ReadAsync(parsed, running, cancellationToken);
             var status = await running.ReadAsync(cancellationToken).NullIfUnansweredAsync();
-            AdoptPlainReadings(configuration, status);
+            AdoptRenderModes(configuration, status);
             var folder = FolderDocuments.Interpret(local, configuration, status?.Clusters ?? []);
             folder = ApplyChartOutput(folder);
             result.Warnings.AddRange(StaleCheckout.FindWarnings(local.Path, folder.Files, folder.Place, status));
@@ -107,16 +107,17 @@ internal sealed class FolderPlan(
         await live.AddAsync(folder.Documents, status?.Reports ?? [], cancellationToken);
     }
 
-    /// <summary>
-    /// Replaces <c>render: auto</c> with <c>plain</c> for each repository that the running operator reads without Kustomize. Only the
-    /// running operator knows which render mode it selected for <c>auto</c>.
-    /// </summary>
-    private static void AdoptPlainReadings(OperatorConfiguration configuration, OperatorStatusDto? status)
+    /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>
+    private static void AdoptRenderModes(OperatorConfiguration configuration, OperatorStatusDto? status)
     {
-        var plain = (status?.Repositories ?? []).Where(one => one.ReadPlain == true).Select(one => one.Name).ToHashSet();
-        foreach (var repository in configuration.Repositories.Where(one => one.Render == RenderMode.Auto && plain.Contains(one.Name)))
+        foreach (var repository in configuration.Repositories)
         {
-            repository.Render = RenderMode.Plain;
+            repository.Render = (repository.Render, status?.Repositories?.FirstOrDefault(running => running.Name == repository.Name)) switch
+            {
+                (RenderMode.Auto, { ReadPlain: true }) => RenderMode.Plain,
+                (RenderMode.Auto or RenderMode.Kustomize, { ReadAsKustomizeV1: true or null }) => RenderMode.KustomizeV1,
+                _ => repository.Render,
+            };
         }
     }
 }

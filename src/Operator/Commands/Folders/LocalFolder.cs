@@ -21,6 +21,9 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     public string Path => path;
 
+    /// <summary>The URLs and destinations from the command line, which extend the configured values.</summary>
+    public RepositoryIdentity Identity { get; init; } = RepositoryIdentity.Unknown;
+
     private WorkingFolder Folder => field ??= new(path, _copy?.Root, new(_kinds, TimeProvider.System));
 
     /// <summary>Reads the path as if it were the configured folder of a repository.</summary>
@@ -46,8 +49,8 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         if (followed.Count == 0)
         {
             var repositories = place?.Repositories ?? [.. configuration.Repositories];
-            var isPlain = repositories.Length > 0 && repositories.All(repository => repository.Render == RenderMode.Plain);
-            return ReadOwn(isPlain ? RenderMode.Plain : RenderMode.Kustomize);
+            var modes = repositories.Select(repository => repository.Render).Distinct().ToList();
+            return ReadOwn(modes is [var common] ? common : RenderMode.Kustomize, repositories is [var only] ? only : null);
         }
 
         // Also list the files that no configured repository uses. The command warns that the operator ignores these files.
@@ -68,15 +71,20 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         bool IsUncovered(string file) => !followed.Exists(one => one.Covers(place!.PathInRepository(file), file));
     }
 
-    private LocalDocuments ReadOwn(RenderMode configured)
+    private LocalDocuments ReadOwn(RenderMode configured, RepositoryConfiguration? repository = null)
     {
         if (File.Exists(path))
         {
             return ReadFile(mode ?? configured);
         }
 
+        var remotes = _copy?.ReadRemotes().ToList() ?? [];
+        var identity = new RepositoryIdentity([.. remotes, .. remotes is [] ? [] : repository?.FormerUrls ?? []], Ref: null)
+        {
+            ArgoDestinations = repository?.ListArgoDestinations() ?? [],
+        };
         return Directory.Exists(path)
-            ? ToDocuments(Render(mode ?? configured, new([.. _copy?.ReadRemotes() ?? []], Ref: null), followed: null))
+            ? ToDocuments(Render(mode ?? configured, identity, followed: null))
             : throw new FileNotFoundException($"{path}: no such file or directory");
     }
 
@@ -110,12 +118,12 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
         var files = Render(
             mode ?? repository.Render,
-            new([repository.Url, .. repository.FormerUrls], repository.Ref) { ArgoDestination = repository.ArgoDestination },
+            new([repository.Url, .. repository.FormerUrls], repository.Ref) { ArgoDestinations = repository.ListArgoDestinations() },
             repository.Path
         );
         var read = files as RevisionFiles.Read;
         var isAffected = files is RevisionFiles.BuildFailed failed
-            ? IsInside(failed.Error.Location.Path) || TreePath.IsWithin(own, repository.Path)
+            ? failed.Error.Rule == RevisionFiles.LinkRule || IsInside(failed.Error.Location.Path) || TreePath.IsWithin(own, repository.Path)
             : read?.Inputs.Any(IsInside) == true;
         if (files is RevisionFiles.PathMissing || !(isContained || isAffected))
         {
@@ -152,6 +160,11 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     private RevisionFiles Render(RenderMode chosen, RepositoryIdentity identity, string? followed)
     {
         using var scratch = new ScratchFolder();
+        identity = identity with
+        {
+            Urls = identity.Urls.AddRange(Identity.Urls),
+            ArgoDestinations = [.. identity.ArgoDestinations, .. Identity.ArgoDestinations],
+        };
         return Folder.Read(scratch.Path, chosen, identity, followed);
     }
 

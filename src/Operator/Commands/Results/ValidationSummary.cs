@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -36,6 +37,34 @@ internal sealed class ValidationSummary(
         return $"{Join(valid)} in {ReviewMessages.Count(_files, "file")}: "
             + $"{ReviewMessages.Count(_errors.Length, "error")}, {ReviewMessages.Count(Warnings, "warning")}"
             + (invalid.Length == 0 ? "" : $" (not counted: {Join(invalid)})");
+    }
+
+    public IEnumerable<string> ListNotChecked() =>
+        WarningGroups
+            .Split(findings)
+            .Where(RenderRules.IsOmission)
+            .CountBy(finding => finding.Rule == RenderRules.ManifestOmitted.Id ? "omitted file" : "skipped source")
+            .Select(group => $"Not checked: {ReviewMessages.Count(group.Value, group.Key)}.");
+
+    /// <summary>Returns null if manifests were checked, or if the only findings concern the files of other tools.</summary>
+    public string? ExplainNoManifests()
+    {
+        if (_valid.Length + _errors.Length > 0)
+        {
+            return null;
+        }
+
+        if (
+            findings
+                .Where(RenderRules.IsOmission)
+                .MaxBy(finding => (finding.Rule != RenderRules.ManifestOmitted.Id, finding.Members.Count)) is
+            { } mostFrequent
+        )
+        {
+            return $"no manifest was checked. Main reason: {mostFrequent.Message}";
+        }
+
+        return findings.IsEmpty ? "the folder contains no supported manifests. Check the path" : null;
     }
 
     public JsonObject ToJson()

@@ -110,6 +110,9 @@ internal sealed class RepositoryStatusDto
     /// <summary>True if the YAML files are read as plain manifests. Null if the folder is rendered with Kustomize.</summary>
     public bool? ReadPlain { get; set; }
 
+    /// <summary>True if the render mode is <c>kustomizeV1</c>. Null if the operator has no later version.</summary>
+    public bool? ReadAsKustomizeV1 { get; set; }
+
     /// <summary>The error that prevents writing the status branch, or null if writes succeed.</summary>
     public string? StatusError { get; set; }
 

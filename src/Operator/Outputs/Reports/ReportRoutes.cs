@@ -70,6 +70,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                         Polled = repository.LastPolled is { } polled ? DriftTime.Shown(now - time.GetElapsedTime(polled)) : null,
                         Error = repository.Report.Error,
                         ReadPlain = repository.Report.IsReadPlain ? true : null,
+                        ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
                         StatusError = state.NotWritten.GetValueOrDefault(repository.Name),
                         Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
                         Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],

@@ -39,12 +39,14 @@ public sealed partial class GitMirror
             return Read(repository, root, Request(name) with { IsPullRequest = true }, spend);
         });
 
+    public bool HasInTree(string tree, string path) => _repository.Read(repository => repository.Lookup<Tree>(tree)?[path] is not null);
+
     private RenderRequest Request(string name) =>
         new(
             name,
             Options.Path,
             Mode,
-            new RepositoryIdentity([Options.Url, .. Options.FormerUrls], Options.Ref) { ArgoDestination = Options.ArgoDestination }
+            new RepositoryIdentity([Options.Url, .. Options.FormerUrls], Options.Ref) { ArgoDestinations = Options.ArgoDestinations }
         )
         {
             Share = Options.Share,

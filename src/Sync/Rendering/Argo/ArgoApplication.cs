@@ -15,18 +15,57 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     private const string InCluster = "in-cluster";
     private const string InClusterServer = "https://kubernetes.default.svc";
 
-    public List<ManifestSource> ToSources(YamlMapping application)
+    private int _applicationCount;
+
+    public List<ManifestSource> ToSources(DeliveryManifest delivery)
     {
+        var application = delivery.Manifest;
         var listed = application.Items("spec", "sources") is { Count: > 0 } several
             ? several
             : [application.At("spec", "source") ?? application];
+
+        listed.ForEach(ClaimValuesFiles);
+        foreach (var chart in listed.Select(source => source.Text("chart")).Where(chart => chart.Length > 0))
+        {
+            matcher.Skipped.Add(
+                new(SourceMatcher.IdOf(application), chart, HelmCharts.Warn(application.Location, chart, tree.Filter)) { IsExternal = true }
+            );
+        }
+
+        matcher.Claim(application.Text("spec", "sourceHydrator", "drySource", "path"));
 
         // Skip sources that are not manifest folders. A source with a chart field refers to a Helm repository. A source without a path
         // field only provides values files for Helm.
         var folders = listed
             .Where(source => source.Text("chart").Length == 0 && (listed.Count == 1 || source.At("path") is not null))
             .ToList();
-        return [.. folders.Select(source => ToSource(application, source)).OfType<ManifestSource>()];
+        var sources = folders.Select(source => ToSource(delivery, source)).OfType<ManifestSource>();
+
+        // Generated Applications can share a name if the operator cannot evaluate it.
+        var id = ++_applicationCount;
+        return [.. sources.Select((source, index) => tree.IsFirstVersion ? source : source with { ArgoSource = (id, index) })];
+    }
+
+    /// <summary>A path that starts with a reference to another source, such as <c>$values/</c>, is relative to the root.</summary>
+    private void ClaimValuesFiles(YamlNode source)
+    {
+        foreach (var file in source.Items("helm", "valueFiles").Select(item => item.Text()).Where(file => !FolderClaims.IsTemplated(file)))
+        {
+            matcher.Claim(file.Split('/', 2) is ["" or ['$', ..], var fromRoot] ? fromRoot : $"{source.Text("path")}/{file}");
+        }
+    }
+
+    private static string? FindUnresolved(DeliveryManifest delivery, YamlNode source)
+    {
+        YamlNode?[] settings = delivery.IsGenerated ? [source, delivery.Manifest.At("spec", "destination")] : [];
+        return delivery.UnresolvedExpressions.FirstOrDefault(IsUsed) is { } unresolved
+            ? $"the operator cannot evaluate {DisplayText.Quoted(unresolved)}. Use only plain references to the generator's parameters"
+            : null;
+
+        bool IsUsed(string expression) =>
+            settings.Any(node =>
+                YamlScalars.Below(node, "", text => text.Contains(expression, StringComparison.Ordinal), ["helm", "plugin"]).Count > 0
+            );
     }
 
     private string? FindObstacle(YamlMapping application, YamlNode source)
@@ -35,7 +74,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         if (!IsThisCluster(destination))
         {
             return $"the destination is {DisplayText.Quoted(destination)}. If that is the Kubernetes cluster where the operator runs, "
-                + "set this repository's argoDestination to that value";
+                + "list all names of that cluster in argoDestinations, or pass each to validate with --argo-destination";
         }
 
         if (application.At("spec", "sourceHydrator") is not null)
@@ -56,9 +95,15 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     /// cluster, <c>in-cluster</c> refers to that other cluster and must not match.
     /// </summary>
     private bool IsThisCluster(string destination) =>
-        matcher.Identity.ArgoDestination is { Length: > 0 } configured and not InCluster
-            ? destination == configured
-            : destination == InCluster || destination.StartsWith(InClusterServer, StringComparison.Ordinal);
+        matcher
+            .Identity.ArgoDestinations.DefaultIfEmpty(InCluster)
+            .Any(configured =>
+                destination == configured
+                || (IsInCluster(destination) && (tree.IsFirstVersion ? configured == InCluster : IsInCluster(configured)))
+            );
+
+    private static bool IsInCluster(string destination) =>
+        destination == InCluster || destination.StartsWith(InClusterServer, StringComparison.Ordinal);
 
     /// <summary>
     /// Returns true if a YAML block has any non-default value. Argo CD discards a block that has only default values, such as <c>directory:
@@ -67,21 +112,39 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     private static bool HasSettings(YamlNode? block) =>
         block.Items().Count > 0 || block.Text() is not ("" or "false") || block.Entries().Exists(entry => HasSettings(entry.Value));
 
-    private ManifestSource? ToSource(YamlMapping application, YamlNode source)
+    private ManifestSource? ToSource(DeliveryManifest delivery, YamlNode source)
     {
+        var application = delivery.Manifest;
         var path = source.Text("path");
-        var obstacle = FindObstacle(application, source);
-        if (matcher.FindFolder(application, path, source.Text("repoURL"), source.Text("targetRevision"), obstacle) is not { } folder)
+        var obstacle = delivery.Obstacle ?? FindUnresolved(delivery, source) ?? FindObstacle(application, source);
+        var url = source.Text("repoURL");
+        if (FolderClaims.IsTemplated(url))
+        {
+            matcher.Claim(path);
+        }
+
+        if (matcher.FindFolder(application, path, url, source.Text("targetRevision"), obstacle) is not { } folder)
         {
             return null;
         }
 
-        var entry = tree.Find(folder);
+        // A template often expects a subfolder that only some of the generated folders have.
+        if (delivery.IsGenerated && tree.Resolve("", folder, []).Kind != PathKind.Folder)
+        {
+            matcher.Skip(
+                application,
+                path,
+                $"{DisplayText.Quoted(path)} is not a folder of this repository. Create it, or exclude it in the generator"
+            );
+            return null;
+        }
+
+        var entry = tree.Find(tree.IsFirstVersion ? folder : tree.Resolve("", folder, []).Path);
         var hasKustomization = entry is not null && Kustomization.FindFileName(entry) is not null;
         var isDirectory = HasSettings(source.At("directory"));
         if (!hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null)
         {
-            matcher.Claim(application, path, HelmObstacle);
+            matcher.SkipOwn(application, path, HelmObstacle);
             return null;
         }
 

@@ -64,6 +64,26 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         };
     }
 
+    /// <summary>The Flux Operator generates the root Kustomization, so that manifest and its patched settings are not in Git.</summary>
+    public void WarnOfPatchedRoot(YamlMapping instance)
+    {
+        var fields =
+            from patch in instance.Items("spec", "kustomize", "patches")
+            let text = patch.Text("patch")
+            where (patch.At("target") is { } target ? target.Text("kind") : text).Contains("Kustomization", StringComparison.Ordinal)
+            from field in AppliedFields.Except(["path"])
+            where text.Contains(field, StringComparison.Ordinal)
+            select field;
+        if (fields.FirstOrDefault() is { } patched)
+        {
+            matcher.Warn(
+                instance,
+                $"patches {patched} in the root Kustomization, but the operator ignores that patch. "
+                    + "Move the setting to a kustomization.yaml or a Flux Kustomization in Git"
+            );
+        }
+    }
+
     private string? FindFolder(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;
@@ -92,8 +112,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var kind = manifest.Text("spec", "sourceRef", "kind");
         return kind == "GitRepository"
             ? null
-            : $"the source kind is {DisplayText.Quoted(kind)}, not GitRepository. If the folder is in this Git repository and the operator "
-                + "should read it, add the folder under repositories in the operator's configuration";
+            : $"the source kind is {DisplayText.Quoted(kind)}, not GitRepository. {SourceMatcher.Workaround}";
     }
 
     /// <summary>

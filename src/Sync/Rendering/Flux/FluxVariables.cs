@@ -63,6 +63,24 @@ internal static class FluxVariables
             var fields = YamlScalars
                 .Below(manifest, "", text => IsMentioned(problem, text), [])
                 .ConvertAll(at => (at.Field, at.Scalar.Location));
+            if (
+                manifest.Text("kind") == "PrometheusRule"
+                && problem.Kind is VariableProblemKind.Undefined or VariableProblemKind.DefaultUsed
+                && fields.Count > 0
+                && fields.TrueForAll(use => IsAlertAnnotation(use.Field))
+            )
+            {
+                var shown = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
+                var warning = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {shown}";
+                findings.Add(
+                    new(FindingSeverity.Warning, fields[0].Location, fields[0].Field, warning, DocumentRules.UnresolvedVariable.Id)
+                    {
+                        Cause = problem.Name,
+                    }
+                );
+                continue;
+            }
+
             foreach (var (field, location) in fields.DefaultIfEmpty(("", manifest.Location)))
             {
                 findings.Add(severity, location, field, message, DocumentRules.UnresolvedVariable);
@@ -77,6 +95,8 @@ internal static class FluxVariables
     public static bool IsError(VariableProblem problem, VariableSet variables) => Explain(problem, variables) is (FindingSeverity.Error, _);
 
     private const int MaxReported = 50;
+
+    private static bool IsAlertAnnotation(string field) => field.Split('.', '[') is ["spec", "groups", _, "rules", _, "annotations", ..];
 
     private static bool IsMentioned(VariableProblem problem, string text) =>
         problem.Expression.Length > 0 && text.Contains(problem.Expression, StringComparison.Ordinal);

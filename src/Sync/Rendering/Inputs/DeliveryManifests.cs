@@ -12,6 +12,7 @@ internal static partial class DeliveryManifests
 {
     public const string FluxKustomizeGroup = "kustomize.toolkit.fluxcd.io";
     public const string FluxSourceGroup = "source.toolkit.fluxcd.io";
+    public const string FluxOperatorGroup = "fluxcd.controlplane.io";
     public const string ArgoGroup = "argoproj.io";
 
     /// <summary>
@@ -23,6 +24,7 @@ internal static partial class DeliveryManifests
         || (Has(text, $"{FluxSourceGroup}/v") && Has(text, "GitRepository"))
         || (Has(text, $"{ArgoGroup}/v") && Has(text, "Application"))
         || (Has(text, "HelmRelease") && filter.MigratableCharts.Any(chart => Has(text, chart)))
+        || (Has(text, "FluxInstance") && Has(text, "Kustomization"))
         || Has(text, "ResourceSet");
 
     /// <summary>
@@ -31,10 +33,10 @@ internal static partial class DeliveryManifests
     /// </summary>
     /// <param name="isTemplate">
     /// True if the file contains Helm template expressions. In such a file, a document that cannot be parsed because of a template
-    /// expression is ignored.
+    /// expression is replaced by <see cref="TemplatedSources.FromHelm"/>.
     /// </param>
     /// <exception cref="BuildException">A Flux or Argo CD manifest or one of its ConfigMaps has a syntax error.</exception>
-    public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate)
+    public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate, bool readsSets)
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.Take(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
@@ -44,11 +46,11 @@ internal static partial class DeliveryManifests
             && (error.Rule == DocumentRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal))
         )
         {
-            return null;
+            return TemplatedSources.FromHelm(path, part);
         }
 
         var isMalformed = error is not null && (!document.IsWhole || error.Rule == DocumentRules.DuplicateKey.Id);
-        return isMalformed && DecidingKind().IsMatch(part.Text)
+        return isMalformed && DecidingKind().Matches(part.Text).Any(match => readsSets || !match.Groups["set"].Success)
             ? throw new BuildException(error!.Location, $"cannot parse the manifest: {error.Message}", error.Field)
             : document.Root;
     }
@@ -62,20 +64,14 @@ internal static partial class DeliveryManifests
                 or
                 ("helm.toolkit.fluxcd.io", "HelmRelease")
                 or
-                (ArgoGroup, "Application")
-        || IsTemplate(manifest);
-
-    /// <summary>
-    /// Returns true for an Argo CD ApplicationSet or a Flux ResourceSet. A controller generates other manifests from these objects at run
-    /// time.
-    /// </summary>
-    public static bool IsTemplate(YamlMapping manifest) =>
-        (manifest.Group(), manifest.Text("kind")) is (ArgoGroup, "ApplicationSet") or ("fluxcd.controlplane.io", "ResourceSet");
+                (ArgoGroup, "Application" or "ApplicationSet")
+                or
+                (FluxOperatorGroup, "ResourceSet" or "FluxInstance");
 
     private static bool Has(string text, string marker) => text.Contains(marker, StringComparison.Ordinal);
 
     [GeneratedRegex(
-        """^ {0,2}["']?kind["']?: *["']?(?:Kustomization|GitRepository|Application|ConfigMap)\b""",
+        """^ {0,2}["']?kind["']?: *["']?(?:Kustomization|GitRepository|Application(?<set>Set)?|ConfigMap)\b""",
         RegexOptions.CultureInvariant | RegexOptions.Multiline
     )]
     private static partial Regex DecidingKind();
@@ -87,6 +83,12 @@ internal static partial class DeliveryManifests
 /// <param name="UnresolvedExpressions">The variables that remain in the manifest because they have no value.</param>
 internal sealed record DeliveryManifest(YamlMapping Manifest, IReadOnlyList<string> Inputs, IReadOnlyList<string> UnresolvedExpressions)
 {
+    /// <summary>True for an Application from an ApplicationSet.</summary>
+    public bool IsGenerated { get; init; }
+
+    /// <summary>The reason why the operator cannot determine whether Argo CD generates this Application, or null.</summary>
+    public string? Obstacle { get; init; }
+
     public string Kind => Manifest.Text("kind");
 
     public string Namespace => Manifest.Text("metadata", "namespace");

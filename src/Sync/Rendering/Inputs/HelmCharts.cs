@@ -41,7 +41,8 @@ internal static class HelmCharts
                 RenderRules.HelmMigration,
                 location,
                 $"{found} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
-                    + "docs/monitoring/migration.md"
+                    + "docs/monitoring/migration.md",
+                found
             )
             : null;
 

@@ -22,6 +22,9 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     /// <summary>The rules for selecting files from an Argo CD directory source. Null for Flux and Kustomize sources.</summary>
     public DirectorySelection? Directory { get; init; }
 
+    /// <inheritdoc cref="IManifestRendering.ArgoSource"/>
+    public (int Application, int Index)? ArgoSource { get; init; }
+
     /// <summary>
     /// True if the source has no Kustomize overrides and no variables, so the folder's files can be read without modification.
     /// </summary>

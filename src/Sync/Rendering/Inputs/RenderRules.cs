@@ -26,6 +26,16 @@ public static class RenderRules
 
     public static readonly Rule SecretInManifest = new("secret-in-manifest", "A build copied a Secret's value into a manifest.");
 
-    internal static Finding Warn(Rule rule, SourceLocation location, string message) =>
-        new(FindingSeverity.Warning, location, "", message, rule.Id);
+    public static readonly Rule ManifestOmitted = new(
+        "manifest-omitted",
+        "A file has a supported manifest, but the operator does not read it."
+    );
+
+    /// <summary>Returns true if the finding names a source or file that was not read.</summary>
+    public static bool IsOmission(Finding finding) =>
+        ((Rule[])[SourceSkipped, RemoteBase, HelmSkipped, PluginSkipped, ManifestOmitted]).Any(rule => rule.Id == finding.Rule);
+
+    /// <param name="cause">Distinguishes warnings of one rule that need different fixes.</param>
+    internal static Finding Warn(Rule rule, SourceLocation location, string message, string cause = "") =>
+        new(FindingSeverity.Warning, location, "", message, rule.Id) { Cause = cause };
 }

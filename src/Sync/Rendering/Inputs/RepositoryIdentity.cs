@@ -10,10 +10,8 @@ public sealed record RepositoryIdentity(ImmutableArray<string> Urls, string? Ref
 {
     public static readonly RepositoryIdentity Unknown = new([], null);
 
-    /// <summary>
-    /// The name or server URL of this Kubernetes cluster in Argo CD. It is needed only if the name is not <c>in-cluster</c>.
-    /// </summary>
-    public string ArgoDestination { get; init; } = "";
+    /// <summary>The names and server URLs of this Kubernetes cluster in Argo CD. An empty list means <c>in-cluster</c>.</summary>
+    public IReadOnlyList<string> ArgoDestinations { get; init; } = [];
 
     /// <summary>
     /// True if the repository has a remote URL. A local path cannot be compared with the URL that Flux or Argo CD uses for the same

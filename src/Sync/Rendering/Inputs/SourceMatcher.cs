@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
@@ -8,13 +9,11 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// Finds the folder of this repository that a Flux Kustomization or an Argo CD Application applies. Adds a warning if the operator must
 /// skip the Kustomization or Application.
 /// </summary>
-internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity, List<Finding> warnings)
+internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity identity, FolderClaims claims, List<Finding> warnings)
 {
-    /// <summary>
-    /// The folders that belong to skipped Flux and Argo CD sources. The operator must not read these folders as plain files, because the
-    /// manifests would lack the source's settings, such as patches and variables.
-    /// </summary>
-    public HashSet<string> ClaimedFolders { get; } = new(StringComparer.Ordinal);
+    public const string Workaround =
+        "To manage the source's manifests, create a kustomization that lists their files and sets the same namespace, patches and "
+        + "values. Add its folder under repositories in the operator's configuration";
 
     public List<SkippedSource> Skipped { get; } = [];
 
@@ -40,23 +39,28 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     )
     {
         var hasOwnUrl = url is not null && identity.HasUrl(url);
-        if (url is not null && !hasOwnUrl && identity.HasRemoteUrl)
+        if (url is not null && ExplainOtherRepository(url) is { } otherRepository)
         {
-            var advice =
-                $"the source points to a different repository ({ShowUrl(url)}). "
-                + "If that is another URL for this repository, add the URL to formerUrls";
-            return Skip(manifest, path, obstacle ?? advice);
+            // A URL is probably an alias if its path exists here, so that warning is not grouped with the warnings for other URLs.
+            return Skip(
+                manifest,
+                path,
+                obstacle ?? otherRepository,
+                obstacle is null && FindSubfolder(path) is not null ? ShowUrl(url) : null
+            );
         }
 
         var isOwn = hasOwnUrl || isBootstrapSource;
-        if (hasOwnUrl && !identity.HasRevision(revision))
-        {
-            obstacle ??= $"the source uses revision {DisplayText.Quoted(revision)}, but the operator tracks {identity.Ref}";
-        }
-
+        obstacle ??= hasOwnUrl ? ExplainOtherRevision(revision) : null;
         if (obstacle is not null)
         {
-            return isOwn ? Claim(manifest, path, obstacle) : Skip(manifest, path, obstacle);
+            if (hasOwnUrl && ResolveFromRoot(path) is { } own)
+            {
+                claims.Add(own);
+            }
+
+            Claim(path);
+            return isOwn ? SkipOwn(manifest, path, obstacle) : Skip(manifest, path, obstacle);
         }
 
         if (isOwn)
@@ -66,6 +70,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
 
         if (FindSubfolder(path) is not { } folder)
         {
+            Claim(path);
             return Skip(manifest, path, "cannot confirm that the source is this repository");
         }
 
@@ -74,17 +79,36 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         return folder;
     }
 
-    /// <summary>
-    /// Skips a Flux Kustomization or Argo CD Application that refers to this repository, and adds its target folder to
-    /// <c>ClaimedFolders</c>. The folder is not added if it contains the skipped manifest itself. Adding that folder would hide the
-    /// manifest from the operator.
-    /// </summary>
-    /// <returns>Always null.</returns>
-    public string? Claim(YamlMapping manifest, string path, string reason)
+    public string? ExplainOtherRepository(string url) =>
+        identity.HasUrl(url) || !identity.HasRemoteUrl
+            ? null
+            : $"the source points to a different repository, \"{ShowUrl(url)}\". If that is another URL for this repository, "
+                + "add it to formerUrls, or pass it to validate with --repository-url";
+
+    public string? ExplainOtherRevision(string revision) =>
+        identity.HasRevision(revision)
+            ? null
+            : $"the source uses revision {DisplayText.Quoted(revision)}, but the operator tracks {identity.Ref}";
+
+    /// <summary>Claims a path from the repository's root. The root itself is not claimed, because every repository has one.</summary>
+    public void Claim(string path)
     {
-        if (FindSubfolder(path) is { } folder && !TreePath.IsWithin(TreePath.Join(tree.ShownFrom, manifest.Location.Path) ?? "", folder))
+        if (TreePath.Join("", path.TrimStart('/')) is { Length: > 0 } relative)
         {
-            ClaimedFolders.Add(folder);
+            tree.PossibleRoots.ToList().ForEach(root => claims.Add(TreePath.Child(root, relative)));
+        }
+    }
+
+    /// <summary>Skips a Flux Kustomization or Argo CD Application that refers to this repository, and claims its folder.</summary>
+    /// <returns>Always null.</returns>
+    public string? SkipOwn(YamlMapping manifest, string path, string reason)
+    {
+        if (FindSubfolder(path) is { } folder)
+        {
+            claims.Add(
+                folder,
+                appliesToFirstVersion: !TreePath.IsWithin(TreePath.Join(tree.ShownFrom, manifest.Location.Path) ?? "", folder)
+            );
         }
 
         return Skip(manifest, path, reason);
@@ -113,20 +137,22 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     private string? ResolveFromRoot(string path)
     {
         var relative = path.TrimStart('/');
-        if (!tree.IsRootUnknown)
-        {
-            return TreePath.Join("", relative);
-        }
-
-        var candidates = TreePath.FromRoot(tree.ShownFrom).Skip(1).Reverse().Select(root => TreePath.Join(root, relative)).ToList();
+        var candidates = tree.PossibleRoots.Select(root => TreePath.Join(root, relative)).ToList();
         return candidates.Find(folder => folder is not null && tree.IsFolder(folder)) ?? candidates.FirstOrDefault();
     }
 
     /// <summary>Warns that the operator skips a Flux or Argo CD manifest.</summary>
     /// <returns>Always null.</returns>
-    public string? Skip(YamlMapping manifest, string path, string reason)
+    public string? Skip(YamlMapping manifest, string path, string reason, string? cause = null)
     {
-        warnings.Add(RenderRules.Warn(RenderRules.SourceSkipped, manifest.Location, $"skipped {Describe(manifest)}: {reason}"));
+        warnings.Add(
+            RenderRules.Warn(
+                RenderRules.SourceSkipped,
+                manifest.Location,
+                $"skipped {Describe(manifest)}: {reason}",
+                cause ?? QuotedValue().Replace(reason, "")
+            )
+        );
         Skipped.Add(new(IdOf(manifest), path, warnings[^1]));
         return null;
     }
@@ -135,11 +161,21 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         $"{manifest.Text("kind")} {manifest.Text("metadata", "namespace")}/{manifest.Text("metadata", "name")}";
 
     public void Warn(YamlMapping manifest, string predicate) =>
-        warnings.Add(RenderRules.Warn(RenderRules.SourceDiffers, manifest.Location, $"{Describe(manifest)} {predicate}"));
+        warnings.Add(
+            RenderRules.Warn(
+                RenderRules.SourceDiffers,
+                manifest.Location,
+                $"{Describe(manifest)} {predicate}",
+                QuotedValue().Replace(predicate, "")
+            )
+        );
 
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
     public static string ShowUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
 
     private static string Describe(YamlMapping manifest) =>
         $"{manifest.Text("kind")} {DisplayText.Shorten(manifest.Text("metadata", "name"))}";
+
+    [GeneratedRegex("\".*\"", RegexOptions.CultureInvariant)]
+    private static partial Regex QuotedValue();
 }

@@ -39,6 +39,22 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     /// </summary>
     public bool IsRootUnknown { get; init; }
 
+    /// <summary>True for <see cref="RenderMode.KustomizeV1"/>.</summary>
+    public bool IsFirstVersion { get; set; }
+
+    /// <summary>The folders that may be the repository's root, starting with the nearest.</summary>
+    public IEnumerable<string> PossibleRoots => IsRootUnknown ? TreePath.FromRoot(ShownFrom).Skip(1).Reverse() : [""];
+
+    /// <summary>Decodes a file as Kustomize, Flux and Argo CD do, which all accept UTF-16.</summary>
+    public string Decode(ReadOnlySpan<byte> content) =>
+        content switch
+        {
+            _ when IsFirstVersion => Encoding.UTF8.GetString(content),
+            [0xFF, 0xFE, .. var rest] => Encoding.Unicode.GetString(rest),
+            [0xFE, 0xFF, .. var rest] => Encoding.BigEndianUnicode.GetString(rest),
+            _ => Encoding.UTF8.GetString(content).TrimStart('\uFEFF'),
+        };
+
     public string Show(string path) => ShownFrom.Length == 0 ? path : TreePath.Relative(ShownFrom, path);
 
     public SourceFile Show(SourceFile file) => file with { Path = Show(file.Path) };
@@ -144,7 +160,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         return content;
     }
 
-    public string ReadText(string path) => _kept.GetValueOrDefault(path) ?? Encoding.UTF8.GetString(ReadBytes(path)).TrimStart('\uFEFF');
+    public string ReadText(string path) => _kept.GetValueOrDefault(path) ?? Decode(ReadBytes(path)).TrimStart('\uFEFF');
 
     /// <summary>
     /// Reads a file and keeps the text in memory for use after the repository is closed. Each file counts against the memory budget only

@@ -28,7 +28,11 @@ internal static partial class BuildErrors
     public static BuildException Locate(SourceTree tree, Kustomization root, string error)
     {
         var location = FindSyntaxError(tree, root, error) ?? FindPatch(tree, root, error) ?? FindResource(tree, root, error);
-        return new(location ?? root.Fields.Location, $"kustomize build failed: {error}");
+        var hint =
+            Mentions(error, "replace operation does not apply") && Mentions(error, "missing key")
+                ? ". Unlike the official releases, Debian's Kustomize cannot replace a missing key. Use op: add"
+                : "";
+        return new(location ?? root.Fields.Location, $"kustomize build failed: {error}{hint}");
     }
 
     private static SourceLocation? FindSyntaxError(SourceTree tree, Kustomization root, string error) =>

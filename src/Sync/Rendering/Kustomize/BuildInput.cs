@@ -91,7 +91,8 @@ internal sealed class BuildInput
     private byte[] ReadMarked(string file, HashSet<string> settings)
     {
         var content = _tree.ReadBytes(file);
-        if (!IsResource(file) || settings.Contains(file) || YamlText.Decode(content, out _) is not { } text || !IsTraced(text))
+        var text = content is [0xFF or 0xFE, ..] ? _tree.Decode(content) : YamlText.Decode(content, out _);
+        if (!IsResource(file) || settings.Contains(file) || text is null || !IsTraced(text))
         {
             return content;
         }
@@ -135,8 +136,21 @@ internal sealed class BuildInput
             fields = fields.With(field, YamlTrees.Sequence(fields.Location, generators));
         }
 
-        return fields;
+        // Replacements can depend on each other, so they are removed only if none of them matters.
+        var needsReplacements =
+            _tree.IsFirstVersion || Root.All.SelectMany(part => part.Fields.Items("replacements")).Any(MayAffectManifests);
+        return needsReplacements ? fields : fields.With("replacements", null);
     }
+
+    private bool MayAffectManifests(YamlNode replacement) =>
+        replacement
+            .Items("targets")
+            .Select(target => target.Text("select", "kind"))
+            .DefaultIfEmpty("")
+            .Any(kind =>
+                _tree.Filter.IsOwnKind(kind)
+                || kind is "" or "ConfigMap" or "Kustomization" or "GitRepository" or "Application" or "ApplicationSet"
+            );
 
     private bool HasBase(string field, YamlNode generator) =>
         Root.All.SelectMany(one => one.Fields.Items(field))
@@ -153,7 +167,11 @@ internal sealed class BuildInput
     /// matches no object probably has a typo. Ignoring the patch would silently drop its settings.
     /// </summary>
     private bool MustMatch(string kind) =>
-        (_tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application")
+        (
+            _tree.Filter.IsClusterKind(kind)
+            || kind is "Kustomization" or "Application"
+            || (kind == "ApplicationSet" && !_tree.IsFirstVersion)
+        )
         && _resources.Any(file =>
             YamlTrees
                 .ParseManifests(file, _tree.ReadText(file), text => text.Contains(kind, StringComparison.Ordinal))

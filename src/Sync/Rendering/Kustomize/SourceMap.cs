@@ -38,7 +38,10 @@ internal static class SourceMap
             return written;
         }
 
-        return new(source?.Location ?? fallback, built.Text, built.Plain);
+        return new(source?.Location ?? fallback, built.Text, built.Plain)
+        {
+            Expression = source is YamlScalar original && original.Text.Contains("${", StringComparison.Ordinal) ? original.Text : null,
+        };
     }
 
     private static YamlMapping MapMapping(YamlMapping built, List<YamlMapping> layers, SourceLocation fallback)

@@ -1,0 +1,34 @@
+namespace GitOpsOperator.Specs;
+
+/// <summary>Summarizes warnings that have one cause, so that they do not hide other findings.</summary>
+public static class WarningGroups
+{
+    private const int MaxLocations = 3;
+
+    public static IEnumerable<Finding> Combine(IEnumerable<Finding> findings) =>
+        findings
+            .Index()
+            .GroupBy(
+                entry =>
+                    entry.Item is { Severity: FindingSeverity.Warning, Cause: { } cause }
+                        ? (-1, entry.Item.Rule, cause)
+                        : (entry.Index, "", ""),
+                entry => entry.Item
+            )
+            .Select(group => Summarize([.. group]));
+
+    public static IEnumerable<Finding> Split(IEnumerable<Finding> findings) =>
+        findings.SelectMany(finding => finding.Members.DefaultIfEmpty(finding));
+
+    private static Finding Summarize(List<Finding> members)
+    {
+        if (members is [var only])
+        {
+            return only;
+        }
+
+        var locations = members.Skip(1).Select(member => $"{member.Location.Path}:{member.Location.Line}").Distinct().ToList();
+        var listed = string.Join(", ", locations.Take(MaxLocations)) + (locations.Count > MaxLocations ? ", …" : "");
+        return members[0] with { Message = $"{members[0].Message} (and {members.Count - 1} more: {listed})", Members = members };
+    }
+}

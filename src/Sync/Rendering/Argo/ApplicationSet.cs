@@ -1,0 +1,88 @@
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Argo;
+
+/// <summary>Generates the Applications of ApplicationSets. Use one instance for each rendering pass, because it has a size limit.</summary>
+internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
+{
+    private const int MaxCharacters = 16 * 1024 * 1024;
+
+    private static readonly string[] UsedFields = ["source", "sources", "destination", "sourceHydrator"];
+
+    private long _characters;
+
+    /// <summary>Returns the Applications of an ApplicationSet, and any other manifest unchanged.</summary>
+    public IEnumerable<DeliveryManifest> Expand(DeliveryManifest set)
+    {
+        if (set.Kind != "ApplicationSet")
+        {
+            return [set];
+        }
+
+        var spec = set.Manifest.At("spec");
+        if (tree.IsFirstVersion)
+        {
+            matcher.Skip(set.Manifest, "", "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2");
+            return [];
+        }
+
+        var generators = new SetGenerators(tree, matcher, new(spec.IsTrue("goTemplate"), Spend));
+        return from generator in spec.Items("generators").DefaultIfEmpty(YamlTrees.Mapping(set.Manifest.Location))
+            let template = generator.Entries().Aggregate(spec.At("template"), (merged, entry) => Merge(merged, entry.Value.At("template")))
+            from parameters in generators.Generate(generator)
+            select CreateApplication(set, template, parameters);
+    }
+
+    private static DeliveryManifest CreateApplication(DeliveryManifest set, YamlNode? template, SetParameters parameters)
+    {
+        var location = set.Manifest.Location;
+        var unresolved = new HashSet<string>();
+        var spec = YamlTrees.Mapping(location, UsedFields.Select(name => (name, template.At("spec", name))));
+        var name = parameters.Render(YamlTrees.Scalar(location, template.Text("metadata", "name")), []);
+        var application = YamlTrees.Mapping(
+            location,
+            ("apiVersion", set.Manifest.At("apiVersion")),
+            ("kind", YamlTrees.Scalar(location, "Application")),
+            ("metadata", YamlTrees.Mapping(location, ("name", name), ("namespace", set.Manifest.At("metadata", "namespace")))),
+            ("spec", parameters.Render(spec, unresolved))
+        );
+        return new(application, set.Inputs, [.. unresolved.Take(100)])
+        {
+            IsGenerated = true,
+            Obstacle = parameters.Obstacle ?? ExplainPatch(set),
+        };
+    }
+
+    /// <summary>Most patches only set labels or the sync policy, which do not affect the manifests.</summary>
+    private static string? ExplainPatch(DeliveryManifest set)
+    {
+        var words = set.Manifest.Text("spec", "templatePatch").Split([' ', '\n', ':', '"', '\'', '{', '}', ',']);
+        return words.Intersect([.. UsedFields, "toYaml", "toJson"]).Any()
+            ? "templatePatch may change the source or destination, and the operator cannot evaluate it. Move those fields to the template"
+            : null;
+    }
+
+    /// <summary>The fields of a generator's template take precedence unless they are empty.</summary>
+    private YamlNode? Merge(YamlNode? template, YamlNode? overrides)
+    {
+        Spend(template.Entries().Count * (long)overrides.Entries().Count);
+        return (template, overrides) switch
+        {
+            (YamlMapping mapping, YamlMapping fields) => fields.Entries.Aggregate(
+                mapping,
+                (merged, entry) => merged.With(entry.Key.Text, Merge(mapping[entry.Key.Text], entry.Value.At()))
+            ),
+            (_, null or YamlScalar { Text: "" } or YamlSequence { Items: [] }) => template,
+            _ => overrides,
+        };
+    }
+
+    private void Spend(long characters)
+    {
+        if ((_characters += characters) > MaxCharacters)
+        {
+            throw new RenderLimitException($"has ApplicationSets that generate more than {MaxCharacters} characters");
+        }
+    }
+}

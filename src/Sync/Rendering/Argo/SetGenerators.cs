@@ -1,0 +1,112 @@
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Argo;
+
+/// <summary>
+/// Evaluates the generators of an ApplicationSet. An unsupported generator yields the parameters that are known, with an obstacle, so
+/// that the folders of its Applications can be claimed.
+/// </summary>
+/// <param name="inherited">The parameters from the first generator of a matrix.</param>
+internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetParameters inherited)
+{
+    public IEnumerable<SetParameters> Generate(YamlNode generator)
+    {
+        var entry = generator.Entries().Find(entry => entry.Key.Text != "selector");
+        var settings = inherited.Render(entry?.Value ?? generator, []);
+        var generated = entry?.Key.Text switch
+        {
+            "list" when settings.At("elementsYaml") is not null => [Reject(inherited, "list.elementsYaml")],
+            "list" => settings.Items("elements").Select(element => inherited.Add("", element)),
+            "git" => GenerateFromGit(settings)
+                .Select(parameters => parameters.Add("values", settings.At("values") is { } values ? parameters.Render(values, []) : null)),
+            "matrix" when settings.Items("generators") is [var first, var second] => Generate(first)
+                .SelectMany(outer => new SetGenerators(tree, matcher, outer).Generate(second)),
+            var name => settings
+                .Items("generators")
+                .SelectMany(Generate)
+                .DefaultIfEmpty(inherited.Add("values", settings.At("values")))
+                .Select(parameters => Reject(parameters, name ?? "")),
+        };
+        return generator.Entries("selector") is [] ? generated : generated.Select(parameters => Reject(parameters, "selector"));
+    }
+
+    private static SetParameters Reject(SetParameters parameters, string feature) =>
+        parameters with
+        {
+            Obstacle =
+                $"its ApplicationSet uses {DisplayText.Quoted(feature)}, but only list, git.directories and matrix generators are "
+                + $"supported. {SourceMatcher.Workaround}",
+        };
+
+    private IEnumerable<SetParameters> GenerateFromGit(YamlNode git)
+    {
+        var (url, prefix) = (git.Text("repoURL"), git.Text("pathParamPrefix"));
+        var patterns = git.Items("directories").ToLookup(item => item.IsTrue("exclude"), item => item.Text("path"));
+        if (patterns.Count == 0)
+        {
+            return Guess(
+                Reject(inherited, "git.files"),
+                git.Items("files").Select(item => TreePath.Parent(item.Text("path"))).DefaultIfEmpty("*")
+            );
+        }
+
+        var obstacle =
+            inherited.Obstacle
+            ?? matcher.ExplainOtherRepository(url)
+            ?? matcher.ExplainOtherRevision(git.Text("revision"))
+            ?? (
+                patterns.SelectMany(group => group).Any(FolderClaims.IsTemplated)
+                    ? "the operator cannot evaluate a directory pattern. Use a literal pattern"
+                    : null
+            );
+        var folders = obstacle is null ? patterns[false].SelectMany(FindFolders).ToList() : [];
+        if (obstacle is not null || (folders is [] && !matcher.Identity.HasUrl(url)))
+        {
+            return Guess(inherited with { Obstacle = obstacle ?? "cannot confirm that the source is this repository" }, patterns[false]);
+        }
+
+        folders.ForEach(matcher.Claim);
+        return folders.Except(patterns[true].SelectMany(FindFolders)).Select(folder => inherited.AddFolder(prefix, folder));
+
+        IEnumerable<SetParameters> Guess(SetParameters parameters, IEnumerable<string> globs) =>
+            globs.Select(glob =>
+                parameters.AddFolder(
+                    prefix,
+                    string.Join(
+                        '/',
+                        glob.Split('/').Select(segment => segment.AsSpan().ContainsAny("*?[") ? FolderClaims.Wildcard : segment)
+                    )
+                )
+            );
+    }
+
+    /// <summary>Matches like Go's <c>path.Match</c>, in which no wildcard matches a slash. Argo CD ignores hidden folders.</summary>
+    private IEnumerable<string> FindFolders(string pattern) =>
+        tree.PossibleRoots.Select(root =>
+                pattern
+                    .Split('/')
+                    .Aggregate<string, List<string>>([root], FindChildren)
+                    .ConvertAll(folder => TreePath.Relative(root, folder))
+            )
+            .FirstOrDefault(folders => folders.Count > 0)
+        ?? [];
+
+    private List<string> FindChildren(List<string> parents, string segment)
+    {
+        var isMatch = ArgoGlob.Compile(segment.Replace("{", "\\{", StringComparison.Ordinal).Replace("[^", "[!", StringComparison.Ordinal));
+        tree.Spend(0);
+        return
+        [
+            .. from parent in parents
+            from entry in tree.Find(parent)!.Entries
+            let path = TreePath.Child(parent, entry.Name)
+            where
+                !entry.Name.StartsWith('.')
+                && isMatch(entry.Name)
+                && tree.Find(path)?.Kind is SourceEntryKind.Folder or SourceEntryKind.Submodule
+            select path,
+        ];
+    }
+}

@@ -1,0 +1,69 @@
+using System.IO.Enumeration;
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Sync.Rendering.Inputs;
+
+/// <summary>
+/// Collects the folders that belong to Flux or Argo CD sources. Their manifests must not be read directly, because they would lack the
+/// source's namespace, patches and exclusions.
+/// </summary>
+/// <param name="configured">The repository's configured folder.</param>
+internal sealed partial class FolderClaims(SourceTree tree, string configured)
+{
+    /// <summary>An expression that stands for any text in a path.</summary>
+    public const string Wildcard = "{{}}";
+
+    /// <summary>For each folder, the paths in which the operator still follows Flux and Argo CD manifests.</summary>
+    private readonly Dictionary<string, HashSet<string>> _folders = [];
+
+    private readonly HashSet<string> _patterns = [];
+
+    public int Count => _folders.Count + _patterns.Count;
+
+    /// <summary>The file through which the operator reached the source that adds claims. A claim must not hide its own origin.</summary>
+    public string Origin { get; set; } = "";
+
+    public static bool IsTemplated(string text) => Expression().IsMatch(text);
+
+    /// <param name="path">A folder or file. It may contain template expressions.</param>
+    /// <param name="appliesToFirstVersion">True if <see cref="RenderMode.KustomizeV1"/> also claims the folder.</param>
+    /// <param name="isFollowed">False if the source is skipped, so that the operator cannot tell which files it includes.</param>
+    public void Add(string path, bool appliesToFirstVersion = false, bool isFollowed = false)
+    {
+        if (tree.IsFirstVersion)
+        {
+            if (appliesToFirstVersion && path != configured && TreePath.IsWithin(path, configured))
+            {
+                _folders[path] = [];
+            }
+        }
+        else if (IsTemplated(path))
+        {
+            _patterns.Add(Expression().Replace(path, "*"));
+        }
+        else if (tree.Resolve("", path, []) is (PathKind.Folder or PathKind.File, var target) && TreePath.IsWithin(target, configured))
+        {
+            _folders.TryAdd(target, []);
+            if (TreePath.Join(tree.ShownFrom, Origin) is { } origin && TreePath.IsWithin(origin, target))
+            {
+                _folders[target].Add(isFollowed ? origin : target);
+            }
+        }
+    }
+
+    public bool Covers(string file) =>
+        Count > 0
+        && TreePath.FromRoot(file).Any(path => _folders.ContainsKey(path) || (path != file && path != configured && MatchesPattern(path)));
+
+    /// <summary>Returns true if the operator must also ignore the Flux and Argo CD manifests in the file.</summary>
+    public bool Hides(string file) =>
+        Count > 0 && TreePath.FromRoot(file).Any(path => _folders.TryGetValue(path, out var visible) && !visible.Overlaps([file, path]));
+
+    private bool MatchesPattern(string folder) =>
+        TreePath.IsWithin(folder, configured)
+        && _patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, folder, ignoreCase: false));
+
+    /// <summary>Matches the expressions of Helm, ApplicationSets, ResourceSets and Flux variables.</summary>
+    [GeneratedRegex(@"\{\{.{0,200}?\}\}|<<.{0,200}?>>|\$\{.{0,200}?\}", RegexOptions.CultureInvariant)]
+    private static partial Regex Expression();
+}

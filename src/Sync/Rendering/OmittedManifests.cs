@@ -1,0 +1,57 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Reports each supported manifest under the configured folder that no source has read.</summary>
+internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, FolderClaims claims)
+{
+    public const string Claimed =
+        "Flux or Argo CD manages its folder, but the source is skipped or does not include the file. "
+        + "To manage the file, include it in a source that the operator reads";
+    private const string Unlisted = "no kustomization that the operator builds lists it. To manage the file, add it to resources";
+
+    public static Finding Warn(SourceLocation location, string reason) =>
+        RenderRules.Warn(
+            RenderRules.ManifestOmitted,
+            location,
+            $"omitted this file, because {reason}. Otherwise, add it to .gitopsignore",
+            reason
+        );
+
+    /// <param name="used">The files that were read or already have a finding.</param>
+    public IEnumerable<Finding> Find(string folder, IEnumerable<string> used)
+    {
+        var files = scanner.ListFiles(folder);
+        var isComplete = files is not null;
+        var remainingBytes = tree.Limits.MaxInspectedBytes;
+        foreach (var file in (files ?? []).Except(used))
+        {
+            tree.Spend(0);
+            if (
+                tree.Root.Find(file) is not { Size: <= RepositoryLimits.MaxInspectedFileBytes and { } size } entry
+                || (remainingBytes -= size) < 0
+            )
+            {
+                isComplete = false;
+            }
+            else if (IsRelevant(file, tree.Decode(entry.Read().Content)))
+            {
+                yield return Warn(tree.StartOf(file), claims.Covers(file) ? Claimed : Unlisted);
+            }
+        }
+
+        if (!isComplete)
+        {
+            yield return RenderRules.Warn(
+                RenderRules.ManifestOmitted,
+                tree.StartOf(folder),
+                "cannot check all unused files for manifests, because they exceed the size limits. Add unrelated folders to .gitopsignore"
+            );
+        }
+    }
+
+    private bool IsRelevant(string file, string text) =>
+        tree.Filter.ContainsOwnManifest(text) || (claims.Hides(file) && DeliveryManifests.MayContain(text, tree.Filter));
+}
