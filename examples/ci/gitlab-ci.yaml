@@ -50,7 +50,10 @@ plan:
     - |
       if [ -s comment.md ] && [ -n "${PLAN_TOKEN:-}" ]; then
         me=$(curl -sSf -H "PRIVATE-TOKEN: $PLAN_TOKEN" "$CI_API_V4_URL/user" | jq .id)
-        note=$(curl -sSf -H "PRIVATE-TOKEN: $PLAN_TOKEN" "$NOTES?per_page=100&sort=asc" | jq "[.[] | select(.author.id == $me and (.system | not))][0].id // empty")
+        marker='<!-- gitops-operator plan -->'
+        sed -i "1i $marker" comment.md
+        note=$(curl -sSf -H "PRIVATE-TOKEN: $PLAN_TOKEN" "$NOTES?per_page=100&sort=asc" |
+          jq --arg marker "$marker" "[.[] | select(.author.id == $me and (.body | startswith(\$marker)))][0].id // empty")
         curl -sSf -o /dev/null -X "$([ -n "$note" ] && echo PUT || echo POST)" -H "PRIVATE-TOKEN: $PLAN_TOKEN" \
           --data-urlencode body@comment.md "$NOTES${note:+/$note}"
       fi

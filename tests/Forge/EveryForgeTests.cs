@@ -136,6 +136,26 @@ public sealed class EveryForgeTests
         Assert.Contains("3 → 5", repository.Comment(1201), StringComparison.Ordinal);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Merge_that_is_fetched_before_the_provider_reports_it_keeps_its_changes(bool restarts)
+    {
+        await using var repository = await StartAsync("gitlab");
+        var head = repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
+        await repository.PassAsync();
+        var commit = await repository.MergeAsync(7);
+        repository.StandIn.Open(7, head);
+        if (restarts)
+        {
+            repository.Forget();
+        }
+
+        await repository.PassAsync();
+        repository.StandIn.Merge(7, commit);
+        await repository.PassAsync();
+
+        Assert.Contains("etcd/orders", repository.Comment(7).Split("<details>")[0], StringComparison.Ordinal);
+    }
+
     private static async Task<ReviewedRepository> StartAsync(string kind) =>
         await ReviewedRepository.StartAsync(kind == "gitea" ? await GiteaStandIn.StartAsync() : await GitLabStandIn.StartAsync());
 

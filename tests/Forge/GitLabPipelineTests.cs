@@ -166,6 +166,60 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
         Assert.Equal("success", GatingState);
     }
 
+    [Fact]
+    public async Task Token_of_another_user_posts_a_new_comment()
+    {
+        await _repository.PassAsync();
+        (_gitLab.User, _gitLab.AcceptedToken) = ("second_bot", "glpat-second");
+        await File.WriteAllTextAsync(_repository.TokenFile, _gitLab.AcceptedToken, TestContext.Current.CancellationToken);
+        Propose(size: 7);
+
+        await _repository.PassAsync();
+
+        Assert.Contains("3 → 7", _repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task New_pipeline_gets_the_status_while_comments_fail()
+    {
+        _gitLab.Before = request => request.Path.Value!.EndsWith("/notes", StringComparison.Ordinal) ? new(403, "{}", []) : null;
+        await _repository.PassAsync();
+        AddPipeline(Detached, _head);
+
+        await _repository.PassAsync();
+
+        Assert.Equal("success", GatingState);
+        Assert.Single(_gitLab.Requests, request => request.EndsWith(" 403", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Idle_poll_has_a_constant_cost_and_a_new_pipeline_is_still_noticed()
+    {
+        var heads = Enumerable.Range(8, 7).Select(number => _repository.Propose(number, files: ("README.md", $"{number}"))).ToList();
+        await _repository.PassAsync();
+        await _repository.PassAsync();
+        _gitLab.Requests.Clear();
+
+        await _repository.PassAsync();
+        Assert.InRange(_gitLab.Requests.Count, 1, 6);
+
+        var pipeline = Jobs.AddPipeline(heads[^1], "refs/merge-requests/14/head");
+        await _repository.PassAsync();
+        Assert.Contains(Jobs.All, job => job.Pipeline == pipeline.Id);
+    }
+
+    [Fact]
+    public async Task New_head_is_reviewed_before_idle_merge_requests_reach_the_rate_limit()
+    {
+        await _repository.PassAsync();
+        _repository.Propose(8, files: (ReviewedRepository.File, ReviewedRepository.Document(7)));
+        _gitLab.Before = request => request.Path.Value!.EndsWith("/7", StringComparison.Ordinal) ? new(429, "{}", []) : null;
+
+        await _repository.PassAsync();
+
+        Assert.Single(_gitLab.OwnComments(8));
+    }
+
     /// <summary>A global keyword in an included file would override or change the settings of the project's own jobs.</summary>
     [Fact]
     public void CI_example_defines_only_a_job_in_a_default_stage()

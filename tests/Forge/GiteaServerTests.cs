@@ -68,6 +68,50 @@ public sealed class GiteaServerTests
         Assert.Contains("3 → 1", repository.Comment(5), StringComparison.Ordinal);
     }
 
+    [Theory, Tier(Tier.Long)]
+    [InlineData("rebase"), InlineData("fast-forward-only"), InlineData("squash")]
+    public async Task Restarted_operator_follows_all_commits_of_a_merge(string method)
+    {
+        var (gitea, repository) = await StartAsync();
+        await using var _ = repository;
+        var git = repository.Git;
+        var first = repository.Propose(1, files: (File, ReviewedRepository.Document(5)));
+        await repository.PassAsync();
+        if (method != "fast-forward-only")
+        {
+            git.Commit("Unrelated", ("clusters/other.yaml", ReviewedRepository.Document(1, "other")));
+        }
+
+        git.Git(git.Work, "checkout", "--quiet", "-B", "proposal-1", first);
+        gitea.Open(1, git.Commit("Explain", ("README.md", "Five members")));
+        gitea.MergeBy(1, method);
+        await repository.FollowAsync();
+
+        repository.Forget();
+        await repository.PassAsync();
+
+        var progress = repository.Comment(1).Split("<details>")[0];
+        Assert.Contains("merged as", progress, StringComparison.Ordinal);
+        Assert.Contains("etcd/orders", progress, StringComparison.Ordinal);
+        Assert.DoesNotContain("etcd/other", progress, StringComparison.Ordinal);
+    }
+
+    [Fact, Tier(Tier.Long)]
+    public async Task Entries_with_similar_names_have_separate_comments()
+    {
+        var (gitea, repository) = await StartAsync();
+        await using var _ = repository;
+        repository.Propose(1, files: (File, ReviewedRepository.Document(5)));
+        foreach (var name in (string[])["platform-prod", "platform"])
+        {
+            repository.Name = name;
+            repository.Forget();
+            await repository.PassAsync();
+        }
+
+        Assert.Equal(2, gitea.OwnComments(1).Count);
+    }
+
     private static async Task<(GiteaServer Gitea, ReviewedRepository Repository)> StartAsync()
     {
         Assert.SkipUnless(GiteaServer.IsThere, GiteaServer.Skipped);

@@ -61,6 +61,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     public TimeProvider Time { get; }
 
+    /// <summary>The name in the configuration. A change takes effect at the next call to <see cref="Forget"/>.</summary>
+    public string Name { get; set; } = "clusters";
+
     /// <summary>The GitHub App to authenticate as. A change takes effect at the next call to <see cref="Forget"/>.</summary>
     public ForgeAppOptions? App { get; set; }
 
@@ -240,10 +243,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     private PullRequestPass NewPass() =>
         new(
-            new("default", "clusters", "main", [.. Trusted])
-            {
-                Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kind: null),
-            },
+            new("default", Name, "main", [.. Trusted]) { Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kind: null) },
             NewForge(),
             _mirror,
             new(_mirror, Modules.AllKinds, DocumentPolicy.Everything, Memory),

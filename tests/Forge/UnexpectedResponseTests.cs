@@ -14,7 +14,6 @@ public sealed class UnexpectedResponseTests
     [InlineData(200, "<html>Are you a robot?</html>", "response. Check pullRequests.api")]
     [InlineData(200, "null", "response. Check pullRequests.api")]
     [InlineData(200, """{"message": 7}""", "response. Check pullRequests.api")]
-    [InlineData(200, "[null]", "response. Check pullRequests.api")]
     [InlineData(301, "", "has moved")]
     [InlineData(401, "no", "rejected the token")]
     [InlineData(403, """{"message":"token does not have at least one of required scope(s)"}""", "required scope(s)")]
@@ -41,5 +40,29 @@ public sealed class UnexpectedResponseTests
             await repository.PassAsync();
             Assert.Contains("Safe", repository.Comment(7), StringComparison.Ordinal);
         }
+    }
+
+    [Theory, Tier(Tier.Test)]
+    [InlineData(200, "[null]"), InlineData(404, "{}"), InlineData(500, "{}")]
+    public async Task Unreadable_pull_request_does_not_stop_the_other_reviews(int closedStatus, string closedBody)
+    {
+        var forge = await GiteaStandIn.StartAsync();
+        await using var repository = await ReviewedRepository.StartAsync(forge, _time);
+        repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(5)));
+        forge.Before = request =>
+            ($"{request.Query["state"]}", $"{request.Query["page"]}") switch
+            {
+                ("closed", _) => new(closedStatus, closedBody, []),
+                ("open", "1") => new(200, "[null]", []),
+                ("open", "2") => new(200, $"[{forge.Pull(7)}]", []),
+                _ => null,
+            };
+
+        await repository.PassAsync();
+        _time.Advance(TimeSpan.FromSeconds(10));
+        await repository.PassAsync();
+
+        Assert.Contains("Safe", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Equal(1, repository.Log.AsSpan().Count("returned incompletely"));
     }
 }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// Sets the commit status of entries in the Git provider's merge queue. If that status is a required check, the queue cannot merge an entry
 /// until the operator sets the status. Each entry gets its own review, because two valid pull requests can be invalid in combination.
 /// </summary>
-internal sealed partial class MergeQueue(
+internal sealed class MergeQueue(
     PullRequestSettings settings,
     IForge forge,
     GitMirror mirror,
@@ -21,30 +21,14 @@ internal sealed partial class MergeQueue(
 )
 {
     private readonly PullRequestTracker _known = new(settings.Repository, time, logger);
-    private PullRequestBackoff? _pause;
+    private readonly OptionalRequest _listing = new(settings.Repository, "the merge queue", time, logger);
 
     public async Task ReviewQueuedMergesAsync(string target, CancellationToken cancellationToken)
     {
-        if (_pause?.IsActive(null, time.GetUtcNow()) == true)
+        IReadOnlyList<QueuedMerge>? queued = null;
+        await _listing.RunAsync(async () => queued = await forge.QueuedAsync(settings.Branch, cancellationToken));
+        if (queued is null)
         {
-            return;
-        }
-
-        IReadOnlyList<QueuedMerge> queued;
-        try
-        {
-            queued = await forge.QueuedAsync(settings.Branch, cancellationToken);
-            _pause = null;
-        }
-        catch (ForgeException error) when (error is { RetryAt: null, Kind: not ForgeErrorKind.Auth })
-        {
-            // A failure to read the queue must not prevent the review of the pull requests.
-            if (_pause is null)
-            {
-                LogUnreadable(settings.Repository, error.Message);
-            }
-
-            _pause = PullRequestBackoff.After(_pause, null, time.GetUtcNow());
             return;
         }
 
@@ -116,7 +100,4 @@ internal sealed partial class MergeQueue(
             ReviewVerdict.Unknown => CommitState.Pending,
             _ => CommitState.Success,
         };
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot read the merge queue: {Error}")]
-    private partial void LogUnreadable(string repository, string error);
 }

@@ -49,7 +49,7 @@ internal sealed class MergedPulls(
             .Take(MaxResumed);
         foreach (var pull in merged.Where(pull => pulls.Find(pull.Number) is null))
         {
-            if (mirror.ParentOf(pull.MergeCommit!) is not { } before)
+            if (!mirror.Has(pull.MergeCommit!))
             {
                 // The local Git mirror does not have the merge commit yet. The next poll fetches the commit.
                 isAnyMissing = true;
@@ -62,7 +62,7 @@ internal sealed class MergedPulls(
             )
             {
                 var digest = comments.DigestOf(comment);
-                var made = CompareMerge(before, pull.MergeCommit!);
+
                 pulls.Set(
                     pull.Number,
                     new()
@@ -74,8 +74,6 @@ internal sealed class MergedPulls(
                         // If a user edited the comment, its text no longer represents the review.
                         Reviewed = digest is null ? null : ProgressMarkdown.ReviewedIn(PlanComment.TextOf(comment.Body)),
                         Merged = pull,
-                        Proposal = made,
-                        IsAsMerged = !made.IsOverBudget,
                     }
                 );
             }
@@ -101,16 +99,18 @@ internal sealed class MergedPulls(
             known.Merged = now is { State: PullRequestState.Merged } ? now : null;
         }
 
-        if (known is not { Merged: { MergeCommit: { } commit } merged, Proposal: { } proposal, Comment: not null })
+        if (known is not { Merged: { MergeCommit: { } commit } merged, Comment: not null })
         {
             await ForgetAsync(number, cancellationToken);
             return;
         }
 
-        var isReviewed = proposal.Head == merged.Head && proposal.Blocker is null;
+        var isReviewed = known.Proposal is { Blocker: null, Changes.IsEmpty: false } reviewed && reviewed.Head == merged.Head;
         if (!known.IsAsMerged && mirror.ParentOf(commit) is { } before)
         {
-            proposal = isReviewed ? proposals.AsMerged(known.WithHeld ?? proposal, commit) : CompareMerge(before, commit);
+            var proposal = isReviewed
+                ? proposals.AsMerged(known.WithHeld ?? known.Proposal!, commit)
+                : proposals.Admit(await CompareMergeAsync(merged, before, cancellationToken), isTrusted: true);
             if (proposal.IsOverBudget)
             {
                 // If the changes exceed the memory budget, the list of changes is empty and the rollout would appear complete. Throw to
@@ -130,7 +130,7 @@ internal sealed class MergedPulls(
             return;
         }
 
-        var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, known.WithHeld ?? proposal);
+        var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, known.WithHeld ?? known.Proposal!);
         await comments.WriteCommentAsync(
             number,
             known,
@@ -144,7 +144,29 @@ internal sealed class MergedPulls(
         }
     }
 
-    private Proposal CompareMerge(string before, string commit) => proposals.Admit(proposals.Compare(before, commit), isTrusted: true);
+    /// <summary>After a rebase or fast-forward, the merge commit is only the last of the pull request's commits.</summary>
+    private async Task<Proposal> CompareMergeAsync(PullRequest pull, string parent, CancellationToken cancellationToken)
+    {
+        var commit = pull.MergeCommit!;
+        if (commit != pull.Head && mirror.Contains(commit, pull.Head))
+        {
+            return proposals.Compare(parent, commit);
+        }
+
+        if (
+            !mirror.Has(pull.Head)
+            && await mirror.FetchProposalAsync(forge.HeadRef(pull.Number), $"{pull.Number}", cancellationToken) is (_, { } error)
+        )
+        {
+            throw new IOException(error.Message);
+        }
+
+        // Git does not record where a fast-forward began. GitLab reports that commit only for a single merge request.
+        var targetBefore = commit == pull.Head ? pull.Base ?? (await forge.FindAsync(pull.Number, cancellationToken))?.Base : parent;
+        return mirror.FindMergeBase(targetBefore ?? "", pull.Head) is { } start && start != pull.Head
+            ? proposals.AsMerged(proposals.Compare(start, pull.Head), commit)
+            : proposals.Compare(parent, commit);
+    }
 
     private async Task ForgetAsync(int number, CancellationToken cancellationToken)
     {

@@ -14,7 +14,7 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
 
     /// <returns>The operator's comment, or null if the pull request does not have one.</returns>
     public Task<ForgeComment?> FindAsync(int number, CancellationToken cancellationToken) =>
-        forge.FindCommentAsync(number, start, cancellationToken);
+        forge.FindCommentAsync(number, $"{start} ", cancellationToken);
 
     /// <returns>The comment's digest, or null if a user has edited the comment.</returns>
     public string? DigestOf(ForgeComment comment) => PlanComment.DigestOf(start, comment.Body);
@@ -68,7 +68,7 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
             {
                 // The result is null if a user deleted the comment. The operator then recreates the comment, because it has new text to
                 // post.
-                known.Comment = await forge.EditCommentAsync(number, standing.Id, comment.Body, cancellationToken);
+                known.Comment = await EditAsync(number, standing.Id, comment.Body, cancellationToken);
             }
 
             if (known.Comment is null && orMakeOne)
@@ -89,5 +89,24 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
 
         known.Digest = comment.Digest;
         known.CommentSeen = time.GetUtcNow();
+    }
+
+    /// <summary>Returns null if the comment was deleted, or if it belongs to the user of an earlier token.</summary>
+    private async Task<ForgeComment?> EditAsync(int number, long id, string body, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await forge.EditCommentAsync(number, id, body, cancellationToken);
+        }
+        catch (ForgeException error) when (error.Kind == ForgeErrorKind.Forbidden)
+        {
+            var own = await FindAsync(number, cancellationToken);
+            if (own?.Id == id)
+            {
+                throw;
+            }
+
+            return own is null ? null : await forge.EditCommentAsync(number, own.Id, body, cancellationToken);
+        }
     }
 }

@@ -60,6 +60,9 @@ internal sealed class PullRequestMemory
     /// <summary>The last result of <see cref="IForge.FindStatusTargetAsync"/>.</summary>
     public string? StatusTarget { get; private set; }
 
+    /// <summary>The value from <see cref="IForge.ReadStatusActivityAsync"/> when the target was last read.</summary>
+    public string? StatusActivity { get; private set; }
+
     public DateTimeOffset StatusTargetSeen { get; private set; }
 
     /// <summary>The error from the last attempt to process the pull request, or null if the attempt succeeded.</summary>
@@ -77,11 +80,14 @@ internal sealed class PullRequestMemory
     public bool IsAsMerged { get; set; }
 
     /// <summary>Records where the commit status is stored. If that location has changed, the operator sets the status again.</summary>
-    public void RecordStatusTarget(string? target, DateTimeOffset now)
+    public void RecordStatusTarget(string? target, string? activity, DateTimeOffset now)
     {
         Status = target == StatusTarget ? Status : null;
         StatusTarget = target;
-        StatusTargetSeen = now;
+
+        // GitLab selects the head pipeline asynchronously, so the target is read once more after any activity.
+        StatusTargetSeen = activity == StatusActivity ? now : default;
+        StatusActivity = activity;
     }
 
     /// <summary>

@@ -28,8 +28,8 @@ internal sealed partial class PullRequestPass(
     ILogger<PullRequestPass> logger
 )
 {
-    /// <summary>Each check can cost an API request. If more pull requests are open, the checks are spread over several polls.</summary>
-    private const int MaxStatusTargetChecks = 100;
+    /// <summary>Pipelines in forks show no activity in the target project, so each poll also checks a few idle pull requests.</summary>
+    private const int IdleChecksPerPoll = 2;
 
     private static readonly TimeSpan OverBudgetPause = TimeSpan.FromMinutes(10);
 
@@ -37,6 +37,13 @@ internal sealed partial class PullRequestPass(
     private readonly PlanCommentWriter _comments = new(forge, PlanComment.StartFor(settings.OperatorId, settings.Repository), time);
     private readonly ProposedHeads _heads = new(forge, mirror, proposals);
     private readonly MergeQueue _queue = new(settings, forge, mirror, new(forge, mirror, proposals), reviewer, reviewedPlans, time, logger);
+    private readonly OptionalRequest _mergedSearch = new(settings.Repository, "the merged pull requests", time, logger);
+    private readonly OptionalRequest _activitySearch = new(settings.Repository, "the pipelines", time, logger);
+
+    /// <summary>Comments have their own backoff, so that the commit status stays current while they fail.</summary>
+    private readonly PullRequestTracker _commentAttempts = new(settings.Repository, time, logger);
+
+    private bool _hasUnreadableRows;
     private string? _error;
     private bool _isListCut;
 
@@ -74,7 +81,7 @@ internal sealed partial class PullRequestPass(
         }
 
         // Wait for the repository's first sync, which decides whether the folder is rendered with Kustomize.
-        if (mirror is { Renderer: not null, Mode: RenderMode.Auto })
+        if (mirror is { Renderer: not null, Mode: RenderMode.Auto or RenderMode.Kustomize })
         {
             return;
         }
@@ -86,42 +93,10 @@ internal sealed partial class PullRequestPass(
         }
 
         await _queue.ReviewQueuedMergesAsync(target, cancellationToken);
-        await Merged.ResumeAsync(target, cancellationToken);
+        await _mergedSearch.RunAsync(() => Merged.ResumeAsync(target, cancellationToken));
         var open = await ListOpenAsync(cancellationToken);
-        if (
-            open.Where(pull => _known.Find(pull.Number) is { } known && _comments.IsToBeChecked(known))
-                .MinBy(pull => _known.Find(pull.Number)!.CommentSeen) is
-            { } longestAgo
-        )
-        {
-            await _known.RunWithBackoffAsync(
-                longestAgo.Number,
-                longestAgo.Head,
-                known => _comments.CheckAsync(longestAgo.Number, known, cancellationToken)
-            );
-        }
-
-        var toCheck = open.Where(pull => _known.Find(pull.Number)?.Pause?.IsActive(pull.Head, time.GetUtcNow()) != true)
-            .OrderBy(pull => _known.Find(pull.Number)?.StatusTargetSeen)
-            .Take(MaxStatusTargetChecks)
-            .ToHashSet();
-        foreach (var pull in open)
-        {
-            await _known.RunWithBackoffAsync(
-                pull.Number,
-                pull.Head,
-                async known =>
-                {
-                    if (toCheck.Contains(pull))
-                    {
-                        known.RecordStatusTarget(await forge.FindStatusTargetAsync(pull.Number, cancellationToken), time.GetUtcNow());
-                    }
-
-                    await ReviewAsync(pull, known, target, cancellationToken);
-                }
-            );
-        }
-
+        await CheckOldestCommentAsync(open, cancellationToken);
+        await ReviewAllAsync(open, target, cancellationToken);
         openPullRequests.Set(
             settings.Repository,
             [
@@ -132,9 +107,68 @@ internal sealed partial class PullRequestPass(
         );
         foreach (var number in _known.Except(open.Select(pull => pull.Number)))
         {
+            _commentAttempts.Forget(number);
             await _known.RunWithBackoffAsync(number, null, known => Merged.FollowUpAsync(number, known, cancellationToken));
         }
     }
+
+    private async Task CheckOldestCommentAsync(IReadOnlyList<PullRequest> open, CancellationToken cancellationToken)
+    {
+        var due = open.Where(pull =>
+            _known.Find(pull.Number) is { } known && _comments.IsToBeChecked(known) && !_commentAttempts.IsPaused(pull)
+        );
+        if (due.MinBy(pull => _known.Find(pull.Number)!.CommentSeen) is { } oldest)
+        {
+            await _commentAttempts.RunWithBackoffAsync(
+                oldest.Number,
+                oldest.Head,
+                _ => _comments.CheckAsync(oldest.Number, _known.Find(oldest.Number)!, cancellationToken)
+            );
+        }
+    }
+
+    private async Task ReviewAllAsync(IReadOnlyList<PullRequest> open, string target, CancellationToken cancellationToken)
+    {
+        Dictionary<int, string> activities = [];
+        await _activitySearch.RunAsync(async () => activities = await forge.ReadStatusActivityAsync(open, cancellationToken));
+        var idleChecks = open.Where(pull => !_known.IsPaused(pull))
+            .OrderBy(pull => _known.Find(pull.Number)?.StatusTargetSeen)
+            .Take(IdleChecksPerPoll)
+            .ToHashSet();
+
+        // New commits come first, because a rate limit ends the poll.
+        foreach (var pull in open.OrderBy(pull => _known.Find(pull.Number)?.Status?.Commit == pull.Head))
+        {
+            await _known.RunWithBackoffAsync(
+                pull.Number,
+                pull.Head,
+                async known =>
+                {
+                    var activity = activities.GetValueOrDefault(pull.Number) ?? known.StatusActivity;
+                    if (activity != known.StatusActivity || idleChecks.Contains(pull))
+                    {
+                        known.RecordStatusTarget(
+                            await forge.FindStatusTargetAsync(pull.Number, cancellationToken),
+                            activity,
+                            time.GetUtcNow()
+                        );
+                    }
+
+                    if (!AwaitsMergeNotice(pull, known.Proposal, target))
+                    {
+                        await ReviewAsync(pull, known, target, cancellationToken);
+                    }
+                }
+            );
+        }
+    }
+
+    /// <summary>The merge can be fetched before the provider closes the pull request. Another review would find no changes.</summary>
+    private bool AwaitsMergeNotice(PullRequest pull, Proposal? reviewed, string target) =>
+        reviewed is { Changes.IsEmpty: false }
+        && reviewed.Head == pull.Head
+        && reviewed.Target != target
+        && mirror.Contains(target, pull.Head);
 
     private async Task<IReadOnlyList<PullRequest>> ListOpenAsync(CancellationToken cancellationToken)
     {
@@ -144,6 +178,12 @@ internal sealed partial class PullRequestPass(
             LogTooMany(settings.Repository, OpenPulls.MaxRows);
         }
 
+        if (listed.HasUnreadableRows && !_hasUnreadableRows)
+        {
+            LogForge(settings.Repository, "skipped a pull request that the Git provider returned incompletely. The others are reviewed");
+        }
+
+        _hasUnreadableRows = listed.HasUnreadableRows;
         _isListCut = listed.IsCut;
         return listed.Into(settings.Branch);
     }
@@ -184,7 +224,7 @@ internal sealed partial class PullRequestPass(
         var links = new ReviewLinks(place => settings.Links?.Line(pull.Head, place.Path, place.Line), settings.PageUrl);
         var comment = _comments.Render(room => ReviewMarkdown.Write(review, room, links));
         var status = Status();
-        if (comment.Digest == known.Digest && known.Status == (pull.Head, status))
+        if ((comment.Digest == known.Digest || _commentAttempts.IsPaused(pull)) && known.Status == (pull.Head, status))
         {
             // A commit to the target branch can change the merged manifests without changing the comment.
             StorePlans();
@@ -202,16 +242,18 @@ internal sealed partial class PullRequestPass(
         known.Reviewed = comment.Text;
         var worthAComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
         var wasMuted = known.IsMuted;
-        ForgeException? refusal = null;
-        try
+        if (_commentAttempts.Find(pull.Number)?.Pause is not null)
         {
-            await _comments.WriteCommentAsync(pull.Number, known, comment, worthAComment, cancellationToken);
+            // Another server error for the comment would end this poll before the status is set.
+            StorePlans();
+            await SetStatusAsync(pull, known, status, cancellationToken);
         }
-        catch (ForgeException error) when (error is { RetryAt: null, Kind: not ForgeErrorKind.Auth })
-        {
-            // The comment could not be written, but setting the commit status may still succeed.
-            refusal = error;
-        }
+
+        await _commentAttempts.RunWithBackoffAsync(
+            pull.Number,
+            pull.Head,
+            _ => _comments.WriteCommentAsync(pull.Number, known, comment, worthAComment, cancellationToken)
+        );
 
         if (known.IsMuted && !wasMuted)
         {
@@ -219,21 +261,7 @@ internal sealed partial class PullRequestPass(
         }
 
         StorePlans();
-        status = Status();
-        if (known.Status != (pull.Head, status))
-        {
-            if (!await forge.SetStatusAsync(pull, status, cancellationToken) && known.Status is null)
-            {
-                LogNoStatus(settings.Repository, pull.Number);
-            }
-
-            known.Status = (pull.Head, status);
-        }
-
-        if (refusal is not null)
-        {
-            throw refusal;
-        }
+        await SetStatusAsync(pull, known, Status(), cancellationToken);
 
         void StorePlans() => reviewedPlans.Set(pull.Number, PullOutcome.Promised(pull.Number, proposal, review, reviewedPlans.Find));
 
@@ -252,6 +280,21 @@ internal sealed partial class PullRequestPass(
         proposal.Blocker is null && await clusters.FindHeldAtAsync(cancellationToken) is { } inForce && mirror.Has(inForce)
             ? proposals.Since(inForce, proposal)
             : proposal;
+
+    private async Task SetStatusAsync(PullRequest pull, PullRequestMemory known, CommitStatus status, CancellationToken cancellationToken)
+    {
+        if (known.Status == (pull.Head, status))
+        {
+            return;
+        }
+
+        if (!await forge.SetStatusAsync(pull, status, cancellationToken) && known.Status is null)
+        {
+            LogNoStatus(settings.Repository, pull.Number);
+        }
+
+        known.Status = (pull.Head, status);
+    }
 
     private void ReportErrorChange(string? error)
     {

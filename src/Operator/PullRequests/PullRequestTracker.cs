@@ -15,6 +15,8 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
 
     public void Set(int number, PullRequestMemory known) => _pulls[number] = known;
 
+    public bool IsPaused(PullRequest pull) => Find(pull.Number)?.Pause?.IsActive(pull.Head, time.GetUtcNow()) == true;
+
     public void Forget(int number) => _pulls.Remove(number);
 
     /// <returns>The tracked pull request numbers that are not in the given list.</returns>
@@ -43,10 +45,12 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         {
             // Rethrow to pause all requests to the Git provider. After a server error, also back off this pull request, so that the other
             // pull requests are processed first on the next attempt.
-            known.Pause = error.Kind == ForgeErrorKind.Server ? PullRequestBackoff.After(known.Pause, head, time.GetUtcNow()) : known.Pause;
+            known.Pause = error.Kind is ForgeErrorKind.Server or ForgeErrorKind.Unreachable
+                ? PullRequestBackoff.After(known.Pause, head, time.GetUtcNow())
+                : known.Pause;
             throw;
         }
-        catch (Exception error) when (error is IOException or ForgeException)
+        catch (Exception error) when (error is not OperationCanceledException)
         {
             known.Pause = PullRequestBackoff.After(known.Pause, head, time.GetUtcNow());
 
@@ -54,7 +58,7 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
             if (error.Message != known.Error)
             {
                 known.Error = error.Message;
-                LogUnreadable(repository, number, error.Message);
+                LogUnreadable(repository, number, error is IOException or ForgeException ? error.Message : $"{error}");
             }
         }
     }

@@ -20,6 +20,7 @@ internal sealed class ForgeApi
     private readonly ForgeApiConventions _manners;
     private readonly HttpClient _http;
     private readonly ForgeCredentials _credentials;
+    private (string? Token, string Name)? _login;
 
     /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public ForgeApi(ForgeOptions options, ForgeApiConventions manners, TimeProvider time, HttpMessageHandler? network = null)
@@ -44,15 +45,7 @@ internal sealed class ForgeApi
     /// <exception cref="ForgeException">The provider did not respond, or its response requires a backoff.</exception>
     public async Task<ForgeResponse> SendRequestAsync(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
     {
-        string? token;
-        try
-        {
-            token = await _credentials.ReadTokenAsync(cancellationToken);
-        }
-        catch (UnusableTokenException e)
-        {
-            throw new ForgeException(ForgeErrorKind.Auth, e.Message, null, e);
-        }
+        var token = await ReadTokenAsync(cancellationToken);
 
         // Concatenate the strings, because Uri would drop the last segment of a root that has no trailing slash.
         var uri = new Uri($"{_options.Api.AbsoluteUri.TrimEnd('/')}/{path}");
@@ -142,6 +135,35 @@ internal sealed class ForgeApi
             $"{_options.Api.Host} returned HTTP {(int)answer.Status} for {_options.Repository}"
                 + $"{(said.Length > 0 ? $" ({said.TrimEnd('.')})" : "")}. {advice}."
         );
+    }
+
+    /// <summary>Returns the configured username, or the user of the current token. A new token can belong to another user.</summary>
+    public async Task<string> ReadLoginAsync<TUser>(Func<TUser, string> readName, CancellationToken cancellationToken)
+    {
+        if (_options.Login.Length > 0)
+        {
+            return _options.Login;
+        }
+
+        var token = await ReadTokenAsync(cancellationToken);
+        if (_login is not { } login || login.Token != token)
+        {
+            _login = login = (token, readName(await SendRequestAsync<TUser>(HttpMethod.Get, "user", null, cancellationToken)));
+        }
+
+        return login.Name;
+    }
+
+    private async Task<string?> ReadTokenAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _credentials.ReadTokenAsync(cancellationToken);
+        }
+        catch (UnusableTokenException error)
+        {
+            throw new ForgeException(ForgeErrorKind.Auth, error.Message, null, error);
+        }
     }
 
     private static bool IsComplete(object read) =>

@@ -76,6 +76,10 @@ public interface IForge
     /// the caller must set the status again. Returns null if the provider stores statuses on the commit.
     /// </summary>
     Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+    /// <summary>Uses one request to return, for each pull request, a value that usually changes with its status target.</summary>
+    Task<Dictionary<int, string>> ReadStatusActivityAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken) =>
+        Task.FromResult<Dictionary<int, string>>([]);
 }
 
 /// <summary>A request to merge one branch into another.</summary>
@@ -103,6 +107,9 @@ public sealed record PullRequest(
     /// The title of the pull request as the author wrote it. The value can be empty if the caller does not need the title.
     /// </summary>
     public string Title { get; init; } = "";
+
+    /// <summary>A commit of the target branch from before the merge, or null if the provider reports none.</summary>
+    public string? Base { get; init; }
 }
 
 /// <summary>

@@ -12,6 +12,8 @@ public sealed class OpenPulls
     /// <summary>True if reading stopped at <c>MaxRows</c>, so more pull requests may be open.</summary>
     public bool IsCut => _numbers.Count >= MaxRows;
 
+    public bool HasUnreadableRows => _numbers.Count > _pulls.Count;
+
     /// <summary>Returns the pull requests that target a branch, oldest first.</summary>
     public IReadOnlyList<PullRequest> Into(string target) => [.. _pulls.Values.Where(pull => pull.Target == target)];
 

@@ -35,9 +35,9 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
 
     public string Repository => "acme/infra/clusters";
 
-    public string AcceptedToken => "glpat-CanaryTokenThatMustNeverBeSeen0003";
+    public string AcceptedToken { get; set; } = "glpat-CanaryTokenThatMustNeverBeSeen0003";
 
-    /// <summary>The user to whom new commit statuses are attributed.</summary>
+    /// <summary>The user of the accepted token.</summary>
     public string User { get; set; } = Login;
 
     public GitLabJobs Jobs { get; } = new();
@@ -90,7 +90,7 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
     public IReadOnlyList<string> OwnComments(int number) =>
         [
             .. _notes
-                .Where(entry => entry.Request == number && $"{entry.Note["author"]!["username"]}" == Login)
+                .Where(entry => entry.Request == number && $"{entry.Note["author"]!["username"]}" == User)
                 .Select(entry => $"{entry.Note["body"]}"),
         ];
 
@@ -125,7 +125,7 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
         switch (request.Method, path)
         {
             case ("GET", ["user"]):
-                return Json(200, new JsonObject { ["id"] = 8, ["username"] = Login });
+                return Json(200, new JsonObject { ["id"] = 8, ["username"] = User });
             case ("GET", ["projects", "acme%2Finfra%2Fclusters"]):
                 return Json(200, new JsonObject { ["id"] = Id, ["web_url"] = $"{Root}lab/{Repository}" });
             case ("GET", ["projects", "31"]):
@@ -137,7 +137,9 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
                 };
                 return Json(200, settings);
             case ("GET", ["projects", "31", "pipelines"]):
-                var pipelines = Jobs.Pipelines.Where(pipeline => pipeline.Source == request.Query["source"]);
+                var pipelines = Jobs.Pipelines.Where(pipeline =>
+                    pipeline.Project == Id && request.Query["source"].All(source => source == pipeline.Source)
+                );
                 return Json(200, new JsonArray([.. pipelines.Select(pipeline => pipeline.ToJson())]));
             case ("GET", ["projects", "31", "repository", "commits", var commit]):
                 return Jobs.Pipelines.FirstOrDefault(pipeline => pipeline.Commit == commit)?.SourceCommit is { } parent
@@ -182,11 +184,16 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
             case ("POST", ["notes"]):
                 return found["discussion_locked"]?.GetValue<bool>() == true
                     ? Refuse(403, "403 Forbidden")
-                    : Json(201, AddNote(number, Login, $"{body["body"]}").DeepClone());
+                    : Json(201, AddNote(number, User, $"{body["body"]}").DeepClone());
             case ("GET" or "PUT", ["notes", var id]):
                 if (_notes.Find(entry => entry.Request == number && $"{entry.Note["id"]}" == id).Note is not { } note)
                 {
                     return Refuse(404, "404 Note Not Found");
+                }
+
+                if (request.Method == "PUT" && $"{note["author"]!["username"]}" != User)
+                {
+                    return Refuse(403, "403 Forbidden");
                 }
 
                 note["body"] = request.Method == "PUT" ? $"{body["body"]}" : $"{note["body"]}";

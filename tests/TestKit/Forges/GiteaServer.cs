@@ -155,6 +155,10 @@ public sealed class GiteaServer : IForgeStandIn
     public void Merge(int number, string commit) =>
         Ask(HttpMethod.Post, $"repos/{Repository}/pulls/{number}/merge", new { Do = "manually-merged", MergeCommitID = commit });
 
+    /// <summary>Lets Gitea merge the pull request with a method such as <c>rebase</c>.</summary>
+    public void MergeBy(int number, string method) =>
+        Until(() => Try(HttpMethod.Post, $"repos/{Repository}/pulls/{number}/merge", new { Do = method }).Status == HttpStatusCode.OK);
+
     public IReadOnlyList<string> OwnComments(int number) =>
         [
             .. Comments(number)
@@ -230,7 +234,16 @@ public sealed class GiteaServer : IForgeStandIn
         }
 
         Ask(HttpMethod.Post, "user/repos", new { name = "clusters", default_branch = "main" });
-        Ask(HttpMethod.Patch, $"repos/{Repository}", new { has_pull_requests = true, allow_manual_merge = true });
+        Ask(
+            HttpMethod.Patch,
+            $"repos/{Repository}",
+            new
+            {
+                has_pull_requests = true,
+                allow_manual_merge = true,
+                allow_fast_forward_only_merge = true,
+            }
+        );
         foreach (var login in (string[])["alice", Login])
         {
             Ask(HttpMethod.Put, $"repos/{Repository}/collaborators/{login}", new { permission = "write" });

@@ -36,9 +36,9 @@ internal sealed class GitHubConnection
     /// Returns the username of the account that posts comments. If no username is configured, queries GitHub and caches the result.
     /// </summary>
     public async Task<string> LoginAsync(CancellationToken cancellationToken) =>
-        _login ??= App is null
-            ? (await Api.SendRequestAsync<GitHubUser>(HttpMethod.Get, "user", null, cancellationToken)).Login!
-            : await App.LoginAsync(cancellationToken);
+        App is null
+            ? await Api.ReadLoginAsync<GitHubUser>(user => user.Login!, cancellationToken)
+            : _login ??= await App.LoginAsync(cancellationToken);
 
     /// <summary>
     /// Pins the GitHub API version, because newer API versions do not report a pull request's merge commit. Also repeats a request if

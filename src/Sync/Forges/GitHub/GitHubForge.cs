@@ -50,15 +50,18 @@ internal sealed class GitHubForge : IForge
         for (var page = 1; ; page++)
         {
             var pulls = await ListPullsAsync($"{query}&page={page}", cancellationToken);
-            if (!found.Add(pulls.Select(pull => (pull.Number, (PullRequest?)pull))) || pulls.Count < PageSize)
+            if (!found.Add(pulls.Select(pull => (pull.Number, pull.ToPullRequest()))) || pulls.Count < PageSize)
             {
                 return found;
             }
         }
     }
 
-    public Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken) =>
-        ListPullsAsync($"state=closed&sort=updated&direction=desc&per_page={RecentlyClosed}&page=1", cancellationToken);
+    public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken)
+    {
+        var pulls = await ListPullsAsync($"state=closed&sort=updated&direction=desc&per_page={RecentlyClosed}&page=1", cancellationToken);
+        return [.. pulls.Select(pull => pull.ToPullRequest()).OfType<PullRequest>()];
+    }
 
     /// <summary>
     /// Returns the entries of the merge queue. GitHub stores each entry in a branch that is named after the target branch, the pull request
@@ -135,9 +138,6 @@ internal sealed class GitHubForge : IForge
 
     private string CommentPath(long comment) => $"{_repository}/issues/comments/{comment}";
 
-    private async Task<IReadOnlyList<PullRequest>> ListPullsAsync(string query, CancellationToken cancellationToken)
-    {
-        var pulls = await _api.SendRequestAsync<List<GitHubPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
-        return pulls.ConvertAll(pull => pull.ToPullRequest());
-    }
+    private Task<List<GitHubPull>> ListPullsAsync(string query, CancellationToken cancellationToken) =>
+        _api.SendRequestAsync<List<GitHubPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
 }

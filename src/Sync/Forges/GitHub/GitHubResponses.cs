@@ -17,15 +17,12 @@ internal sealed record GitHubPull(
 )
 {
     /// <summary>Converts the pull request. A pull request without a head repository is treated as coming from a fork.</summary>
-    /// <exception cref="ForgeException">A required field is missing.</exception>
-    public PullRequest ToPullRequest()
+    /// <returns>Null if a required field is missing.</returns>
+    public PullRequest? ToPullRequest()
     {
         if (State is null || Head?.Sha is not { } head || !RefSelector.IsCommit(head) || Base?.Ref is not { } target)
         {
-            throw new ForgeException(
-                ForgeErrorKind.BadResponse,
-                $"Ignored an invalid response from the Git provider: pull request {Number} has no state, head commit or target branch."
-            );
+            return null;
         }
 
         var closed = Merged == true || MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
@@ -41,6 +38,7 @@ internal sealed record GitHubPull(
         )
         {
             Title = Title ?? "",
+            Base = Base.Sha,
         };
     }
 }

@@ -19,7 +19,8 @@ internal sealed record GitLabMergeRequest(
     bool? DiscussionLocked,
     GitLabUser? Author,
     string? Title,
-    GitLabPipeline? HeadPipeline
+    GitLabPipeline? HeadPipeline,
+    GitLabDiffRefs? DiffRefs
 )
 {
     /// <summary>Converts the merge request. Returns null if the head commit or the target branch is missing.</summary>
@@ -43,9 +44,12 @@ internal sealed record GitLabMergeRequest(
             )
             {
                 Title = Title ?? "",
+                Base = DiffRefs?.BaseSha,
             }
             : null;
 }
+
+internal sealed record GitLabDiffRefs(string? BaseSha);
 
 internal sealed record GitLabUser(string? Username) : IIdentified
 {

@@ -23,7 +23,7 @@ internal sealed class GitLabForge : IForge
     private readonly ForgeApi _api;
     private readonly GitLabStatuses _statuses;
     private readonly string _path;
-    private string? _login;
+
     private GitLabProject? _project;
 
     /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
@@ -32,7 +32,6 @@ internal sealed class GitLabForge : IForge
         _api = new(options, ApiConventions, time, network);
         _statuses = new(_api, time);
         _path = options.Repository;
-        _login = options.Login.Length > 0 ? options.Login : null;
     }
 
     /// <summary>
@@ -68,7 +67,7 @@ internal sealed class GitLabForge : IForge
 
     public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
     {
-        _login ??= (await _api.SendRequestAsync<GitLabUser>(HttpMethod.Get, "user", null, cancellationToken)).Username;
+        var login = await _api.ReadLoginAsync<GitLabUser>(user => user.Username!, cancellationToken);
         var path = await NotesAsync(number, cancellationToken);
         string? query = $"sort=asc&order_by=created_at&per_page={PageSize}";
         for (var page = 0; query is not null && page < MaxNotePages; page++)
@@ -87,7 +86,7 @@ internal sealed class GitLabForge : IForge
 
         bool IsOurs(GitLabNote note) =>
             !note.System
-            && string.Equals(note.Author?.Username, _login, StringComparison.OrdinalIgnoreCase)
+            && string.Equals(note.Author?.Username, login, StringComparison.OrdinalIgnoreCase)
             && (note.Body ?? "").StartsWith(start, StringComparison.Ordinal);
     }
 
@@ -131,6 +130,22 @@ internal sealed class GitLabForge : IForge
 
     public async Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken) =>
         (await GitLabMergeGate.ReadAsync(_api, (await ProjectAsync(cancellationToken)).Id, number, cancellationToken))?.Version;
+
+    public async Task<Dictionary<int, string>> ReadStatusActivityAsync(
+        IReadOnlyList<PullRequest> pulls,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = $"projects/{(await ProjectAsync(cancellationToken)).Id}/pipelines?order_by=updated_at&sort=desc&per_page={PageSize}";
+        var recent = pulls.Count == 0 ? [] : await GitLabMergeGate.ListPipelinesAsync(_api, path, cancellationToken);
+        return pulls.ToDictionary(
+            pull => pull.Number,
+            pull => pull.Head + string.Concat(recent.Where(pipeline => BelongsTo(pipeline, pull)))
+        );
+
+        static bool BelongsTo(GitLabPipeline pipeline, PullRequest pull) =>
+            pipeline.Sha == pull.Head || pipeline.Ref?.StartsWith($"refs/merge-requests/{pull.Number}/", StringComparison.Ordinal) == true;
+    }
 
     /// <summary>
     /// Throws an exception if a 403 response was caused by a locked merge request discussion. A separate check is needed, because the

@@ -13,7 +13,8 @@ internal sealed record GiteaPull(
     GiteaUser? User,
     GiteaBranch? Head,
     GiteaBranch? Base,
-    string? Title
+    string? Title,
+    string? MergeBase
 )
 {
     /// <summary>
@@ -34,6 +35,7 @@ internal sealed record GiteaPull(
             )
             {
                 Title = Title ?? "",
+                Base = MergeBase,
             }
             : null;
 
@@ -57,6 +59,12 @@ internal sealed record GiteaPull(
         || Flow != 0
         || Head.Ref is null or ""
         || Head.Ref.StartsWith("refs/pull/", StringComparison.Ordinal);
+}
+
+/// <summary>Forgejo returns null in place of a pull request that it cannot load.</summary>
+internal sealed class GiteaPullPage : List<GiteaPull?>, IIdentified
+{
+    public bool IsIdentified => true;
 }
 
 internal sealed record GiteaBranch(string? Ref, string? Sha, long RepoId, GiteaRepository? Repo);

@@ -18,14 +18,12 @@ internal sealed class GiteaForge : IForge
 
     private readonly ForgeApi _api;
     private readonly string _repository;
-    private string? _login;
 
     /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GiteaForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         _api = new(options, ApiConventions, time, network);
         _repository = $"repos/{string.Join('/', options.Repository.Split('/').Select(Uri.EscapeDataString))}";
-        _login = options.Login.Length > 0 ? options.Login : null;
     }
 
     /// <summary>Gitea documents no limit. This value matches the other providers and is enough for a readable comment.</summary>
@@ -40,7 +38,7 @@ internal sealed class GiteaForge : IForge
         for (var page = 1; ; page++)
         {
             var rows = await RowsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
-            if (!found.Add(rows.Select(row => (row.Number, row.ToPullRequest()))))
+            if (!found.Add(rows.Select((row, index) => (row?.Number ?? -index, row?.ToPullRequest()))))
             {
                 return found;
             }
@@ -50,7 +48,7 @@ internal sealed class GiteaForge : IForge
     public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken)
     {
         var rows = await RowsAsync($"state=closed&sort=recentupdate&limit={RecentlyClosed}&page=1", cancellationToken);
-        return [.. rows.Select(row => row.ToPullRequest()).OfType<PullRequest>()];
+        return [.. rows.Select(row => row?.ToPullRequest()).OfType<PullRequest>()];
     }
 
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
@@ -59,11 +57,11 @@ internal sealed class GiteaForge : IForge
     /// <summary>Searches for the operator's comment. Gitea returns all comments in a single response.</summary>
     public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
     {
-        _login ??= (await _api.SendRequestAsync<GiteaUser>(HttpMethod.Get, "user", null, cancellationToken)).Login;
+        var login = await _api.ReadLoginAsync<GiteaUser>(user => user.Login!, cancellationToken);
         var comments = await _api.SendRequestAsync<List<GiteaComment>>(HttpMethod.Get, CommentsOf(number), null, cancellationToken);
         return comments
             .Find(comment =>
-                string.Equals(comment.User?.Login, _login, StringComparison.OrdinalIgnoreCase)
+                string.Equals(comment.User?.Login, login, StringComparison.OrdinalIgnoreCase)
                 && (comment.Body ?? "").StartsWith(start, StringComparison.Ordinal)
             )
             ?.ToComment();
@@ -105,6 +103,6 @@ internal sealed class GiteaForge : IForge
 
     private string Comment(long id) => $"{_repository}/issues/comments/{id}";
 
-    private Task<List<GiteaPull>> RowsAsync(string query, CancellationToken cancellationToken) =>
-        _api.SendRequestAsync<List<GiteaPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
+    private Task<GiteaPullPage> RowsAsync(string query, CancellationToken cancellationToken) =>
+        _api.SendRequestAsync<GiteaPullPage>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
 }

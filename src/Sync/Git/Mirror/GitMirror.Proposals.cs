@@ -120,6 +120,14 @@ public sealed partial class GitMirror
     public string? ParentOf(string commit) =>
         _repository.Read(repository => repository.Lookup<Commit>(commit)?.Parents.FirstOrDefault()?.Sha);
 
+    /// <summary>Returns the newest common ancestor. Returns null if there is none, or if a commit is not in the mirror.</summary>
+    public string? FindMergeBase(string first, string second) =>
+        _repository.Read(repository =>
+            RefSelector.IsCommit(first) && repository.Lookup<Commit>(first) is { } left && repository.Lookup<Commit>(second) is { } right
+                ? repository.ObjectDatabase.FindMergeBase(left, right)?.Sha
+                : null
+        );
+
     /// <summary>
     /// Returns true if a revision is the given commit or a descendant of that commit. Returns false if the commit is not in the mirror.
     /// </summary>

@@ -1,0 +1,39 @@
+using GitOpsOperator.Sync.Forges;
+
+namespace GitOpsOperator.Operator.PullRequests;
+
+/// <summary>Gives a request its own backoff, so that its failure does not prevent the review of open pull requests.</summary>
+/// <param name="subject">What the request reads, such as "the merge queue".</param>
+internal sealed partial class OptionalRequest(string repository, string subject, TimeProvider time, ILogger logger)
+{
+    private PullRequestBackoff? _pause;
+
+    public async Task RunAsync(Func<Task> request)
+    {
+        if (_pause?.IsActive(null, time.GetUtcNow()) == true)
+        {
+            return;
+        }
+
+        try
+        {
+            await request();
+            _pause = null;
+        }
+        catch (ForgeException error) when (error.Kind is not (ForgeErrorKind.Auth or ForgeErrorKind.RateLimited))
+        {
+            if (_pause is null)
+            {
+                LogUnreadable(repository, subject, error.Message);
+            }
+
+            // A server error or timeout pauses all requests. This request waits longer, so that the other requests run first.
+            _pause = error.RetryAt is { } retry
+                ? PullRequestBackoff.After(null, null, retry.AddMinutes(1))
+                : PullRequestBackoff.After(_pause, null, time.GetUtcNow());
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot read {Subject}: {Error}")]
+    private partial void LogUnreadable(string repository, string subject, string error);
+}
