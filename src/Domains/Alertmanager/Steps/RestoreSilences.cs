@@ -3,8 +3,6 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Servers.Rendering;
-using GitOpsOperator.Servers.Steps;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
