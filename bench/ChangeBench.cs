@@ -32,11 +32,11 @@ internal static class ChangeBench
         Directory.Delete(folder, recursive: true);
     }
 
-    private static void Print(string what, TimeSpan byHand, TimeSpan byOperator) =>
+    private static void Print(string description, TimeSpan byHand, TimeSpan byOperator) =>
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"| {what} | {byHand.TotalSeconds:0.0} s | {byOperator.TotalSeconds:0.0} s | {byOperator / byHand:0.00} |"
+                $"| {description} | {byHand.TotalSeconds:0.0} s | {byOperator.TotalSeconds:0.0} s | {byOperator / byHand:0.00} |"
             )
         );
 

@@ -68,7 +68,7 @@ internal static class CommitBench
         var before = running.ReadUsage();
         var clock = Stopwatch.StartNew();
         repository.Commit("all of them", [.. Enumerable.Range(0, Clusters).Select(Manifest)]);
-        await running.UntilAsync(() => AreBegunAsync(client));
+        await running.UntilAsync(() => HaveStartedAsync(client));
         return (clock.Elapsed, running.ReadUsage().Cpu - before.Cpu);
     }
 
@@ -120,7 +120,7 @@ internal static class CommitBench
     /// <summary>
     /// Returns whether every cluster has its first StatefulSet. Fetches only one item, because a full list would distort the measurement.
     /// </summary>
-    private static async Task<bool> AreBegunAsync(Kubernetes client)
+    private static async Task<bool> HaveStartedAsync(Kubernetes client)
     {
         var list = await client.AppsV1.ListStatefulSetForAllNamespacesAsync(limit: 1);
         return list.Items.Count + (list.Metadata.RemainingItemCount ?? 0) == Clusters;

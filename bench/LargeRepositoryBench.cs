@@ -28,7 +28,7 @@ internal static class LargeRepositoryBench
         var used = (ProcessorTime.Read(except: server.Id) - before).Children;
         var own = running.ReadUsage().Cpu;
         await stop.CancelAsync();
-        var most = await memory;
+        var peakMemory = await memory;
         var transferred = await server.CountBytesAsync();
 
         var disk = new DirectoryInfo(repository.Folder("operator")).EnumerateFiles("*", SearchOption.AllDirectories);
@@ -46,7 +46,7 @@ internal static class LargeRepositoryBench
                 | operator disk usage | {disk.Sum(file => file.Length) / 1e6:0} MB |
                 | Git CPU time | {(used - own).TotalSeconds:0.0} s |
                 | operator CPU time, including startup | {own.TotalSeconds:0.0} s |
-                | peak memory of the operator and Git, excluding mapped files | {most / 1e6:0} MB |
+                | peak memory of the operator and Git, excluding mapped files | {peakMemory / 1e6:0} MB |
                 """
             )
         );

@@ -22,7 +22,7 @@ internal sealed class OperatorProcess : IAsyncDisposable
 
     /// <summary>The program to measure. <c>make bench</c> sets <c>OPERATOR</c> to a build with the options of the image.</summary>
     public static string Executable { get; } =
-        Environment.GetEnvironmentVariable("OPERATOR") is { Length: > 0 } given ? Path.GetFullPath(given) : DemoPrograms.Beside.Operator;
+        Environment.GetEnvironmentVariable("OPERATOR") is { Length: > 0 } path ? Path.GetFullPath(path) : DemoPrograms.Beside.Operator;
 
     /// <summary>In a container with a memory limit of 1 GiB, the runtime limits the heap to 768 MiB.</summary>
     public static IReadOnlyList<string> Command => ["env", "MALLOC_ARENA_MAX=2", "DOTNET_GCHeapHardLimit=0x30000000", Executable];

@@ -61,7 +61,7 @@ internal static class OverlayBench
                 repository.Folder("mirror"),
                 new() { Url = repository.FileUrl, Path = GeneratedOverlay.Folder },
                 network,
-                new(Modules.EveryKindOf(Modules.Create()), TimeProvider.System),
+                new(Modules.ListReadableKinds(Modules.Create()), TimeProvider.System),
                 RenderMode.Kustomize
             );
     }
@@ -74,7 +74,7 @@ internal static class OverlayBench
         var state = reader.Read(
             (files as RevisionFiles.Read ?? throw new InvalidOperationException($"Cannot read the overlay: {files}")).Files
         );
-        var resources = state.Documents.Length + state.Parts.Length;
+        var resources = state.Documents.Length + state.Resources.Length;
         return resources == GeneratedOverlay.Resources
             ? mirror.Renderer.BuildCount - before
             : throw new InvalidOperationException($"Only {resources} resources are valid: {string.Join('\n', state.Findings.Take(5))}");

@@ -13,14 +13,14 @@ internal static class PeakMemory
     public static async Task<long> WatchChildrenAsync(int except, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        var most = 0L;
+        var peak = 0L;
         while (!cancellationToken.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
         {
             var processes = Directory.EnumerateDirectories("/proc").Select(Read).OfType<Usage>().Where(process => process.Id != except);
-            most = Math.Max(most, Below(Environment.ProcessId, processes.ToLookup(process => process.Parent)));
+            peak = Math.Max(peak, Below(Environment.ProcessId, processes.ToLookup(process => process.Parent)));
         }
 
-        return most;
+        return peak;
     }
 
     private static long Below(int id, ILookup<int, Usage> children) => children[id].Sum(child => child.Bytes + Below(child.Id, children));

@@ -41,15 +41,15 @@ internal sealed partial class PerformancePage(string path)
         var page = File.ReadAllText(path);
         foreach (var (title, table) in _tables)
         {
-            var place = Section().Matches(page).SingleOrDefault(section => section.Groups["title"].Value == title)?.Groups["table"];
-            if (place is null)
+            var tableGroup = Section().Matches(page).SingleOrDefault(section => section.Groups["title"].Value == title)?.Groups["table"];
+            if (tableGroup is null)
             {
                 throw new InvalidOperationException(
                     $"Missing table under '### {title}' in {path}. Add the heading and a placeholder table"
                 );
             }
 
-            page = page[..place.Index] + table + page[(place.Index + place.Length)..];
+            page = page[..tableGroup.Index] + table + page[(tableGroup.Index + tableGroup.Length)..];
         }
 
         File.WriteAllText(path, Targets.ReplaceRows(page));

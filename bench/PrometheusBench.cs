@@ -80,16 +80,16 @@ internal static class PrometheusBench
 
     private static SourceFile Monitor(int number, string interval) =>
         File(
-            $"monitor-{Whole(number)}",
+            $"monitor-{FormatInteger(number)}",
             interval,
             $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: ServiceMonitor
-            metadata: {name: service-{{Whole(number)}}, namespace: monitoring}
+            metadata: {name: service-{{FormatInteger(number)}}, namespace: monitoring}
             spec:
               selector:
                 matchLabels:
-                  app: service-{{Whole(number)}}
+                  app: service-{{FormatInteger(number)}}
               endpoints:
               - port: metrics
                 interval: {{interval}}
@@ -100,17 +100,17 @@ internal static class PrometheusBench
 
     private static SourceFile Rule(int number) =>
         File(
-            $"rule-{Whole(number)}",
+            $"rule-{FormatInteger(number)}",
             "v1",
             $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: PrometheusRule
-            metadata: {name: service-{{Whole(number)}}, namespace: monitoring}
+            metadata: {name: service-{{FormatInteger(number)}}, namespace: monitoring}
             spec:
               groups:
-              - name: service-{{Whole(number)}}
+              - name: service-{{FormatInteger(number)}}
                 rules:
-                - {alert: Down, expr: 'up == 0', for: 5m, labels: {severity: page, service: service-{{Whole(
+                - {alert: Down, expr: 'up == 0', for: 5m, labels: {severity: page, service: service-{{FormatInteger(
                 number
             )}}, team: a}, annotations: {summary: It is down} }
                 - {record: 'service:requests:rate5m', expr: 'sum by (job, code) (rate(requests_total[5m]))'}
@@ -120,5 +120,5 @@ internal static class PrometheusBench
     private static SourceFile File(string name, string blob, string text) =>
         new($"clusters/{name}.yaml", $"{name}-{blob}", Encoding.UTF8.GetBytes(text));
 
-    private static string Whole(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatInteger(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -11,7 +11,8 @@ internal static class Targets
     public static readonly Target Commit = new("Commit to every first member, compared with `kubectl apply`", 1.2, "0.00", "times");
     public static readonly Target Upgrade = new("Rolling upgrade of five members, compared with `etcdctl`", 2, "0.00", "times");
 
-    private static IEnumerable<Target> Measured => new[] { Memory, IdleCpu, Scaling, Commit, Upgrade }.Where(one => one.Row is not null);
+    private static IEnumerable<Target> Measured =>
+        new[] { Memory, IdleCpu, Scaling, Commit, Upgrade }.Where(target => target.Row is not null);
 
     public static void Print()
     {
@@ -27,7 +28,9 @@ internal static class Targets
         string.Join(
             '\n',
             page.Split('\n')
-                .Select(line => Measured.FirstOrDefault(one => line.StartsWith($"| {one.Name} |", StringComparison.Ordinal))?.Row ?? line)
+                .Select(line =>
+                    Measured.FirstOrDefault(target => line.StartsWith($"| {target.Name} |", StringComparison.Ordinal))?.Row ?? line
+                )
         );
 
     internal sealed class Target(string name, double limit, string format, string unit)

@@ -42,10 +42,10 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
         ShowPlanAsync([Path.Combine(Clone.Folder, folder)], "text", $"$ gitops-operator plan {folder}", cancellationToken);
 
     /// <param name="arguments">The arguments that select the folder or revision to plan.</param>
-    /// <param name="shown">The command line to display, as a user would type it.</param>
-    public async Task ShowPlanAsync(IReadOnlyList<string> arguments, string output, string shown, CancellationToken cancellationToken)
+    /// <param name="displayText">The command line to display, as a user would type it.</param>
+    public async Task ShowPlanAsync(IReadOnlyList<string> arguments, string output, string displayText, CancellationToken cancellationToken)
     {
-        Terminal.Say(shown);
+        Terminal.Print(displayText);
         Terminal.Quote(await PlanAsync(arguments, output, cancellationToken));
         _planned = await PlannedChange.ReadAsync(await PlanAsync(arguments, "json", cancellationToken), _events, cancellationToken);
     }

@@ -109,12 +109,12 @@ internal sealed partial class DesiredStateClone(string folder, string repository
 
         if (!fetched.Files.TryGetValue(file, out var content))
         {
-            var shown = await ProgramRun.RunAsync(
+            var result = await ProgramRun.RunAsync(
                 ["git", "-C", folder, "show", $"refs/remotes/origin/{statusBranch}:{file}"],
                 null,
                 cancellationToken
             );
-            fetched.Files[file] = content = shown.ExitCode == 0 ? shown.Output : null;
+            fetched.Files[file] = content = result.ExitCode == 0 ? result.Output : null;
         }
 
         return content;

@@ -22,7 +22,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
     /// <summary>
     /// Returns the pod name from a lease holder's identity. The identity's suffix distinguishes processes in the same pod.
     /// </summary>
-    public static string PodOf(string holder) => holder.Split('_')[0];
+    public static string GetPodName(string holder) => holder.Split('_')[0];
 
     public async Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         (await Environment.KubectlAsync(arguments, cancellationToken)).Trim();
@@ -60,7 +60,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
         return output;
     }
 
-    public static async Task UntilAsync(Func<Task<bool>> condition, string what, CancellationToken cancellationToken)
+    public static async Task UntilAsync(Func<Task<bool>> condition, string description, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Deadline);
@@ -68,7 +68,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
         {
             if (deadline.IsCancellationRequested)
             {
-                throw new DemoFailedException($"Timed out after {Deadline.TotalSeconds} s waiting for {what}");
+                throw new DemoFailedException($"Timed out after {Deadline.TotalSeconds} s waiting for {description}");
             }
 
             await Task.Delay(100, cancellationToken);
@@ -80,7 +80,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
             await KubectlAsync(["-n", Namespace, "rollout", "status", Deployment, $"--timeout={Deadline.TotalSeconds}s"], cancellationToken)
         );
 
-    public async Task<string> LeaderAsync(Func<string, bool> holds, string what, CancellationToken cancellationToken)
+    public async Task<string> LeaderAsync(Func<string, bool> holds, string description, CancellationToken cancellationToken)
     {
         var holder = "";
         await UntilAsync(
@@ -101,7 +101,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
                 );
                 return holder.Length > 0 && holds(holder);
             },
-            what,
+            description,
             cancellationToken
         );
         return holder;
@@ -110,11 +110,11 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
     public async Task<int> CountEventsAsync(string reason, CancellationToken cancellationToken) =>
         (await InDefaultAsync(["get", "events", "-o", "jsonpath={range .items[*]}{.reason}{\"\\n\"}{end}"], cancellationToken))
             .Split('\n')
-            .Count(one => one == reason);
+            .Count(eventReason => eventReason == reason);
 
-    public async Task ShownAsync(CancellationToken cancellationToken)
+    public async Task ShowClustersAsync(CancellationToken cancellationToken)
     {
-        Terminal.Say("$ kubectl get etcdclusters");
+        Terminal.Print("$ kubectl get etcdclusters");
         Terminal.Quote(await InDefaultAsync(["get", "etcdclusters"], cancellationToken));
     }
 

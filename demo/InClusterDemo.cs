@@ -29,7 +29,7 @@ public static class InClusterDemo
             async terminal =>
             {
                 await using var sandbox = await SandboxEnvironment.StartAsync(options.Environment, _ => { }, cancellationToken);
-                terminal.Say("Started a local sandbox cluster. The operator's pods run your local build.");
+                terminal.Print("Started a local sandbox cluster. The operator's pods run your local build.");
                 return await RunAsync(
                     terminal,
                     new(sandbox.Kubectl, sandbox.Kubeconfig, "gitops-operator:sandbox", "gitops-sandbox:sandbox", sandbox.KillAsync)
@@ -65,7 +65,7 @@ public static class InClusterDemo
                     Directory.Delete(folder, recursive: true);
                 }
 
-                terminal.Say($"Using the Kubernetes cluster from {cluster.Kubeconfig}.");
+                terminal.Print($"Using the Kubernetes cluster from {cluster.Kubeconfig}.");
                 return RunAsync(
                     terminal,
                     new(cluster.Kubectl, cluster.Kubeconfig, cluster.Image, cluster.SandboxImage, KillAsync: null),
@@ -84,13 +84,13 @@ public static class InClusterDemo
         try
         {
             var nothingLost = await runAsync(terminal);
-            terminal.Say(string.Create(CultureInfo.InvariantCulture, $"\nDone in {clock.Elapsed.TotalSeconds:F0} s."));
+            terminal.Print(string.Create(CultureInfo.InvariantCulture, $"\nDone in {clock.Elapsed.TotalSeconds:F0} s."));
             return nothingLost ? 0 : 1;
         }
         catch (DemoFailedException failure)
         {
             terminal.Bad(failure.Message);
-            terminal.Say($"The logs are in {folder}.");
+            terminal.Print($"The logs are in {folder}.");
             return 1;
         }
     }
@@ -126,7 +126,7 @@ public static class InClusterDemo
             cancellationToken
         );
         var context = new InClusterContext(new(terminal, clone), environment, overlay);
-        terminal.Say($"The Git repository is at {environment.Git}. Pods access it at {ClusterEnvironment.GitInside}.");
+        terminal.Print($"The Git repository is at {environment.Git}. Pods access it at {ClusterEnvironment.GitInside}.");
         try
         {
             foreach (var (index, step) in Steps.Index())
@@ -136,7 +136,7 @@ public static class InClusterDemo
             }
 
             var (nothingLost, result) = await environment.VerifyAsync(cancellationToken);
-            terminal.Say("");
+            terminal.Print("");
             (nothingLost ? (Action<string>)terminal.Good : terminal.Bad)(result);
             return nothingLost;
         }
@@ -153,7 +153,7 @@ public static class InClusterDemo
         {
             await context.RemoveOperatorAsync(CancellationToken.None);
             await context.Environment.ClearAsync(CancellationToken.None);
-            context.Terminal.Say("Removed the operator, its CRDs, and the etcd cluster with its volumes.");
+            context.Terminal.Print("Removed the operator, its CRDs, and the etcd cluster with its volumes.");
         }
         catch (DemoFailedException failure)
         {
@@ -175,10 +175,10 @@ public static class InClusterDemo
         var commit = await context.Git.Clone.PushAsync("Add etcd cluster orders", cancellationToken);
         context.Terminal.Quote(await File.ReadAllTextAsync(Path.Combine(context.Git.Clone.Folder, DemoContext.File), cancellationToken));
         await context.Git.ConvergedAsync(commit, 3, cancellationToken);
-        await context.ShownAsync(cancellationToken);
+        await context.ShowClustersAsync(cancellationToken);
         await context.Environment.GiveCertificatesAsync(cancellationToken);
-        await context.Environment.GoesOnWritingAsync(cancellationToken);
-        context.Terminal.Say("A client now writes to etcd continuously for the rest of the demo.");
+        await context.Environment.VerifyWritesContinueAsync(cancellationToken);
+        context.Terminal.Print("A client now writes to etcd continuously for the rest of the demo.");
     }
 
     private static async Task LeaderKilledAsync(InClusterContext context, CancellationToken cancellationToken)
@@ -192,13 +192,13 @@ public static class InClusterDemo
             "the operator to add a learner",
             cancellationToken
         );
-        await context.Environment.KillAsync($"{InClusterContext.Namespace}/{InClusterContext.PodOf(leader)}", cancellationToken);
+        await context.Environment.KillAsync($"{InClusterContext.Namespace}/{InClusterContext.GetPodName(leader)}", cancellationToken);
         var clock = Stopwatch.StartNew();
-        context.Terminal.Say($"A learner is joining. Pod {InClusterContext.PodOf(leader)} was {context.Environment.Killing}.");
+        context.Terminal.Print($"A learner is joining. Pod {InClusterContext.GetPodName(leader)} was {context.Environment.Killing}.");
         var next = await context.LeaderAsync(holder => holder != leader, "a new leader to acquire the Lease", cancellationToken);
-        context.Terminal.Say(string.Create(CultureInfo.InvariantCulture, $"{next} took over after {clock.Elapsed.TotalSeconds:F0} s."));
+        context.Terminal.Print(string.Create(CultureInfo.InvariantCulture, $"{next} took over after {clock.Elapsed.TotalSeconds:F0} s."));
         await context.Git.ConvergedAsync(commit, 5, cancellationToken);
-        await context.ShownAsync(cancellationToken);
+        await context.ShowClustersAsync(cancellationToken);
     }
 
     private static async Task OperatorRemovedAsync(InClusterContext context, CancellationToken cancellationToken)
@@ -222,7 +222,7 @@ public static class InClusterDemo
             throw new DemoFailedException($"The pods, volumes or member IDs have changed.\nbefore: {before}\nafter:  {after}");
         }
 
-        await context.Environment.GoesOnWritingAsync(cancellationToken);
+        await context.Environment.VerifyWritesContinueAsync(cancellationToken);
         context.Terminal.Good(
             $"{before.Pods.Count} members were {context.Environment.Killing} and restarted with the same {before.Volumes.Count} "
                 + "volumes and the same member IDs. The client is still writing"
@@ -239,7 +239,7 @@ public static class InClusterDemo
             "EtcdCluster orders to reach phase Converged",
             cancellationToken
         );
-        await context.ShownAsync(cancellationToken);
+        await context.ShowClustersAsync(cancellationToken);
         var after = await context.VersionsAsync(cancellationToken);
         if (after != before)
         {

@@ -76,14 +76,14 @@ public static partial class LocalDemo
             await clone.UseEtcdAsync(environment.EtcdReleases[^1], cancellationToken);
             var context = new DemoContext(terminal, environment, clone, isBrief: !options.All);
             var page = environment.ShowPage(PageInside);
-            terminal.Say($"Web UI (available once the operator starts in step 1): {page}");
-            terminal.Say(
+            terminal.Print($"Web UI (available once the operator starts in step 1): {page}");
+            terminal.Print(
                 options.All
                     ? "The demo has thirteen steps and takes about six minutes."
                     : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all thirteen steps, "
                         + "or `make demo KEEP=1` to keep the demo running afterward."
             );
-            terminal.Say(
+            terminal.Print(
                 $"The operator reads manifests from the Git repository at {environment.Git} and applies them to a local sandbox cluster."
             );
             var steps = options.All ? All : Main;
@@ -106,13 +106,13 @@ public static partial class LocalDemo
                 await KeepAsync(options, context, page, cancellationToken);
             }
 
-            terminal.Say(string.Create(CultureInfo.InvariantCulture, $"\nDone in {clock.Elapsed.TotalSeconds:F0} s."));
+            terminal.Print(string.Create(CultureInfo.InvariantCulture, $"\nDone in {clock.Elapsed.TotalSeconds:F0} s."));
             return nothingLost && context.IsAsPlanned ? 0 : 1;
         }
         catch (DemoFailedException failure)
         {
             terminal.Bad(failure.Message);
-            terminal.Say($"The logs are in {options.Environment.Folder}.");
+            terminal.Print($"The logs are in {options.Environment.Folder}.");
             return 1;
         }
     }
@@ -147,14 +147,14 @@ public static partial class LocalDemo
         await context.AsPlannedAsync(cancellationToken);
         await context.Environment.TakeCertificatesAsync(cancellationToken);
         await context.Environment.StartWriterAsync(cancellationToken);
-        context.Terminal.Say("A client now writes continuously through the orders-client Service and verifies its writes.");
+        context.Terminal.Print("A client now writes continuously through the orders-client Service and verifies its writes.");
     }
 
     private static async Task EndAsync(DemoContext context, CancellationToken cancellationToken)
     {
         if (context.IsBrief)
         {
-            context.Terminal.Say($"{Overview} on branch {DemoContext.StatusBranch}:");
+            context.Terminal.Print($"{Overview} on branch {DemoContext.StatusBranch}:");
             context.Terminal.Quote(
                 await context.FileUntilAsync(
                     Overview,
@@ -167,7 +167,7 @@ public static partial class LocalDemo
         }
 
         context.Terminal.Quote(await context.Clone.StatusLogAsync(cancellationToken));
-        context.Terminal.Say($"\n{DemoContext.StatusPath}:");
+        context.Terminal.Print($"\n{DemoContext.StatusPath}:");
         context.Terminal.Quote(await context.FileUntilAsync(DemoContext.StatusPath, "the status file", _ => true, cancellationToken));
     }
 
@@ -175,7 +175,7 @@ public static partial class LocalDemo
     private static async Task<bool> VerifyAsync(DemoContext context, CancellationToken cancellationToken)
     {
         var (nothingLost, result) = await context.Environment.VerifyAsync(cancellationToken);
-        context.Terminal.Say("");
+        context.Terminal.Print("");
         (nothingLost ? (Action<string>)context.Terminal.Good : context.Terminal.Bad)(result);
         return nothingLost;
     }
@@ -183,7 +183,7 @@ public static partial class LocalDemo
     private static async Task KeepAsync(DemoOptions options, DemoContext context, Uri page, CancellationToken cancellationToken)
     {
         var folder = Path.Combine(options.Environment.Folder, "sandbox");
-        context.Terminal.Say(
+        context.Terminal.Print(
             $"""
 
             The demo keeps running until you press Ctrl-C.

@@ -26,17 +26,21 @@ internal sealed class PlannedChange
     public static async Task<PlannedChange> ReadAsync(string json, KubernetesEvents events, CancellationToken cancellationToken)
     {
         using var plans = JsonDocument.Parse(json);
-        var steps = plans.RootElement.GetProperty("clusters").EnumerateArray().ToDictionary(NameOf, StepsOf);
+        var steps = plans.RootElement.GetProperty("clusters").EnumerateArray().ToDictionary(GetName, ListSteps);
         var earlier = await events.ReadAsync(cancellationToken);
-        return new(events, steps, earlier.Select(one => one.Id).ToHashSet(StringComparer.Ordinal));
+        return new(events, steps, earlier.Select(entry => entry.Id).ToHashSet(StringComparer.Ordinal));
     }
 
     /// <summary>Waits until the operator has executed a step of the given kind.</summary>
     /// <exception cref="DemoFailedException">The wait timed out.</exception>
     public async Task UntilDoneAsync(string kind, TimeSpan patience, CancellationToken cancellationToken)
     {
-        var events = await UntilAsync(events => events.SelectMany(one => one).Any(one => one.Reason == kind), patience, cancellationToken);
-        if (!events.SelectMany(one => one).Any(one => one.Reason == kind))
+        var events = await UntilAsync(
+            events => events.SelectMany(entry => entry).Any(entry => entry.Reason == kind),
+            patience,
+            cancellationToken
+        );
+        if (!events.SelectMany(entry => entry).Any(entry => entry.Reason == kind))
         {
             throw new DemoFailedException($"Timed out after {patience.TotalSeconds} s waiting for an event with reason {kind}");
         }
@@ -60,7 +64,7 @@ internal sealed class PlannedChange
                     Differences(
                         cluster,
                         _steps.GetValueOrDefault(cluster, []),
-                        [.. events[cluster].Where(one => one.IsStep).Select(one => one.Message)]
+                        [.. events[cluster].Where(entry => entry.IsStep).Select(entry => entry.Message)]
                     )
                 ),
         ];
@@ -77,7 +81,7 @@ internal sealed class PlannedChange
         while (true)
         {
             var all = await _events.ReadAsync(cancellationToken);
-            var events = all.Where(one => !_earlier.Contains(one.Id)).ToLookup(one => one.Cluster);
+            var events = all.Where(entry => !_earlier.Contains(entry.Id)).ToLookup(entry => entry.Cluster);
             if (holds(events) || deadline.IsCancellationRequested)
             {
                 return events;
@@ -98,14 +102,14 @@ internal sealed class PlannedChange
                 .. done.Select(step => $"  {step}"),
             ];
 
-    private static string NameOf(JsonElement plan)
+    private static string GetName(JsonElement plan)
     {
         var cluster = plan.GetProperty("cluster");
         return $"{cluster.GetProperty("domain")}/{cluster.GetProperty("namespace")}/{cluster.GetProperty("name")}";
     }
 
     /// <summary>Returns the plan's steps, except for minor bookkeeping steps, which have no Events.</summary>
-    private static string[] StepsOf(JsonElement plan) =>
+    private static string[] ListSteps(JsonElement plan) =>
         plan.TryGetProperty("steps", out var steps)
             ?
             [

@@ -7,7 +7,7 @@ internal sealed class Terminal(TextWriter output, bool colour)
 
     public void Step(int number, string title) => Line($"\n{Bold($"━━ {number}. {title} ━━")}");
 
-    public void Say(string text) => Line(text);
+    public void Print(string text) => Line(text);
 
     /// <summary>Prints another program's output, indented and dimmed.</summary>
     public void Quote(string text)

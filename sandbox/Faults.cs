@@ -3,57 +3,57 @@ namespace GitOpsOperator.Sandbox;
 /// <param name="OldName">An alias that is also accepted, or null if the fault has no alias.</param>
 /// <param name="OfNode">Whether the fault applies to a node instead of a pod.</param>
 /// <param name="Lasts">Whether the fault requires a delay in seconds. The delay applies until it is changed.</param>
-public sealed record Fault(string Name, string Description, string? OldName = null, bool OfNode = false, bool Lasts = false);
+public sealed record FaultKind(string Name, string Description, string? OldName = null, bool OfNode = false, bool Lasts = false);
 
 /// <summary>The faults that can be injected into a sandbox.</summary>
 public static class Faults
 {
-    public static readonly Fault Kill = new("kill", "Send SIGKILL to the pod's containers");
-    public static readonly Fault Wipe = new("wipe", "Kill the pod's containers and erase its volumes before the containers restart");
-    public static readonly Fault Stop = new("stop", "Pause the pod's containers with SIGSTOP. Undo with continue");
-    public static readonly Fault Continue = new("continue", "Resume the containers that the stop fault paused");
-    public static readonly Fault Partition = new(
+    public static readonly FaultKind Kill = new("kill", "Send SIGKILL to the pod's containers");
+    public static readonly FaultKind Wipe = new("wipe", "Kill the pod's containers and erase its volumes before the containers restart");
+    public static readonly FaultKind Stop = new("stop", "Pause the pod's containers with SIGSTOP. Undo with continue");
+    public static readonly FaultKind Continue = new("continue", "Resume the containers that the stop fault paused");
+    public static readonly FaultKind Partition = new(
         "partition",
         "Drop all traffic to and from the pod. With --from, drop only the packets that it sends to that address. Undo with heal",
         "cut"
     );
-    public static readonly Fault Heal = new("heal", "Remove all partition and slow-disk faults from the pod");
-    public static readonly Fault CopyVolume = new(
+    public static readonly FaultKind Heal = new("heal", "Remove all partition and slow-disk faults from the pod");
+    public static readonly FaultKind CopyVolume = new(
         "copy-volume",
         "Copy the pod's volumes, like a disk snapshot. Replaces any previous copy"
     );
-    public static readonly Fault OldVolume = new(
+    public static readonly FaultKind OldVolume = new(
         "old-volume",
         "Kill the pod's containers and restore the copy from copy-volume before the containers restart"
     );
-    public static readonly Fault SlowDisk = new(
+    public static readonly FaultKind SlowDisk = new(
         "slow-disk",
         "Delay each of the pod's fsync calls by --seconds. Undo with heal or --seconds 0",
         Lasts: true
     );
-    public static readonly Fault NodeDown = new("node-down", "Fail a node and all its pods. Undo with node-up", "lose", OfNode: true);
-    public static readonly Fault NodeUp = new("node-up", "Restore a node after node-down", "return", OfNode: true);
+    public static readonly FaultKind NodeDown = new("node-down", "Fail a node and all its pods. Undo with node-up", "lose", OfNode: true);
+    public static readonly FaultKind NodeUp = new("node-up", "Restore a node after node-down", "return", OfNode: true);
 
-    public static readonly Fault SlowStart = new(
+    public static readonly FaultKind SlowStart = new(
         "slow-start",
         "Delay the start of new pods on a node by --seconds. Undo with --seconds 0",
         OfNode: true,
         Lasts: true
     );
-    public static readonly Fault SlowStorage = new(
+    public static readonly FaultKind SlowStorage = new(
         "slow-storage",
         "Keep new PVCs on a node Pending for --seconds, which delays their pods. Undo with --seconds 0",
         OfNode: true,
         Lasts: true
     );
-    public static readonly Fault SilentAddresses = new(
+    public static readonly FaultKind UnresponsiveAddresses = new(
         "silent-addresses",
         "After a pod on a node terminates, drop packets to its IP address for --seconds. Undo with --seconds 0",
         OfNode: true,
         Lasts: true
     );
 
-    public static readonly IReadOnlyList<Fault> All =
+    public static readonly IReadOnlyList<FaultKind> All =
     [
         Kill,
         Wipe,
@@ -68,10 +68,10 @@ public static class Faults
         NodeUp,
         SlowStart,
         SlowStorage,
-        SilentAddresses,
+        UnresponsiveAddresses,
     ];
 
     /// <summary>Finds a fault by its name or alias. Returns null if the name is unknown.</summary>
-    public static Fault? Find(string? name) =>
-        All.FirstOrDefault(fault => fault.Name == name || (name is not null && fault.OldName == name));
+    public static FaultKind? Find(string? name) =>
+        All.FirstOrDefault(kind => kind.Name == name || (name is not null && kind.OldName == name));
 }

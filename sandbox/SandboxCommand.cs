@@ -40,7 +40,7 @@ public static class SandboxCommand
     /// <param name="seconds">For a fault that adds a delay, the delay in the syntax of <see cref="DelayRange.Parse"/>.</param>
     public static Task<int> FaultAsync(
         string directory,
-        Fault fault,
+        FaultKind injectedFault,
         string target,
         string? from,
         string? seconds,
@@ -53,15 +53,19 @@ public static class SandboxCommand
             async state =>
             {
                 var (@namespace, name) = target.Split('/', 2) is [var first, var second] ? (first, second) : (Default, target);
-                var (request, shown) =
-                    fault is { Lasts: true, OfNode: true } ? ($"slow {fault.Name} {target} {seconds}", $"{target}, {seconds} s")
-                    : fault.Lasts ? ($"slow {fault.Name} {@namespace} {name} {seconds}", $"{@namespace}/{name}, {seconds} s")
-                    : fault.OfNode ? ($"node {fault.Name} {target}", target)
-                    : from is null ? ($"fault {fault.Name} {@namespace} {name}", $"{@namespace}/{name}")
+                var (request, display) =
+                    injectedFault is { Lasts: true, OfNode: true }
+                        ? ($"slow {injectedFault.Name} {target} {seconds}", $"{target}, {seconds} s")
+                    : injectedFault.Lasts
+                        ? ($"slow {injectedFault.Name} {@namespace} {name} {seconds}", $"{@namespace}/{name}, {seconds} s")
+                    : injectedFault.OfNode ? ($"node {injectedFault.Name} {target}", target)
+                    : from is null ? ($"fault {injectedFault.Name} {@namespace} {name}", $"{@namespace}/{name}")
                     : ($"partition {@namespace} {name} {from}", $"{@namespace}/{name}");
-                var containers = await ControlClient.AskAsync(state.ControlSocket, request, cancellationToken);
+                var containers = await ControlClient.RequestAsync(state.ControlSocket, request, cancellationToken);
                 await output.WriteLineAsync(
-                    containers.Length == 0 ? $"{fault.Name}: {shown}" : $"{fault.Name}: {shown}, containers: {containers}"
+                    containers.Length == 0
+                        ? $"{injectedFault.Name}: {display}"
+                        : $"{injectedFault.Name}: {display}, containers: {containers}"
                 );
                 return 0;
             }

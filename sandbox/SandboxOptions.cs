@@ -42,7 +42,7 @@ public sealed record SandboxOptions
     /// <summary>How long new PVCs remain Pending. See <see cref="Faults.SlowStorage"/>.</summary>
     public DelayRange StorageDelay { get; init; } = DelayRange.None;
 
-    /// <summary>How long the addresses of terminated pods drop packets. See <see cref="Faults.SilentAddresses"/>.</summary>
+    /// <summary>How long the addresses of terminated pods drop packets. See <see cref="Faults.UnresponsiveAddresses"/>.</summary>
     public DelayRange AddressSilence { get; init; } = DelayRange.None;
 
     /// <summary>

@@ -19,7 +19,9 @@ internal sealed class TestTimeLimitAttribute : BeforeAfterTestAttribute
     private const int Usual = 600;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(
-        int.TryParse(Environment.GetEnvironmentVariable("TEST_TIME_LIMIT"), CultureInfo.InvariantCulture, out var given) ? given : Usual
+        int.TryParse(Environment.GetEnvironmentVariable("TEST_TIME_LIMIT"), CultureInfo.InvariantCulture, out var specified)
+            ? specified
+            : Usual
     );
 
     private readonly ConcurrentDictionary<string, ITimer> _running = new();

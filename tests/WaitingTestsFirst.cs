@@ -14,12 +14,12 @@ internal sealed class WaitingTestsFirst : ITestCollectionOrderer
 {
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
         where TCollection : ITestCollection =>
-        [.. testCollections.OrderBy(collection => ClassOf(collection)?.GetCustomAttribute<TierAttribute>() is null)];
+        [.. testCollections.OrderBy(collection => FindClass(collection)?.GetCustomAttribute<TierAttribute>() is null)];
 
     /// <summary>
     /// Finds the test class in the collection's display name, which has the format <c>Test collection for NAMESPACE.CLASS (id: …)</c>.
     /// </summary>
-    private static Type? ClassOf<TCollection>(TCollection collection)
+    private static Type? FindClass<TCollection>(TCollection collection)
         where TCollection : ITestCollection =>
         collection
             .TestCollectionDisplayName.Split(' ')

@@ -47,7 +47,8 @@ internal sealed class SimulatedCluster(string version)
     {
         lock (_lock)
         {
-            var member = _members.Count == 0 ? Add(peerUrl, isLearner: false) : _members.Single(one => one.PeerURLs.Contains(peerUrl));
+            var member =
+                _members.Count == 0 ? Add(peerUrl, isLearner: false) : _members.Single(candidate => candidate.PeerURLs.Contains(peerUrl));
             member.Name = name;
             member.ClientURLs.Add(clientUrl);
             return member.ID;

@@ -78,7 +78,7 @@ internal sealed class SimulatedNodes(Store store, SimulatedMembers members)
         var container = pod.Spec.Containers.Single();
         var secretName = pod
             .Spec.Volumes.SelectMany(volume => volume.Projected?.Sources ?? [])
-            .Single(one => one.Secret is not null)
+            .Single(source => source.Secret is not null)
             .Secret.Name;
         if (
             store.Get(ConfigMaps, pod.Namespace(), container.EnvFrom.Single().ConfigMapRef.Name) is null

@@ -58,11 +58,11 @@ internal static class Simulator
             var received = await socket.ReceiveAsync();
             if (DnsQuery.Read(received.Buffer) is { IsMalformed: false } query)
             {
-                var answer = new DnsAnswer(query, DnsCode.NoError)
+                var response = new DnsResponse(query, DnsCode.NoError)
                 {
                     Addresses = query.Type == DnsType.Address ? [IPAddress.Loopback] : [],
                 };
-                await socket.SendAsync(answer.ToDatagram(), received.RemoteEndPoint);
+                await socket.SendAsync(response.ToDatagram(), received.RemoteEndPoint);
             }
         }
     }

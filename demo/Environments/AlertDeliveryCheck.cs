@@ -115,12 +115,12 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
     private async Task<IReadOnlyList<IReadOnlyDictionary<string, string>>> FiredAsync(CancellationToken cancellationToken)
     {
         const string query = "last_over_time(ALERTS{alertstate=\"firing\"}[1h])";
-        using var answer = JsonDocument.Parse(
+        using var response = JsonDocument.Parse(
             await GetAsync($"{Prometheus}/api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken)
         );
         return
         [
-            .. answer
+            .. response
                 .RootElement.GetProperty("data")
                 .GetProperty("result")
                 .EnumerateArray()

@@ -130,7 +130,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
     /// <summary>Returns whether etcd has every acknowledged write, and a summary line. The client keeps writing during the check.</summary>
     public async Task<(bool NothingLost, string Line)> VerifyAsync(CancellationToken cancellationToken)
     {
-        var result = await AskClientAsync(cancellationToken);
+        var result = await QueryClientAsync(cancellationToken);
         return result.ExitCode is 0 or 3
             ? (result.ExitCode == 0, result.Output.Trim())
             : throw new DemoFailedException($"Cannot verify the client's writes: {result.Error}{result.Output}");
@@ -157,7 +157,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
     }
 
     /// <summary>Waits until etcd acknowledges a new write from the client.</summary>
-    public async Task GoesOnWritingAsync(CancellationToken cancellationToken)
+    public async Task VerifyWritesContinueAsync(CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Deadline);
@@ -167,7 +167,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         {
             while (true)
             {
-                result = await AskClientAsync(deadline.Token);
+                result = await QueryClientAsync(deadline.Token);
                 if (Acknowledged().Match(result.Output) is { Success: true } found)
                 {
                     var now = int.Parse(found.Groups[1].Value, CultureInfo.InvariantCulture);
@@ -256,7 +256,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         );
     }
 
-    private Task<ProgramRun.Result> AskClientAsync(CancellationToken cancellationToken) =>
+    private Task<ProgramRun.Result> QueryClientAsync(CancellationToken cancellationToken) =>
         ProgramRun.RunAsync(
             [
                 _access.Kubectl,

@@ -357,13 +357,13 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     internal Task<ProgramRun.Result> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
         ProgramRun.RunAsync(SandboxExec.CommandLine(Running, command), null, cancellationToken);
 
-    public Task KillAsync(string pod, CancellationToken cancellationToken) => FaultAsync("kill", pod, cancellationToken);
+    public Task KillAsync(string pod, CancellationToken cancellationToken) => InjectFaultAsync("kill", pod, cancellationToken);
 
-    public Task WipeAsync(string pod, CancellationToken cancellationToken) => FaultAsync("wipe", pod, cancellationToken);
+    public Task WipeAsync(string pod, CancellationToken cancellationToken) => InjectFaultAsync("wipe", pod, cancellationToken);
 
-    /// <param name="fault">A fault name that <c>gitops-sandbox fault</c> accepts.</param>
-    public Task FaultAsync(string fault, string target, CancellationToken cancellationToken) =>
-        ProgramRun.OutputAsync([_programs.Sandbox, "fault", fault, target, "--directory", SandboxFolder], null, cancellationToken);
+    /// <param name="injectedFault">A fault name that <c>gitops-sandbox fault</c> accepts.</param>
+    public Task InjectFaultAsync(string injectedFault, string target, CancellationToken cancellationToken) =>
+        ProgramRun.OutputAsync([_programs.Sandbox, "fault", injectedFault, target, "--directory", SandboxFolder], null, cancellationToken);
 
     /// <summary>Delays the start of new pods on a node by the given number of seconds.</summary>
     public Task SlowStartAsync(string node, int seconds, CancellationToken cancellationToken) =>

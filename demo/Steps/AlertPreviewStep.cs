@@ -28,12 +28,12 @@ internal static class AlertPreviewStep
         await context.Clone.PushAsync("Alert on each member of orders", cancellationToken);
 
         string[] revision = ["--revision", $"refs/heads/{Branch}"];
-        context.Terminal.Say($"Pushed branch {Branch}. On a pull request, the operator would post this plan as a comment:");
-        context.Terminal.Say($"$ gitops-operator plan {string.Join(' ', revision)} --output markdown");
+        context.Terminal.Print($"Pushed branch {Branch}. On a pull request, the operator would post this plan as a comment:");
+        context.Terminal.Print($"$ gitops-operator plan {string.Join(' ', revision)} --output markdown");
         context.Terminal.Quote(await context.PlanAsync(revision, "markdown", cancellationToken));
         Verify(context.Terminal, await context.PlanAsync(revision, "json", cancellationToken));
 
-        context.Terminal.Say("The reviewer asks for corrections, so the branch is not merged.");
+        context.Terminal.Print("The reviewer asks for corrections, so the branch is not merged.");
         await context.Clone.SwitchAsync("main", cancellationToken);
     }
 
@@ -46,7 +46,7 @@ internal static class AlertPreviewStep
         }
 
         terminal.Good($"Prometheus returns {changed.Series} series for the changed rule, and {changed.FormerSeries} for the old rule");
-        var receiver = Array.Find(receivers, one => one.HasIntegrations) ?? throw Failure("the receiver of the changed rule");
+        var receiver = Array.Find(receivers, candidate => candidate.HasIntegrations) ?? throw Failure("the receiver of the changed rule");
         terminal.Good($"amtool routes the changed rule to the receiver {receiver.Name}");
         if (Find("MemberHasNoLeader") is not { MissingMetrics: [Misspelt] } || Find("OrdersHasNoQuorum") is not { Route.Undelivered: true })
         {

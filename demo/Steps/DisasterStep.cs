@@ -10,7 +10,7 @@ internal static partial class DisasterStep
     public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)
     {
         var members = (await context.StatusAsync(cancellationToken)).Members.Select(member => member.Name).ToArray();
-        context.Terminal.Say($"Wiping the volumes of {string.Join(", ", members[1..])}. etcd will lose quorum and stop serving clients.");
+        context.Terminal.Print($"Wiping the volumes of {string.Join(", ", members[1..])}. etcd will lose quorum and stop serving clients.");
         foreach (var member in members[1..])
         {
             await context.Environment.WipeAsync($"{member}-0", cancellationToken);
@@ -21,7 +21,7 @@ internal static partial class DisasterStep
             status => status.Blocked is { Rule: "quorum-lost" } && Approval().IsMatch(status.Blocked.Remediation),
             cancellationToken
         );
-        context.Terminal.Say("The status in Git explains how to recover and which data could be lost:");
+        context.Terminal.Print("The status in Git explains how to recover and which data could be lost:");
         context.Terminal.Quote(lost.Blocked!.Remediation);
 
         await context.Clone.ReplaceAsync(

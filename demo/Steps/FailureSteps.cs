@@ -7,7 +7,7 @@ internal static class FailureSteps
     {
         var before = await context.StatusAsync(cancellationToken);
         var victim = before.Members.First(member => member.Role == "voter").Name;
-        context.Terminal.Say($"Killing {victim} with SIGKILL and wiping its volume.");
+        context.Terminal.Print($"Killing {victim} with SIGKILL and wiping its volume.");
         await context.Environment.WipeAsync($"{victim}-0", cancellationToken);
         var status = await context.StatusUntilAsync(
             $"a new member to replace {victim}",
@@ -27,7 +27,7 @@ internal static class FailureSteps
         // Wait for the step's Event first, because a restarted operator does not write the Events of earlier steps.
         await context.UntilDoneAsync("AddLearner", cancellationToken);
         await context.Environment.KillOperatorAsync();
-        context.Terminal.Say("Killed the operator with SIGKILL. After a restart, it reads the live state and resumes the scale-up.");
+        context.Terminal.Print("Killed the operator with SIGKILL. After a restart, it reads the live state and resumes the scale-up.");
         context.Environment.StartOperator();
         await context.ConvergedAsync(commit, 5, cancellationToken);
         await context.AsPlannedAsync(cancellationToken);

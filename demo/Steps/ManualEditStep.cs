@@ -12,7 +12,7 @@ internal static class ManualEditStep
     {
         var member = (await context.StatusAsync(cancellationToken)).Members.First(member => member.Role == "voter").Name;
         string[] edit = ["scale", "statefulset", member, "--replicas=0"];
-        context.Terminal.Say($"$ kubectl {string.Join(' ', edit)}");
+        context.Terminal.Print($"$ kubectl {string.Join(' ', edit)}");
         await context.Environment.KubectlAsync(edit, cancellationToken);
 
         await context.FileUntilAsync(
@@ -22,7 +22,7 @@ internal static class ManualEditStep
             cancellationToken
         );
         var drift = await context.FileUntilAsync(DriftPath, "the drift report", _ => true, cancellationToken);
-        context.Terminal.Say($"{DriftPath} on the status branch:");
+        context.Terminal.Print($"{DriftPath} on the status branch:");
         context.Terminal.Quote(drift);
         var status = await context.StatusUntilAsync(
             $"{member} to become healthy again",

@@ -81,7 +81,7 @@ internal static partial class PrometheusSteps
         var address = (
             await context.Environment.KubectlAsync(["get", "pod", Pod, "-o", "jsonpath={.status.podIP}"], cancellationToken)
         ).Trim();
-        context.Terminal.Say($"The Prometheus web UI is available inside the sandbox at http://{address}:9090.");
+        context.Terminal.Print($"The Prometheus web UI is available inside the sandbox at http://{address}:9090.");
         var up = await UntilAsync(context, address, "count(up{job=\"default/orders\"}==1)", cancellationToken);
         context.Terminal.Good($"Prometheus is scraping {up} of the etcd members");
 
@@ -139,11 +139,11 @@ internal static partial class PrometheusSteps
         {
             while (true)
             {
-                var answer = await context.Environment.ExecuteAsync(
+                var response = await context.Environment.ExecuteAsync(
                     ["curl", "-sS", "--max-time", "10", $"http://{address}:9090/api/v1/query?query={Uri.EscapeDataString(query)}"],
                     deadline.Token
                 );
-                using var document = JsonDocument.Parse(answer);
+                using var document = JsonDocument.Parse(response);
                 var result = document.RootElement.GetProperty("data").GetProperty("result");
                 if (result.GetArrayLength() > 0)
                 {

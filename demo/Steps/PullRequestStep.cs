@@ -12,7 +12,7 @@ internal static class PullRequestStep
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
         var proposed = await context.Clone.PushAsync($"Scale orders from {from} to {to}", cancellationToken);
         var output = context.IsBrief ? "text" : "markdown";
-        context.Terminal.Say($"Pushed branch {Branch}. On a pull request, the operator would post this plan as a comment:");
+        context.Terminal.Print($"Pushed branch {Branch}. On a pull request, the operator would post this plan as a comment:");
         await context.ShowPlanAsync(
             ["--revision", $"refs/heads/{Branch}"],
             output,
@@ -20,7 +20,7 @@ internal static class PullRequestStep
             cancellationToken
         );
 
-        context.Terminal.Say("The reviewer approves the change and merges the branch.");
+        context.Terminal.Print("The reviewer approves the change and merges the branch.");
         await context.Clone.MergeAsync(Branch, cancellationToken);
 
         // The status names the commit that last changed the manifest. This is the branch's commit, not the merge commit.

@@ -49,8 +49,8 @@ internal sealed class ApiException : Exception
     public static ApiException AlreadyExists(ResourceKind kind, string name) =>
         new(409, "AlreadyExists", $"{kind.Qualified} \"{name}\" already exists", Details(kind, name));
 
-    public static ApiException Conflict(ResourceKind kind, string name, string why) =>
-        new(409, "Conflict", $"Operation cannot be fulfilled on {kind.Qualified} \"{name}\": {why}", Details(kind, name));
+    public static ApiException Conflict(ResourceKind kind, string name, string reason) =>
+        new(409, "Conflict", $"Operation cannot be fulfilled on {kind.Qualified} \"{name}\": {reason}", Details(kind, name));
 
     public static ApiException ApplyConflict(string message, JsonArray causes) =>
         new(409, "Conflict", message, new JsonObject { ["causes"] = causes });
@@ -58,24 +58,24 @@ internal sealed class ApiException : Exception
     public static ApiException Modified(ResourceKind kind, string name) =>
         Conflict(kind, name, "the object has been modified; please apply your changes to the latest version and try again");
 
-    public static ApiException Invalid(ResourceKind kind, string name, IReadOnlyList<InvalidField> faults)
+    public static ApiException Invalid(ResourceKind kind, string name, IReadOnlyList<InvalidField> errors)
     {
         var details = Details(kind, name);
         details["kind"] = kind.Kind;
         details["causes"] = new JsonArray([
-            .. faults.Select(fault => new JsonObject
+            .. errors.Select(error => new JsonObject
             {
-                ["reason"] = fault.Reason,
-                ["message"] = fault.Message,
-                ["field"] = fault.Field,
+                ["reason"] = error.Reason,
+                ["message"] = error.Message,
+                ["field"] = error.Field,
             }),
         ]);
-        var told =
-            faults.Count == 1
-                ? $"{faults[0].Field}: {faults[0].Message}"
-                : "[" + string.Join(", ", faults.Select(fault => $"{fault.Field}: {fault.Message}")) + "]";
+        var summary =
+            errors.Count == 1
+                ? $"{errors[0].Field}: {errors[0].Message}"
+                : "[" + string.Join(", ", errors.Select(error => $"{error.Field}: {error.Message}")) + "]";
         var qualified = kind.Group.Length == 0 ? kind.Kind : $"{kind.Kind}.{kind.Group}";
-        return new(422, "Invalid", $"{qualified} \"{name}\" is invalid: {told}", details);
+        return new(422, "Invalid", $"{qualified} \"{name}\" is invalid: {summary}", details);
     }
 
     public static ApiException InvalidOptions(string message) => new(422, "Invalid", message);
@@ -84,8 +84,8 @@ internal sealed class ApiException : Exception
 
     public static ApiException Unauthorized() => new(401, "Unauthorized", "Unauthorized");
 
-    public static ApiException Forbidden(ResourceKind kind, string name, string why) =>
-        new(403, "Forbidden", $"{kind.Qualified} \"{name}\" is forbidden: {why}", Details(kind, name));
+    public static ApiException Forbidden(ResourceKind kind, string name, string reason) =>
+        new(403, "Forbidden", $"{kind.Qualified} \"{name}\" is forbidden: {reason}", Details(kind, name));
 
     /// <param name="resource">The resource, including any subresource.</param>
     public static ApiException Forbidden(string user, string verb, string group, string resource, string ns, string name) =>
@@ -101,7 +101,8 @@ internal sealed class ApiException : Exception
     public static ApiException MethodNotAllowed() =>
         new(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", []);
 
-    public static ApiException Expired(long wanted, long oldest) => new(410, "Expired", $"too old resource version: {wanted} ({oldest})");
+    public static ApiException Expired(long requested, long oldest) =>
+        new(410, "Expired", $"too old resource version: {requested} ({oldest})");
 
     /// <param name="rest">A token that lets the client fetch the remaining pages at the current revision instead of listing again.</param>
     public static ApiException PagesExpired(ContinueToken rest) =>
@@ -116,11 +117,11 @@ internal sealed class ApiException : Exception
             @continue: rest.ToString()
         );
 
-    public static ApiException NotAcceptable(string why) => new(406, "NotAcceptable", why);
+    public static ApiException NotAcceptable(string reason) => new(406, "NotAcceptable", reason);
 
     public static ApiException TooLarge(int limit) => TooLarge($"limit is {limit}");
 
-    public static ApiException TooLarge(string why) => new(413, "RequestEntityTooLarge", $"Request entity too large: {why}");
+    public static ApiException TooLarge(string reason) => new(413, "RequestEntityTooLarge", $"Request entity too large: {reason}");
 
     public static ApiException UnsupportedMediaType(string accepted) =>
         new(415, "UnsupportedMediaType", $"the body of the request was in an unknown format - accepted media types include: {accepted}");
@@ -142,13 +143,14 @@ internal sealed class ApiException : Exception
             }
         );
 
-    public static ApiException Fault(Exception fault) => new(500, "InternalError", $"Internal error occurred: {fault.Message}");
+    public static ApiException InternalError(Exception exception) =>
+        new(500, "InternalError", $"Internal error occurred: {exception.Message}");
 
-    public static ApiException TooNew(long wanted, long current) =>
+    public static ApiException TooNew(long requested, long current) =>
         new(
             504,
             "Timeout",
-            $"Timeout: Too large resource version: {wanted}, current: {current}",
+            $"Timeout: Too large resource version: {requested}, current: {current}",
             new JsonObject
             {
                 ["causes"] = new JsonArray(
@@ -161,12 +163,13 @@ internal sealed class ApiException : Exception
     /// <summary>
     /// Reports a Kubernetes feature that the sandbox lacks. The sandbox rejects such requests instead of implementing them partially.
     /// </summary>
-    public static ApiException NotImplemented(string what) => new(501, "NotImplemented", NotDone(what));
+    public static ApiException NotImplemented(string feature) => new(501, "NotImplemented", DescribeUnsupported(feature));
 
     /// <summary>Reports a missing feature with status 404, for clients that probe for optional resources.</summary>
-    public static ApiException NotServed(string what) => new(404, "NotFound", NotDone(what), []);
+    public static ApiException NotServed(string feature) => new(404, "NotFound", DescribeUnsupported(feature), []);
 
-    private static string NotDone(string what) => $"the sandbox's API server does not support {what}. Use a real cluster instead";
+    private static string DescribeUnsupported(string feature) =>
+        $"the sandbox's API server does not support {feature}. Use a real cluster instead";
 
     private static JsonObject Details(ResourceKind kind, string name)
     {
@@ -184,16 +187,16 @@ internal sealed class ApiException : Exception
 /// <param name="Reason">The cause type, such as FieldValueInvalid, FieldValueRequired or FieldValueForbidden.</param>
 internal sealed record InvalidField(string Field, string Reason, string Message)
 {
-    public static InvalidField Value(string field, string? value, string why) =>
-        new(field, "FieldValueInvalid", $"Invalid value: \"{value}\": {why}");
+    public static InvalidField Value(string field, string? value, string reason) =>
+        new(field, "FieldValueInvalid", $"Invalid value: \"{value}\": {reason}");
 
-    public static InvalidField Required(string field, string why = "") =>
-        new(field, "FieldValueRequired", why.Length == 0 ? "Required value" : $"Required value: {why}");
+    public static InvalidField Required(string field, string reason = "") =>
+        new(field, "FieldValueRequired", reason.Length == 0 ? "Required value" : $"Required value: {reason}");
 
     public static InvalidField Duplicate(string field, string value) => new(field, "FieldValueDuplicate", $"Duplicate value: \"{value}\"");
 
-    public static InvalidField TooLong(string field, int most) =>
-        new(field, "FieldValueTooLong", $"Too long: may not be more than {most} bytes");
+    public static InvalidField TooLong(string field, int maxBytes) =>
+        new(field, "FieldValueTooLong", $"Too long: may not be more than {maxBytes} bytes");
 
-    public static InvalidField Forbidden(string field, string why) => new(field, "FieldValueForbidden", $"Forbidden: {why}");
+    public static InvalidField Forbidden(string field, string reason) => new(field, "FieldValueForbidden", $"Forbidden: {reason}");
 }

@@ -26,9 +26,9 @@ internal sealed record DeleteOptions(
 
     /// <summary>Parses the options from the request body, and falls back to the query parameters.</summary>
     /// <exception cref="ApiException">400 or 422 if the options are invalid.</exception>
-    public static DeleteOptions From(JsonNode? given, Func<string, string?> query)
+    public static DeleteOptions From(JsonNode? requestBody, Func<string, string?> query)
     {
-        var body = given is null ? null : new Conform().Object(given, Written);
+        var body = requestBody is null ? null : new Conform().Object(requestBody, Written);
         var grace =
             body.Number("gracePeriodSeconds")
             ?? (

@@ -14,7 +14,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
     public const string OrphanFinalizer = "orphan";
 
     /// <returns>The object's last state, and whether the object was removed.</returns>
-    public (StoredObject Last, bool Gone) Delete(ResourceKind kind, string ns, string name, DeleteOptions options)
+    public (StoredObject Last, bool Deleted) Delete(ResourceKind kind, string ns, string name, DeleteOptions options)
     {
         lock (store.Gate)
         {
@@ -31,7 +31,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
                 DeleteDefined(DefinedKind.Read(node));
             }
 
-            var grace = kind.IsPod ? GraceOf(node, options) : 0;
+            var grace = kind.IsPod ? GetGracePeriod(node, options) : 0;
             var finalizers = WithPropagation(current.Finalizers, options.Propagation);
             if (grace == 0 && finalizers.Count == 0 && (options.DryRun || !kind.IsPod))
             {
@@ -79,9 +79,9 @@ internal sealed class Deletions(Store store, TimeProvider time)
         lock (store.Gate)
         {
             var node = stored.ToNode();
-            var left = stored.Finalizers.Where(one => one != finalizer).ToList();
-            node.Metadata()["finalizers"] = new JsonArray([.. left.Select(one => (JsonNode)one)]);
-            if (left.Count > 0)
+            var remaining = stored.Finalizers.Where(entry => entry != finalizer).ToList();
+            node.Metadata()["finalizers"] = new JsonArray([.. remaining.Select(entry => (JsonNode)entry)]);
+            if (remaining.Count > 0)
             {
                 store.Put(stored.Kind, node);
                 return;
@@ -150,18 +150,18 @@ internal sealed class Deletions(Store store, TimeProvider time)
         }
 
         var version = current.Revision.ToString(CultureInfo.InvariantCulture);
-        if (options.ResourceVersion is { } wanted && wanted != version)
+        if (options.ResourceVersion is { } expectedVersion && expectedVersion != version)
         {
             throw ApiException.Conflict(
                 current.Kind,
                 current.Name,
-                $"Precondition failed: ResourceVersion in precondition: {wanted}, ResourceVersion in object meta: {version}"
+                $"Precondition failed: ResourceVersion in precondition: {expectedVersion}, ResourceVersion in object meta: {version}"
             );
         }
     }
 
     /// <summary>Returns the grace period in seconds, which is 0 for a pod that is unscheduled or has finished.</summary>
-    private static long GraceOf(JsonObject pod, DeleteOptions options)
+    private static long GetGracePeriod(JsonObject pod, DeleteOptions options)
     {
         if (pod.Text("spec", "nodeName") is not { Length: > 0 } || pod.Text("status", "phase") is "Succeeded" or "Failed")
         {

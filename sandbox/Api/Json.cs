@@ -83,14 +83,14 @@ internal static class Json
     /// <summary>Returns the object in a field, and creates the object if it is missing.</summary>
     public static JsonObject Object(this JsonObject parent, string field)
     {
-        if (parent[field] is JsonObject there)
+        if (parent[field] is JsonObject existing)
         {
-            return there;
+            return existing;
         }
 
-        var made = new JsonObject();
-        parent[field] = made;
-        return made;
+        var created = new JsonObject();
+        parent[field] = created;
+        return created;
     }
 
     public static JsonObject Metadata(this JsonObject node) => node.Object("metadata");

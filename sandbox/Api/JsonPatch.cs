@@ -149,6 +149,6 @@ internal static class JsonPatch
     private static ApiException Missing(ReadOnlySpan<string> path) =>
         Rejected($"the JSON patch names /{string.Join('/', path.ToArray())}, which is not there");
 
-    private static ApiException Rejected(string why) =>
-        ApiException.InvalidOptions($"the server rejected our request due to an error in our request: {why}");
+    private static ApiException Rejected(string reason) =>
+        ApiException.InvalidOptions($"the server rejected our request due to an error in our request: {reason}");
 }

@@ -12,7 +12,7 @@ internal static class MergePatch
             return patch.DeepClone();
         }
 
-        var result = target is JsonObject there ? there.DeepClone().AsObject() : [];
+        var result = target is JsonObject existing ? existing.DeepClone().AsObject() : [];
         foreach (var (name, value) in changes)
         {
             if (value is null)

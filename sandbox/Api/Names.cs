@@ -22,25 +22,25 @@ internal static partial class Names
 
     public const string DataKeyAllowed = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
 
-    private const int LongestLabel = 63;
-    private const int LongestSubdomain = 253;
-    private const int LongestPort = 15;
+    private const int MaxLabelLength = 63;
+    private const int MaxSubdomainLength = 253;
+    private const int MaxPortNameLength = 15;
 
-    public static bool IsSubdomain(string text) => text.Length <= LongestSubdomain && Subdomain().IsMatch(text);
+    public static bool IsSubdomain(string text) => text.Length <= MaxSubdomainLength && Subdomain().IsMatch(text);
 
-    public static bool IsLabel(string text) => text.Length <= LongestLabel && Label().IsMatch(text);
+    public static bool IsLabel(string text) => text.Length <= MaxLabelLength && Label().IsMatch(text);
 
-    public static bool IsLabelValue(string text) => text.Length <= LongestLabel && LabelValue().IsMatch(text);
+    public static bool IsLabelValue(string text) => text.Length <= MaxLabelLength && LabelValue().IsMatch(text);
 
     public static bool IsPort(string text) =>
-        text.Length <= LongestPort
+        text.Length <= MaxPortNameLength
         && Label().IsMatch(text)
         && text.Any(char.IsAsciiLetter)
         && !text.Contains("--", StringComparison.Ordinal);
 
     /// <summary>Checks a key of a Secret or ConfigMap. The key must be usable as a file name.</summary>
     public static bool IsDataKey(string text) =>
-        text.Length <= LongestSubdomain && DataKey().IsMatch(text) && text != "." && !text.StartsWith("..", StringComparison.Ordinal);
+        text.Length <= MaxSubdomainLength && DataKey().IsMatch(text) && text != "." && !text.StartsWith("..", StringComparison.Ordinal);
 
     [GeneratedRegex(@"\A[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\z")]
     private static partial Regex Subdomain();

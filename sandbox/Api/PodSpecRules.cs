@@ -89,13 +89,13 @@ internal static class PodSpecRules
                 faults.Add(new($"{at}.name", "FieldValueNotFound", $"Not found: \"{mount.Text("name")}\""));
             }
 
-            if (mount.Text("mountPath") is not { Length: > 0 } place)
+            if (mount.Text("mountPath") is not { Length: > 0 } mountPath)
             {
                 faults.Add(InvalidField.Required($"{at}.mountPath"));
             }
-            else if (!paths.Add(place))
+            else if (!paths.Add(mountPath))
             {
-                faults.Add(InvalidField.Value($"{at}.mountPath", place, "must be unique"));
+                faults.Add(InvalidField.Value($"{at}.mountPath", mountPath, "must be unique"));
             }
         }
     }

@@ -83,7 +83,7 @@ internal sealed class PodSubresources(Store store, Deletions deletions, TimeProv
 
         // Evicting an unready pod does not reduce availability, so it is allowed if enough other pods are healthy.
         var count = BudgetCount.Of(budget, store);
-        var allowed = BudgetCount.IsReady(pod.ToNode()) ? count.Allowed > 0 : count.Fault is null && count.Healthy >= count.Desired;
+        var allowed = BudgetCount.IsReady(pod.ToNode()) ? count.Allowed > 0 : count.Error is null && count.Healthy >= count.Desired;
         if (!allowed)
         {
             throw ApiException.DisruptionBudget(budget.Text("metadata", "name") ?? "", count.Healthy, count.Desired);

@@ -35,7 +35,7 @@ internal static partial class RequestBody
             );
         }
 
-        if (kind.Namespaced && node.Text("metadata", "namespace") is { Length: > 0 } given && given != ns)
+        if (kind.Namespaced && node.Text("metadata", "namespace") is { Length: > 0 } specified && specified != ns)
         {
             throw ApiException.BadRequest("the namespace of the provided object does not match the namespace sent on the request");
         }
@@ -46,9 +46,9 @@ internal static partial class RequestBody
     /// <exception cref="ApiException">400 if the object's name differs from the name in the path.</exception>
     public static void CheckName(JsonObject node, string name)
     {
-        if (node.Text("metadata", "name") is { Length: > 0 } given && given != name)
+        if (node.Text("metadata", "name") is { Length: > 0 } specified && specified != name)
         {
-            throw ApiException.BadRequest($"the name of the object ({given}) does not match the name on the URL ({name})");
+            throw ApiException.BadRequest($"the name of the object ({specified}) does not match the name on the URL ({name})");
         }
     }
 

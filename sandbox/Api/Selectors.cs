@@ -35,8 +35,8 @@ internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictiona
         var terms = new List<Func<IReadOnlyDictionary<string, string>, bool>>();
         foreach (var (key, value) in selector.At("matchLabels") as JsonObject ?? [])
         {
-            var wanted = value?.GetValue<string>();
-            terms.Add(labels => labels.GetValueOrDefault(key) == wanted);
+            var expected = value?.GetValue<string>();
+            terms.Add(labels => labels.GetValueOrDefault(key) == expected);
         }
 
         foreach (var expression in selector.Items("matchExpressions"))
@@ -88,9 +88,9 @@ internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictiona
             return labels => labels.GetValueOrDefault(key) != value;
         }
 
-        if ((Split(term, "==") ?? Split(term, "=")) is var (same, wanted) && IsKey(same) && IsValue(wanted))
+        if ((Split(term, "==") ?? Split(term, "=")) is var (same, expected) && IsKey(same) && IsValue(expected))
         {
-            return labels => labels.GetValueOrDefault(same) == wanted;
+            return labels => labels.GetValueOrDefault(same) == expected;
         }
 
         var words = term.Split((char[])[' ', '('], 3, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
@@ -109,8 +109,8 @@ internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictiona
 
         return words switch
         {
-            [['!', .. var one]] when IsKey(one) => labels => !labels.ContainsKey(one),
-            [var one] when IsKey(one) => labels => labels.ContainsKey(one),
+            [['!', .. var labelKey]] when IsKey(labelKey) => labels => !labels.ContainsKey(labelKey),
+            [var labelKey] when IsKey(labelKey) => labels => labels.ContainsKey(labelKey),
             _ => throw ApiException.BadRequest(
                 $"unable to parse requirement: \"{term}\"; terms are key, !key, key=value, key!=value, key in (a,b), key notin (a,b)"
             ),

@@ -214,9 +214,9 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         public bool Concerns(StoreEvent change) =>
             (kind is null || change.Object.Kind.Qualified == kind.Qualified) && (ns is null || change.Object.Namespace == ns);
 
-        public void EndFor(ResourceKind gone)
+        public void EndFor(ResourceKind deletedKind)
         {
-            if (kind?.Qualified == gone.Qualified)
+            if (kind?.Qualified == deletedKind.Qualified)
             {
                 _channel.Writer.TryComplete();
             }

@@ -65,14 +65,14 @@ internal static class StrategicMergePatch
     private static JsonNode Value(JsonNode? target, JsonNode patch, Schema schema) =>
         (schema, patch) switch
         {
-            (Schema.ListOf { Merge: { Kind: ListMergeKind.Map, PatchKey: { } key } } list, JsonArray items) => Items(
+            (Schema.ListType { Merge: { Kind: ListMergeKind.Map, PatchKey: { } key } } list, JsonArray items) => Items(
                 target as JsonArray,
                 items,
                 key,
                 list.Element
             ),
-            (Schema.ListOf { Merge.Kind: ListMergeKind.Set }, JsonArray values) => Union(target as JsonArray, values),
-            (Schema.ListOf, _) => patch.DeepClone(),
+            (Schema.ListType { Merge.Kind: ListMergeKind.Set }, JsonArray values) => Union(target as JsonArray, values),
+            (Schema.ListType, _) => patch.DeepClone(),
             (_, JsonObject changes) => Object(target as JsonObject, changes, schema),
             _ => patch.DeepClone(),
         };
@@ -88,20 +88,20 @@ internal static class StrategicMergePatch
                 continue;
             }
 
-            var wanted =
+            var keyValue =
                 item[key] ?? throw ApiException.BadRequest($"map: {item.ToJsonString()} does not contain declared merge key: {key}");
-            var there = result.OfType<JsonObject>().FirstOrDefault(one => JsonNode.DeepEquals(one[key], wanted));
+            var existing = result.OfType<JsonObject>().FirstOrDefault(candidate => JsonNode.DeepEquals(candidate[key], keyValue));
             if (item.Text("$patch") == "delete")
             {
-                result.Remove(there);
+                result.Remove(existing);
             }
-            else if (there is null)
+            else if (existing is null)
             {
                 result.Add(Object(null, item, element));
             }
             else
             {
-                result[result.IndexOf(there)] = Object(there, item, element);
+                result[result.IndexOf(existing)] = Object(existing, item, element);
             }
         }
 
@@ -111,7 +111,7 @@ internal static class StrategicMergePatch
     private static JsonArray Union(JsonArray? target, JsonArray values)
     {
         var result = target?.DeepClone().AsArray() ?? [];
-        foreach (var value in values.Where(value => !result.Any(one => JsonNode.DeepEquals(one, value))).ToList())
+        foreach (var value in values.Where(value => !result.Any(element => JsonNode.DeepEquals(element, value))).ToList())
         {
             result.Add(value?.DeepClone());
         }
@@ -121,10 +121,12 @@ internal static class StrategicMergePatch
 
     private static void DeleteValues(JsonObject target, string name, JsonArray values)
     {
-        if (target[name] is JsonArray there)
+        if (target[name] is JsonArray existing)
         {
             target[name] = new JsonArray([
-                .. there.Where(one => !values.Any(value => JsonNode.DeepEquals(one, value))).Select(one => one?.DeepClone()),
+                .. existing
+                    .Where(element => !values.Any(value => JsonNode.DeepEquals(element, value)))
+                    .Select(element => element?.DeepClone()),
             ]);
         }
     }

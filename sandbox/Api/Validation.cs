@@ -11,10 +11,10 @@ namespace GitOpsOperator.Sandbox.Api;
 internal static class Validation
 {
     /// <summary>The maximum total size of the values in a Secret or ConfigMap, in bytes.</summary>
-    private const int MostData = 1 << 20;
+    private const int MaxDataBytes = 1 << 20;
 
     /// <summary>The maximum total size of an object's annotation keys and values, in bytes.</summary>
-    private const int MostAnnotations = 256 << 10;
+    private const int MaxAnnotationBytes = 256 << 10;
 
     private static readonly string[] StatefulSetMayChange =
     [
@@ -74,10 +74,10 @@ internal static class Validation
 
         if (
             (node.At("metadata", "annotations") as JsonObject ?? []).Sum(entry => Bytes(entry.Key) + Bytes($"{entry.Value}"))
-            > MostAnnotations
+            > MaxAnnotationBytes
         )
         {
-            faults.Add(InvalidField.TooLong("metadata.annotations", MostAnnotations));
+            faults.Add(InvalidField.TooLong("metadata.annotations", MaxAnnotationBytes));
         }
 
         Labels(node.At("metadata", "labels") as JsonObject, "metadata.labels", faults);
@@ -165,11 +165,11 @@ internal static class Validation
         var isSecret = kind.Kind == "Secret";
         if (
             texts.Sum(entry => isSecret ? Decoded(entry.Value) : Bytes($"{entry.Value}")) + binary.Sum(entry => Decoded(entry.Value))
-            > MostData
+            > MaxDataBytes
         )
         {
             // For a ConfigMap, Kubernetes reports this error without a field name.
-            faults.Add(InvalidField.TooLong(isSecret ? "data" : "[]", MostData));
+            faults.Add(InvalidField.TooLong(isSecret ? "data" : "[]", MaxDataBytes));
         }
 
         static int Decoded(JsonNode? base64) => Convert.FromBase64String($"{base64}").Length;
@@ -294,10 +294,10 @@ internal static class Validation
         var now = node.Object("spec").DeepClone().AsObject();
         was.Remove("volumeName");
         now.Remove("volumeName");
-        if (before.Text("status", "phase") == "Bound" && Storage(was) is { } old && Storage(now) is { } asked)
+        if (before.Text("status", "phase") == "Bound" && Storage(was) is { } old && Storage(now) is { } requested)
         {
             // All sandbox volumes are directories, so every storage class supports expansion.
-            if (asked < old)
+            if (requested < old)
             {
                 faults.Add(InvalidField.Forbidden("spec.resources.requests.storage", "field can not be less than previous value"));
             }

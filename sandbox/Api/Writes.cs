@@ -194,10 +194,10 @@ internal sealed class Writes(Store store, TimeProvider time)
             (before, after) =>
             {
                 // A client can supply its own managedFields. A single empty entry clears them, and omitting them keeps the current entries.
-                var given = ManagedFields.Read(next);
+                var specified = ManagedFields.Read(next);
                 var cleared =
                     next.At("metadata", "managedFields") is JsonArray { Count: 1 } entries && entries[0] is JsonObject { Count: 0 };
-                var managed = given.IsEmpty && !cleared ? ManagedFields.Read(before) : given;
+                var managed = specified.IsEmpty && !cleared ? ManagedFields.Read(before) : specified;
                 managed.Update(manager, before, after, current.Kind.Schema, Now());
                 managed.WriteTo(after);
                 return managed;
@@ -211,14 +211,14 @@ internal sealed class Writes(Store store, TimeProvider time)
     /// </summary>
     private StoredObject Commit(
         StoredObject current,
-        JsonObject wanted,
+        JsonObject desired,
         WriteOptions options,
         Func<JsonObject, JsonObject, ManagedFields> track
     )
     {
         var kind = current.Kind;
         var before = current.ToNode();
-        if (wanted.Text("metadata", "uid") is { Length: > 0 } uid && uid != current.Uid)
+        if (desired.Text("metadata", "uid") is { Length: > 0 } uid && uid != current.Uid)
         {
             throw ApiException.Conflict(
                 kind,
@@ -228,18 +228,18 @@ internal sealed class Writes(Store store, TimeProvider time)
         }
 
         if (
-            wanted.Text("metadata", "resourceVersion") is { Length: > 0 } version
+            desired.Text("metadata", "resourceVersion") is { Length: > 0 } version
             && version != current.Revision.ToString(CultureInfo.InvariantCulture)
         )
         {
             throw ApiException.Modified(kind, current.Name);
         }
 
-        var next = wanted.DeepClone().AsObject();
+        var next = desired.DeepClone().AsObject();
         if (options.Subresource == "status")
         {
             next = before.DeepClone().AsObject();
-            next.Take(wanted, "status");
+            next.Take(desired, "status");
         }
         else if (kind.HasStatus)
         {

@@ -86,10 +86,10 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
         var root = Path.Combine(folder, product.Folder, version);
         if (!File.Exists(Path.Combine(root, product.Folder)))
         {
-            var there = Versions(product.Folder);
+            var installed = Versions(product.Folder);
             throw new UnknownImageException(
                 $"image {image}: no {name} {version} in {Path.Combine(folder, product.Folder)}. In that directory, there is "
-                    + $"{(there.Count == 0 ? "no version. Run scripts/binaries.sh" : string.Join(", ", there))}"
+                    + $"{(installed.Count == 0 ? "no version. Run scripts/binaries.sh" : string.Join(", ", installed))}"
             );
         }
 

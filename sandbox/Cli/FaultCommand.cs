@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary>The <c>fault</c> command, which injects a fault into a pod or node.</summary>
+/// <summary>The <c>faultKind</c> command, which injects a fault into a pod or node.</summary>
 internal static class FaultCommand
 {
     public static Command Create()
@@ -10,15 +10,17 @@ internal static class FaultCommand
         var directory = SandboxCommands.Folder();
         var kind = new Argument<string>("fault")
         {
-            Description = "One of:\n" + string.Join('\n', Faults.All.Select(fault => $"{fault.Name}: {fault.Description}")),
+            Description = "One of:\n" + string.Join('\n', Faults.All.Select(faultKind => $"{faultKind.Name}: {faultKind.Description}")),
         };
-        kind.CompletionSources.Add([.. Faults.All.Select(fault => fault.Name)]);
+        kind.CompletionSources.Add([.. Faults.All.Select(faultKind => faultKind.Name)]);
         kind.Validators.Add(result =>
         {
-            var given = result.Tokens[0].Value;
-            if (Faults.Find(given) is null)
+            var specified = result.Tokens[0].Value;
+            if (Faults.Find(specified) is null)
             {
-                result.AddError($"unknown fault '{given}'. The faults are: {string.Join(", ", Faults.All.Select(fault => fault.Name))}");
+                result.AddError(
+                    $"unknown fault '{specified}'. The faults are: {string.Join(", ", Faults.All.Select(faultKind => faultKind.Name))}"
+                );
             }
         });
         var target = new Argument<string>("target") { Description = "Pod (NAME or NAMESPACE/NAME), or node name for a node fault" };
@@ -43,17 +45,17 @@ internal static class FaultCommand
         });
         command.Validators.Add(result =>
         {
-            var given = result.GetValue(seconds);
+            var specified = result.GetValue(seconds);
             var lasts = Faults.Find(result.GetResult(kind)?.Tokens is [var first, ..] ? first.Value : null)?.Lasts == true;
-            if (lasts != given is not null)
+            if (lasts != specified is not null)
             {
                 result.AddError(
                     lasts ? "this fault requires --seconds, such as 20 or 1-120" : "--seconds applies only to faults that add a delay"
                 );
             }
-            else if (given is not null && DelayRange.Parse(given) is null)
+            else if (specified is not null && DelayRange.Parse(specified) is null)
             {
-                result.AddError($"--seconds: '{given}' is not a number of seconds, such as 20 or 1-120");
+                result.AddError($"--seconds: '{specified}' is not a number of seconds, such as 20 or 1-120");
             }
         });
         command.SetAction(

@@ -81,9 +81,9 @@ internal static class HistoryCommands
             async (parsed, cancellationToken) =>
             {
                 var path = parsed.GetRequiredValue(history);
-                var told = await ClientHistories.ReadAsync(path, cancellationToken);
-                var verdict = told.Verify([]);
-                var lost = told.Puts.Lost(
+                var histories = await ClientHistories.ReadAsync(path, cancellationToken);
+                var verdict = histories.Verify([]);
+                var lost = histories.Puts.Lost(
                     await StoredKeys.ReadAsync(
                         parsed.GetRequiredValue(endpoint),
                         TimeProvider.System,
@@ -92,7 +92,7 @@ internal static class HistoryCommands
                     )
                 );
                 Console.WriteLine(
-                    $"acknowledged writes: {told.Puts.Acknowledged}, lost: {lost.Count}, longest pause: {told.Puts.MaxPause()} ms; "
+                    $"acknowledged writes: {histories.Puts.Acknowledged}, lost: {lost.Count}, longest pause: {histories.Puts.MaxPause()} ms; "
                         + string.Join("; ", verdict.Lines)
                 );
                 return lost.Count == 0 && verdict.Holds ? Success : Violated;

@@ -93,13 +93,13 @@ internal static class UpCommand
             DefaultValueFactory = _ => DelayRange.None,
             CustomParser = result =>
             {
-                var given = result.Tokens[0].Value;
-                if (DelayRange.Parse(given) is { } range)
+                var specified = result.Tokens[0].Value;
+                if (DelayRange.Parse(specified) is { } range)
                 {
                     return range;
                 }
 
-                result.AddError($"{name}: '{given}' is not a number of seconds, such as 20 or 1-120");
+                result.AddError($"{name}: '{specified}' is not a number of seconds, such as 20 or 1-120");
                 return DelayRange.None;
             },
         };

@@ -7,7 +7,7 @@ internal sealed class ClusterZone(ServiceRecords records)
     private const ushort AnyClass = 255;
 
     /// <returns>The response, or null if the message must be ignored.</returns>
-    public DnsAnswer? Answer(ReadOnlyMemory<byte> message)
+    public DnsResponse? Resolve(ReadOnlyMemory<byte> message)
     {
         if (DnsQuery.Read(message) is not { } query)
         {
@@ -24,9 +24,9 @@ internal sealed class ClusterZone(ServiceRecords records)
         };
     }
 
-    private DnsAnswer Find(DnsQuery query)
+    private DnsResponse Find(DnsQuery query)
     {
-        var nothing = new DnsAnswer(query, DnsCode.NoError) { Zone = ServiceRecords.ClusterDomain };
+        var nothing = new DnsResponse(query, DnsCode.NoError) { Zone = ServiceRecords.ClusterDomain };
         if (records.Targets(query.Name) is { } targets)
         {
             return query.Type == DnsType.Service ? nothing with { Targets = targets } : nothing;

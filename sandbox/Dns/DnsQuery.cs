@@ -5,13 +5,13 @@ namespace GitOpsOperator.Sandbox.Dns;
 
 /// <summary>A parsed DNS query (RFC 1035 §4.1 and RFC 6891). A malformed query has only its ID and flags.</summary>
 /// <param name="Flags">The header flags as received, for use in the response.</param>
-/// <param name="Question">The raw question section, which the response repeats. It is empty if the query is malformed.</param>
+/// <param name="QuerySection">The raw question section, which the response repeats. It is empty if the query is malformed.</param>
 /// <param name="Name">The queried name in lowercase, without the trailing dot.</param>
 /// <param name="Extension">The client's EDNS parameters, or null if the client does not use EDNS.</param>
 internal sealed record DnsQuery(
     ushort Id,
     ushort Flags,
-    ReadOnlyMemory<byte> Question,
+    ReadOnlyMemory<byte> QuerySection,
     string Name,
     DnsType Type,
     ushort Class,
@@ -26,7 +26,7 @@ internal sealed record DnsQuery(
     /// <summary>The opcode. Only 0, a standard query, is supported.</summary>
     public int Operation => (Flags >> OperationShift) & 0xF;
 
-    public bool IsMalformed => Question.IsEmpty;
+    public bool IsMalformed => QuerySection.IsEmpty;
 
     /// <summary>Parses a query. Returns null if the message is too short or is itself a response.</summary>
     public static DnsQuery? Read(ReadOnlyMemory<byte> message)
@@ -45,12 +45,12 @@ internal sealed record DnsQuery(
         }
 
         var malformed = new DnsQuery(id, flags, default, "", default, 0, null);
-        var questions = Count(bytes, 4);
-        var answers = Count(bytes, 6);
+        var queryCount = Count(bytes, 4);
+        var recordCount = Count(bytes, 6);
         var authorities = Count(bytes, 8);
         var additional = Count(bytes, 10);
         var at = HeaderSize;
-        if (questions != 1 || ReadName(bytes, ref at) is not { } name || bytes.Length - at < 4)
+        if (queryCount != 1 || ReadName(bytes, ref at) is not { } name || bytes.Length - at < 4)
         {
             return malformed;
         }
@@ -58,9 +58,9 @@ internal sealed record DnsQuery(
         var type = (DnsType)BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
         var @class = BinaryPrimitives.ReadUInt16BigEndian(bytes[(at + 2)..]);
         at += 4;
-        var question = message[HeaderSize..at];
-        return TryReadExtension(bytes, at, answers + authorities, additional, out var extension)
-            ? new(id, flags, question, name, type, @class, extension)
+        var querySection = message[HeaderSize..at];
+        return TryReadExtension(bytes, at, recordCount + authorities, additional, out var extension)
+            ? new(id, flags, querySection, name, type, @class, extension)
             : malformed;
     }
 

@@ -53,14 +53,14 @@ internal sealed class DnsResponder : IDisposable
         while (true)
         {
             var received = await _datagrams.ReceiveFromAsync(buffer, SocketFlags.None, new IPEndPoint(IPAddress.Any, 0), cancellationToken);
-            if (_zone.Answer(buffer.AsMemory(0, received.ReceivedBytes))?.ToDatagram() is not { } answer)
+            if (_zone.Resolve(buffer.AsMemory(0, received.ReceivedBytes))?.ToDatagram() is not { } response)
             {
                 continue;
             }
 
             try
             {
-                await _datagrams.SendToAsync(answer, SocketFlags.None, received.RemoteEndPoint, cancellationToken);
+                await _datagrams.SendToAsync(response, SocketFlags.None, received.RemoteEndPoint, cancellationToken);
             }
             catch (SocketException e)
             {
@@ -83,9 +83,9 @@ internal sealed class DnsResponder : IDisposable
         try
         {
             await using var stream = new NetworkStream(socket, ownsSocket: true);
-            while (await ReadAsync(stream, cancellationToken) is { } message && _zone.Answer(message)?.ToBytes() is { } answer)
+            while (await ReadAsync(stream, cancellationToken) is { } message && _zone.Resolve(message)?.ToBytes() is { } response)
             {
-                await stream.WriteAsync((byte[])[(byte)(answer.Length >> 8), (byte)answer.Length, .. answer], cancellationToken);
+                await stream.WriteAsync((byte[])[(byte)(response.Length >> 8), (byte)response.Length, .. response], cancellationToken);
             }
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)

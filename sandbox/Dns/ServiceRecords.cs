@@ -117,7 +117,7 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
                 pod.Metadata.NamespaceProperty == service.Metadata.NamespaceProperty
                 && pod.Status?.PodIP is not null
                 && pod.Status.Phase is not ("Failed" or "Succeeded")
-                && selector.All(wanted => pod.Metadata.Labels?.TryGetValue(wanted.Key, out var value) == true && value == wanted.Value)
+                && selector.All(label => pod.Metadata.Labels?.TryGetValue(label.Key, out var value) == true && value == label.Value)
             )
             .OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal);
     }

@@ -21,8 +21,8 @@ internal sealed partial record GitHttpRoute(string Repository, string Service, s
         }
 
         var tail = match.Groups["tail"].Value;
-        var asked = tail == "info/refs" ? service : tail;
-        if (asked is not ("git-upload-pack" or "git-receive-pack") || method != (tail == "info/refs" ? "GET" : "POST"))
+        var requested = tail == "info/refs" ? service : tail;
+        if (requested is not ("git-upload-pack" or "git-receive-pack") || method != (tail == "info/refs" ? "GET" : "POST"))
         {
             return null;
         }
@@ -30,7 +30,7 @@ internal sealed partial record GitHttpRoute(string Repository, string Service, s
         var repository = match.Groups["repository"].Value;
         var folder = new DirectoryInfo(Path.Combine(root, repository));
         return folder is { Exists: true, LinkTarget: null } && File.Exists(Path.Combine(folder.FullName, "HEAD"))
-            ? new(repository, asked, method)
+            ? new(repository, requested, method)
             : null;
     }
 

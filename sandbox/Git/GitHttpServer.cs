@@ -136,8 +136,8 @@ public sealed class GitHttpServer : IAsyncDisposable
             return false;
         }
 
-        var given = Encoding.UTF8.GetString(bytes, 0, length);
-        var password = given[(given.IndexOf(':') + 1)..];
+        var provided = Encoding.UTF8.GetString(bytes, 0, length);
+        var password = provided[(provided.IndexOf(':') + 1)..];
         return CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(password), Encoding.UTF8.GetBytes(_options.Token()));
     }
 }

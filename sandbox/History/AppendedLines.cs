@@ -17,9 +17,9 @@ internal sealed class AppendedLines(string path) : IDisposable
     private readonly FileStream _file = new(path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
     private readonly Lock _lock = new();
 
-    public void Append<T>(T one)
+    public void Append<T>(T entry)
     {
-        byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(one, Compact), (byte)'\n'];
+        byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(entry, Compact), (byte)'\n'];
         lock (_lock)
         {
             _file.Write(line);

@@ -23,7 +23,7 @@ public sealed record ClientHistories(PutHistory Puts, RegisterHistory Registers,
 
 public sealed record ClientVerdict(RegisterResult Registers, WatchResult Watches, LeaseResult Leases)
 {
-    private const int MostNamed = 10;
+    private const int MaxListed = 10;
 
     public bool Holds => Registers.Inexplicable.IsEmpty && Watches.Holds && Leases.Holds;
 
@@ -32,5 +32,5 @@ public sealed record ClientVerdict(RegisterResult Registers, WatchResult Watches
 
     /// <summary>Formats the first few items in parentheses. Returns an empty string for an empty list.</summary>
     internal static string Some<T>(IReadOnlyList<T> all) =>
-        all.Count == 0 ? "" : $" ({string.Join(", ", all.Take(MostNamed))}{(all.Count > MostNamed ? ", …" : "")})";
+        all.Count == 0 ? "" : $" ({string.Join(", ", all.Take(MaxListed))}{(all.Count > MaxListed ? ", …" : "")})";
 }

@@ -40,7 +40,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
     /// <exception cref="InvalidDataException">A read did not find an acknowledged write.</exception>
     public async Task RunAsync(int connections, TimeSpan pause, CancellationToken cancellationToken)
     {
-        var revision = await AnsweredAsync(cancellationToken);
+        var revision = await WaitForResponseAsync(cancellationToken);
         using var puts = new PutLog(historyPath);
         using var registers = new AppendedLines(RegisterHistory.PathBeside(historyPath));
         using var watches = new AppendedLines(WatchHistory.PathBeside(historyPath));
@@ -49,7 +49,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         // Use different client numbers each time the program starts.
         var number = (int)(Stopwatch.GetTimestamp() % 100_000) * RegisterClients;
         var watcher = new PutWatcher(watches, revision + 1);
-        watches.Append(new WatchEvent(WatchNews.Begun, revision + 1));
+        watches.Append(new WatchEvent(WatchEventKind.Begun, revision + 1));
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task[] clients =
         [
@@ -78,19 +78,19 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
     internal static bool IsStreamFailure(Exception failure) => failure is RpcException or IOException or HttpRequestException;
 
     /// <summary>Waits until the cluster responds, and returns its current revision.</summary>
-    private async Task<long> AnsweredAsync(CancellationToken cancellationToken)
+    private async Task<long> WaitForResponseAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             using var channel = await ConnectAsync(cancellationToken);
             try
             {
-                var answer = await new KV.KVClient(channel).RangeAsync(
+                var response = await new KV.KVClient(channel).RangeAsync(
                     new() { Key = ByteString.CopyFromUtf8(PutHistory.KeyPrefix) },
                     deadline: DeadlineFromNow(),
                     cancellationToken: cancellationToken
                 );
-                return answer.Header.Revision;
+                return response.Header.Revision;
             }
             catch (RpcException) when (!cancellationToken.IsCancellationRequested)
             {
@@ -151,13 +151,13 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         log.Append(new(number, Now(), PutOutcome.Sent));
         var put = new PutRequest
         {
-            Key = ByteString.CopyFromUtf8(PutHistory.KeyOf(number)),
-            Value = ByteString.CopyFromUtf8(PutHistory.ValueOf(number)),
+            Key = ByteString.CopyFromUtf8(PutHistory.FormatKey(number)),
+            Value = ByteString.CopyFromUtf8(PutHistory.FormatValue(number)),
         };
         try
         {
-            var answer = await client.PutAsync(put, deadline: DeadlineFromNow(), cancellationToken: CancellationToken.None);
-            log.Append(new(number, Now(), PutOutcome.Ok, answer.Header.Revision));
+            var response = await client.PutAsync(put, deadline: DeadlineFromNow(), cancellationToken: CancellationToken.None);
+            log.Append(new(number, Now(), PutOutcome.Ok, response.Header.Revision));
         }
         catch (RpcException failure)
         {

@@ -39,5 +39,5 @@ public enum LeaseOutcome
 /// <param name="Term">The Raft term in the response, or 0 if there was no response.</param>
 public sealed record LeaseEvent(long Lease, LeaseCall Call, LeaseOutcome Outcome, long Sent, long Ended, long Seconds = 0, ulong Term = 0)
 {
-    public static string KeyOf(long lease) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"lease/{lease}");
+    public static string FormatKey(long lease) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"lease/{lease}");
 }

@@ -26,14 +26,14 @@ public sealed class LeaseHistory
     public static LeaseHistory Of(IEnumerable<LeaseEvent> events)
     {
         var history = new LeaseHistory();
-        foreach (var one in events)
+        foreach (var leaseEvent in events)
         {
-            if (!history._leases.TryGetValue(one.Lease, out var course))
+            if (!history._leases.TryGetValue(leaseEvent.Lease, out var course))
             {
-                history._leases[one.Lease] = course = new();
+                history._leases[leaseEvent.Lease] = course = new();
             }
 
-            course.Hear(one);
+            course.Record(leaseEvent);
         }
 
         return history;
@@ -49,7 +49,7 @@ public sealed class LeaseHistory
         );
 
     private ImmutableArray<string> Keys(Func<Course, bool> are) =>
-        [.. _leases.Where(lease => are(lease.Value)).Select(lease => LeaseEvent.KeyOf(lease.Key)).Order(StringComparer.Ordinal)];
+        [.. _leases.Where(lease => are(lease.Value)).Select(lease => LeaseEvent.FormatKey(lease.Key)).Order(StringComparer.Ordinal)];
 
     /// <summary>Tracks one lease as its client observed it. All times are on the client's clock.</summary>
     private sealed class Course
@@ -77,47 +77,47 @@ public sealed class LeaseHistory
 
         public bool Stayed { get; private set; }
 
-        public void Hear(LeaseEvent one)
+        public void Record(LeaseEvent leaseEvent)
         {
-            if (one.Term > _term.Number)
+            if (leaseEvent.Term > _term.Number)
             {
                 // etcd renews leases without a quorum, so a deposed leader may have acknowledged the latest renewal
                 // (https://github.com/etcd-io/etcd/issues/15247). The new leader restarts the TTL at its election.
-                _surelyUntil = Math.Min(_surelyUntil, _leaderConfirmedAt + (one.Seconds * 1000));
-                _term = (one.Term, one.Ended);
+                _surelyUntil = Math.Min(_surelyUntil, _leaderConfirmedAt + (leaseEvent.Seconds * 1000));
+                _term = (leaseEvent.Term, leaseEvent.Ended);
             }
 
-            if (one is { Outcome: LeaseOutcome.Ok, Call: not LeaseCall.Renew })
+            if (leaseEvent is { Outcome: LeaseOutcome.Ok, Call: not LeaseCall.Renew })
             {
-                _leaderConfirmedAt = one.Sent;
+                _leaderConfirmedAt = leaseEvent.Sent;
             }
 
-            switch (one.Call)
+            switch (leaseEvent.Call)
             {
-                case LeaseCall.Grant when one.Outcome == LeaseOutcome.Ok:
-                    Extend(one);
+                case LeaseCall.Grant when leaseEvent.Outcome == LeaseOutcome.Ok:
+                    Extend(leaseEvent);
                     break;
-                case LeaseCall.Attach when one.Outcome == LeaseOutcome.Ok:
-                    (HadKey, _attached) = (true, one.Ended <= _surelyUntil);
+                case LeaseCall.Attach when leaseEvent.Outcome == LeaseOutcome.Ok:
+                    (HadKey, _attached) = (true, leaseEvent.Ended <= _surelyUntil);
                     break;
-                case LeaseCall.Renew when one.Outcome == LeaseOutcome.Ok && one.Term == _term.Number:
+                case LeaseCall.Renew when leaseEvent.Outcome == LeaseOutcome.Ok && leaseEvent.Term == _term.Number:
                     // etcd can acknowledge a late renewal while it is revoking the lease (etcd issue 14758).
-                    _attached &= one.Ended <= _surelyUntil;
-                    Extend(one);
+                    _attached &= leaseEvent.Ended <= _surelyUntil;
+                    Extend(leaseEvent);
                     break;
-                case LeaseCall.Renew when one.Outcome is LeaseOutcome.Ok or LeaseOutcome.Unknown:
+                case LeaseCall.Renew when leaseEvent.Outcome is LeaseOutcome.Ok or LeaseOutcome.Unknown:
                     _lastGranted = null;
                     break;
                 case LeaseCall.Revoke:
                     _revoking = true;
-                    _revoked ??= one.Outcome == LeaseOutcome.Unknown ? null : one.Ended;
+                    _revoked ??= leaseEvent.Outcome == LeaseOutcome.Unknown ? null : leaseEvent.Ended;
                     break;
-                case LeaseCall.Read when one.Outcome == LeaseOutcome.Ok:
-                    Stayed |= one.Sent >= _revoked || one.Sent > RanOut(one.Seconds) + LongAgo;
-                    Demanded += HasToBeThere(one) ? 1 : 0;
+                case LeaseCall.Read when leaseEvent.Outcome == LeaseOutcome.Ok:
+                    Stayed |= leaseEvent.Sent >= _revoked || leaseEvent.Sent > RanOut(leaseEvent.Seconds) + LongAgo;
+                    Demanded += MustExist(leaseEvent) ? 1 : 0;
                     break;
-                case LeaseCall.Read when one.Outcome == LeaseOutcome.Gone:
-                    EndedEarly |= HasToBeThere(one);
+                case LeaseCall.Read when leaseEvent.Outcome == LeaseOutcome.Gone:
+                    EndedEarly |= MustExist(leaseEvent);
                     break;
             }
         }
@@ -128,7 +128,7 @@ public sealed class LeaseHistory
             _lastGranted = _lastGranted is null ? null : granted.Ended;
         }
 
-        private bool HasToBeThere(LeaseEvent read) => _attached && !_revoking && read.Ended <= _surelyUntil;
+        private bool MustExist(LeaseEvent read) => _attached && !_revoking && read.Ended <= _surelyUntil;
 
         /// <summary>Returns the latest possible expiry time if the leader does not change again, or null if that time is unknown.</summary>
         private long? RanOut(long seconds) => _lastGranted is { } last ? Math.Max(last, _term.Since) + (seconds * 1000) : null;

@@ -12,8 +12,8 @@ namespace GitOpsOperator.Sandbox.History;
 internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider time)
 {
     private const int ShortestSeconds = 5;
-    private const int LongestSeconds = 12;
-    private const int LongestKept = 40_000;
+    private const int MaxSeconds = 12;
+    private const int MaxHoldTime = 40_000;
     private const long Numbers = 1_000_000_000;
 
     // The deadline is short, so that the client has time to renew through another member if one member is unresponsive.
@@ -54,22 +54,22 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
     {
         // Use a new ID for each grant, so that a grant with an unknown outcome cannot be confused with the next grant.
         _lease++;
-        _seconds = _random.Next(ShortestSeconds, LongestSeconds + 1);
+        _seconds = _random.Next(ShortestSeconds, MaxSeconds + 1);
         var outcome = await LogAsync(
             LeaseCall.Grant,
             async deadline =>
             {
-                var answer = await new Lease.LeaseClient(channel).LeaseGrantAsync(
+                var response = await new Lease.LeaseClient(channel).LeaseGrantAsync(
                     new() { ID = _lease, TTL = _seconds },
                     deadline: deadline
                 );
-                _seconds = answer.TTL;
-                return (LeaseOutcome.Ok, answer.Header);
+                _seconds = response.TTL;
+                return (LeaseOutcome.Ok, response.Header);
             }
         );
         _stage = outcome == LeaseOutcome.Ok ? Stage.Granted : Stage.None;
         RenewLater();
-        _keptUntil = Now() + _random.Next(LongestKept);
+        _keptUntil = Now() + _random.Next(MaxHoldTime);
         return outcome;
     }
 
@@ -100,9 +100,9 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
                     return (LeaseOutcome.Unknown, null);
                 }
 
-                var answer = stream.ResponseStream.Current;
+                var response = stream.ResponseStream.Current;
                 await stream.RequestStream.CompleteAsync();
-                return (answer.TTL > 0 ? LeaseOutcome.Ok : LeaseOutcome.Gone, answer.Header);
+                return (response.TTL > 0 ? LeaseOutcome.Ok : LeaseOutcome.Gone, response.Header);
             }
         );
         if (outcome == LeaseOutcome.Ok)
@@ -142,14 +142,17 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
         return outcome;
     }
 
-    private async Task<LeaseOutcome> LogAsync(LeaseCall call, Func<DateTime, Task<(LeaseOutcome Outcome, ResponseHeader? Header)>> askAsync)
+    private async Task<LeaseOutcome> LogAsync(
+        LeaseCall call,
+        Func<DateTime, Task<(LeaseOutcome Outcome, ResponseHeader? Header)>> requestAsync
+    )
     {
         var sent = Now();
         var outcome = LeaseOutcome.Unknown;
         var header = (ResponseHeader?)null;
         try
         {
-            (outcome, header) = await askAsync(time.GetUtcNow().UtcDateTime + Deadline);
+            (outcome, header) = await requestAsync(time.GetUtcNow().UtcDateTime + Deadline);
         }
         catch (RpcException failure) when (failure.StatusCode == StatusCode.NotFound)
         {
@@ -164,7 +167,7 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
         return outcome;
     }
 
-    private ByteString Key => ByteString.CopyFromUtf8(LeaseEvent.KeyOf(_lease));
+    private ByteString Key => ByteString.CopyFromUtf8(LeaseEvent.FormatKey(_lease));
 
     /// <summary>Schedules the next renewal after a third of the TTL, as the official etcd client does.</summary>
     private void RenewLater() => _renewalDue = Now() + (_seconds * 1000 / 3);

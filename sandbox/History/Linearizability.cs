@@ -93,7 +93,7 @@ internal static class Linearizability
                     : [(At: operation.Begin, Index: index, IsCall: true)]
         );
         var calls = new Entry?[operations.Count];
-        foreach (var (_, index, isCall) in events.OrderBy(one => one.At))
+        foreach (var (_, index, isCall) in events.OrderBy(entry => entry.At))
         {
             var entry = new Entry(index, isCall) { Previous = last };
             last.Next = entry;

@@ -23,12 +23,14 @@ public sealed class PutHistory
 
     public int Unknown => _puts.Count - Acknowledged - Refused;
 
-    public static string KeyOf(long number) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{KeyPrefix}{number:D10}");
+    public static string FormatKey(long number) =>
+        string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{KeyPrefix}{number:D10}");
 
     /// <summary>Returns the number of the put that wrote a key.</summary>
-    public static long NumberOf(string key) => long.Parse(key.AsSpan(KeyPrefix.Length), System.Globalization.CultureInfo.InvariantCulture);
+    public static long ParseNumber(string key) =>
+        long.Parse(key.AsSpan(KeyPrefix.Length), System.Globalization.CultureInfo.InvariantCulture);
 
-    public static string ValueOf(long number) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"value-{number}");
+    public static string FormatValue(long number) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"value-{number}");
 
     /// <summary>Reads a history file. An incomplete last line is ignored, but any other invalid line is an error.</summary>
     public static async Task<PutHistory> ReadAsync(string path, CancellationToken cancellationToken) =>
@@ -69,7 +71,7 @@ public sealed class PutHistory
     /// Returns the numbers of the acknowledged puts that are missing from <paramref name="stored"/> or have the wrong value.
     /// </summary>
     public IReadOnlyList<long> Lost(IReadOnlyDictionary<string, string> stored) =>
-        [.. AcknowledgedNumbers.Where(number => !stored.TryGetValue(KeyOf(number), out var value) || value != ValueOf(number))];
+        [.. AcknowledgedNumbers.Where(number => !stored.TryGetValue(FormatKey(number), out var value) || value != FormatValue(number))];
 
     private void Add(PutEvent put)
     {

@@ -36,7 +36,7 @@ internal sealed class PutWatcher(AppendedLines log, long from)
                 },
                 cancellationToken
             );
-            while (await stream.ResponseStream.MoveNext(cancellationToken) && Hear(stream.ResponseStream.Current)) { }
+            while (await stream.ResponseStream.MoveNext(cancellationToken) && RecordResponse(stream.ResponseStream.Current)) { }
         }
         catch (Exception failure) when (HistoryWriter.IsStreamFailure(failure))
         {
@@ -45,29 +45,29 @@ internal sealed class PutWatcher(AppendedLines log, long from)
     }
 
     /// <returns>False if etcd canceled the watch.</returns>
-    private bool Hear(WatchResponse told)
+    private bool RecordResponse(WatchResponse response)
     {
-        if (told.Canceled)
+        if (response.Canceled)
         {
-            if (told.CompactRevision > _next)
+            if (response.CompactRevision > _next)
             {
-                _next = told.CompactRevision;
-                log.Append(new WatchEvent(WatchNews.Compacted, _next));
+                _next = response.CompactRevision;
+                log.Append(new WatchEvent(WatchEventKind.Compacted, _next));
             }
 
             return false;
         }
 
-        if (told.Created && _watched)
+        if (response.Created && _watched)
         {
-            log.Append(new WatchEvent(WatchNews.Resumed, _next));
+            log.Append(new WatchEvent(WatchEventKind.Resumed, _next));
         }
 
         _watched = true;
 
-        foreach (var put in told.Events.Where(one => one.Type == Mvccpb.Event.Types.EventType.Put).Select(one => one.Kv))
+        foreach (var put in response.Events.Where(change => change.Type == Mvccpb.Event.Types.EventType.Put).Select(change => change.Kv))
         {
-            log.Append(new WatchEvent(WatchNews.Put, put.ModRevision, PutHistory.NumberOf(put.Key.ToStringUtf8())));
+            log.Append(new WatchEvent(WatchEventKind.Put, put.ModRevision, PutHistory.ParseNumber(put.Key.ToStringUtf8())));
             _next = Math.Max(_next, put.ModRevision + 1);
         }
 

@@ -40,7 +40,7 @@ internal sealed class RegisterClient(AppendedLines log, int number, Func<DateTim
         log.Append(sent);
         try
         {
-            log.Append(await AnswerAsync(client, sent));
+            log.Append(await SendRequestAsync(client, sent));
             return true;
         }
         catch (RpcException failure)
@@ -50,7 +50,7 @@ internal sealed class RegisterClient(AppendedLines log, int number, Func<DateTim
         }
     }
 
-    private async Task<RegisterEvent> AnswerAsync(KV.KVClient client, RegisterEvent sent)
+    private async Task<RegisterEvent> SendRequestAsync(KV.KVClient client, RegisterEvent sent)
     {
         var key = ByteString.CopyFromUtf8(sent.Key);
         switch (sent.Call)

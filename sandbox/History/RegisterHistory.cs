@@ -14,7 +14,7 @@ public sealed class RegisterHistory
     private RegisterHistory() { }
 
     /// <summary>The number of calls that received a response.</summary>
-    public int Answered => _keys.Values.Sum(operations => operations.Count(operation => operation.End is not null));
+    public int Completed => _keys.Values.Sum(operations => operations.Count(operation => operation.End is not null));
 
     public static string PathBeside(string historyPath) => historyPath + ".registers";
 
@@ -26,20 +26,20 @@ public sealed class RegisterHistory
         var history = new RegisterHistory();
         var open = new Dictionary<long, (int At, RegisterEvent Sent)>();
         var time = 0;
-        foreach (var one in events)
+        foreach (var entry in events)
         {
             time++;
-            if (one.Outcome == RegisterOutcome.Sent)
+            if (entry.Outcome == RegisterOutcome.Sent)
             {
-                open.Add(one.Number, (time, one));
+                open.Add(entry.Number, (time, entry));
             }
-            else if (open.Remove(one.Number, out var sent))
+            else if (open.Remove(entry.Number, out var sent))
             {
-                history.Add(sent.At, one.Outcome == RegisterOutcome.Unknown ? null : time, sent.Sent, one);
+                history.Add(sent.At, entry.Outcome == RegisterOutcome.Unknown ? null : time, sent.Sent, entry);
             }
             else
             {
-                throw new JsonException($"Invalid history: call {one.Number} has a result but no request");
+                throw new JsonException($"Invalid history: call {entry.Number} has a result but no request");
             }
         }
 
@@ -59,7 +59,7 @@ public sealed class RegisterHistory
             .OrderBy(key => key.Key, StringComparer.Ordinal)
             .ToList();
         return new(
-            Answered,
+            Completed,
             [.. verdicts.Where(key => key.Holds == false).Select(key => key.Key)],
             [.. verdicts.Where(key => key.Holds is null).Select(key => key.Key)]
         );
@@ -82,15 +82,15 @@ public sealed class RegisterHistory
     }
 }
 
-/// <param name="Answered">The number of calls that received a response.</param>
+/// <param name="Completed">The number of calls that received a response.</param>
 /// <param name="Inexplicable">The keys whose history is not linearizable.</param>
 /// <param name="Undecided">The keys whose check exceeded the search limit.</param>
-public sealed record RegisterResult(int Answered, ImmutableArray<string> Inexplicable, ImmutableArray<string> Undecided)
+public sealed record RegisterResult(int Completed, ImmutableArray<string> Inexplicable, ImmutableArray<string> Undecided)
 {
     public override string ToString() =>
         !Inexplicable.IsEmpty
             ? $"not linearizable: {string.Join(", ", Inexplicable)}"
-            : $"linearizable: {Answered} reads, writes and swaps of shared keys, undecided keys: {Undecided.Length}";
+            : $"linearizable: {Completed} reads, writes and swaps of shared keys, undecided keys: {Undecided.Length}";
 }
 
 /// <summary>One call on one key.</summary>

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Sandbox.History;
 
-[JsonConverter(typeof(JsonStringEnumConverter<WatchNews>))]
-public enum WatchNews
+[JsonConverter(typeof(JsonStringEnumConverter<WatchEventKind>))]
+public enum WatchEventKind
 {
     /// <summary>A new client started watching.</summary>
     Begun,
@@ -21,4 +21,4 @@ public enum WatchNews
 /// <summary>One line in the log of a client that watches the keys of a <see cref="PutHistory"/>.</summary>
 /// <param name="Revision">For a put, its revision. For other entries, the revision at which the watch continues.</param>
 /// <param name="Number">The put's number, or 0 for other entries.</param>
-public sealed record WatchEvent(WatchNews News, long Revision, long Number = 0);
+public sealed record WatchEvent(WatchEventKind News, long Revision, long Number = 0);

@@ -27,19 +27,19 @@ public sealed class WatchHistory
     public static WatchHistory Of(IEnumerable<WatchEvent> events)
     {
         var history = new WatchHistory();
-        foreach (var one in events)
+        foreach (var watchEvent in events)
         {
-            if (one.News == WatchNews.Begun)
+            if (watchEvent.News == WatchEventKind.Begun)
             {
-                history._watchers.Add(new(one.Revision));
+                history._watchers.Add(new(watchEvent.Revision));
             }
             else if (history._watchers is [.., var watcher])
             {
-                watcher.Hear(one);
+                watcher.Record(watchEvent);
             }
             else
             {
-                throw new JsonException($"Invalid history: {one} occurs before any watch starts");
+                throw new JsonException($"Invalid history: {watchEvent} occurs before any watch starts");
             }
         }
 
@@ -63,7 +63,7 @@ public sealed class WatchHistory
 
         var again = _watchers.Sum(watcher => watcher.Again.Count);
         return new(
-            _watchers.Sum(watcher => watcher.Told.Count),
+            _watchers.Sum(watcher => watcher.Reported.Count),
             _watchers.Sum(watcher => watcher.Streams),
             _watchers.Sum(watcher => watcher.Compactions),
             again,
@@ -88,7 +88,7 @@ public sealed class WatchHistory
         public int Compactions => _compacted.Count;
 
         /// <summary>The numbers of the received puts, keyed by revision.</summary>
-        public Dictionary<long, long> Told { get; } = [];
+        public Dictionary<long, long> Reported { get; } = [];
 
         /// <summary>The puts that were duplicates, or were older than the start of the watch.</summary>
         public List<long> Again { get; } = [];
@@ -96,26 +96,28 @@ public sealed class WatchHistory
         /// <summary>The puts that arrived after a later revision, or reused the revision of another put.</summary>
         public List<long> Late { get; } = [];
 
-        public void Hear(WatchEvent one)
+        public void Record(WatchEvent watchEvent)
         {
-            if (one.News == WatchNews.Resumed)
+            if (watchEvent.News == WatchEventKind.Resumed)
             {
                 Streams++;
             }
-            else if (one.News == WatchNews.Compacted)
+            else if (watchEvent.News == WatchEventKind.Compacted)
             {
-                _compacted.Add((_next, one.Revision));
-                _next = one.Revision;
+                _compacted.Add((_next, watchEvent.Revision));
+                _next = watchEvent.Revision;
             }
-            else if (one.Revision >= _next)
+            else if (watchEvent.Revision >= _next)
             {
-                Told[one.Revision] = one.Number;
-                _next = one.Revision + 1;
+                Reported[watchEvent.Revision] = watchEvent.Number;
+                _next = watchEvent.Revision + 1;
             }
             else
             {
-                var known = one.Revision < From || (Told.TryGetValue(one.Revision, out var number) && number == one.Number);
-                (known ? Again : Late).Add(one.Number);
+                var known =
+                    watchEvent.Revision < From
+                    || (Reported.TryGetValue(watchEvent.Revision, out var number) && number == watchEvent.Number);
+                (known ? Again : Late).Add(watchEvent.Number);
             }
         }
 
@@ -127,7 +129,7 @@ public sealed class WatchHistory
                 .Where(put =>
                     put.Revision < _next
                         ? !_compacted.Exists(gap => put.Revision >= gap.From && put.Revision < gap.Until)
-                            && !(Told.TryGetValue(put.Revision!.Value, out var number) && number == put.Number)
+                            && !(Reported.TryGetValue(put.Revision!.Value, out var number) && number == put.Number)
                         : put.At < last - Patience
                 )
                 .Select(put => put.Number);
@@ -135,14 +137,14 @@ public sealed class WatchHistory
     }
 }
 
-/// <param name="Told">The number of puts that the clients received.</param>
+/// <param name="Reported">The number of puts that the clients received.</param>
 /// <param name="Streams">The number of streams that the clients used.</param>
 /// <param name="Compactions">The number of gaps that compaction caused. These gaps do not count as lost events.</param>
 /// <param name="Again">The number of duplicate events.</param>
 /// <param name="Missed">The acknowledged puts that never arrived, although later puts arrived or the time limit passed.</param>
 /// <param name="Disordered">The puts that arrived out of order or more than once.</param>
 public sealed record WatchResult(
-    int Told,
+    int Reported,
     int Streams,
     int Compactions,
     int Again,
@@ -156,7 +158,7 @@ public sealed record WatchResult(
         !Holds
             ? $"watch violations: acknowledged but not delivered {Missed.Length}{ClientVerdict.Some(Missed)}, "
                 + $"delivered out of order or twice {Disordered.Length}{ClientVerdict.Some(Disordered)}"
-            : $"watched: {Told} writes delivered once and in order, streams: {Streams}"
+            : $"watched: {Reported} writes delivered once and in order, streams: {Streams}"
                 + (Compactions == 0 ? "" : $", gaps caused by compaction: {Compactions}")
                 + (Again == 0 ? "" : $", redelivered by an old etcd release: {Again}");
 }

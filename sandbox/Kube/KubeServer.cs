@@ -170,7 +170,7 @@ public sealed class KubeServer : IApiServer
             "--disable-admission-plugins",
             string.Join(',', _options.DisabledAdmission.Prepend("TaintNodesByCondition").Prepend("ServiceAccount"))
         );
-        await AnsweringAsync(time, cancellationToken);
+        await WaitUntilRespondingAsync(time, cancellationToken);
 
         // The controller manager exits if it starts before the API server is ready.
         Start(
@@ -189,7 +189,7 @@ public sealed class KubeServer : IApiServer
         );
     }
 
-    private async Task AnsweringAsync(TimeProvider time, CancellationToken cancellationToken)
+    private async Task WaitUntilRespondingAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(_options.StartDeadline, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);

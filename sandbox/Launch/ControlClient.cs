@@ -14,10 +14,10 @@ internal sealed class ControlException(string message) : Exception(message);
 internal static class ControlClient
 {
     /// <summary>Sends a request and returns the text after "ok".</summary>
-    public static async Task<string> AskAsync(string socketPath, string request, CancellationToken cancellationToken)
+    public static async Task<string> RequestAsync(string socketPath, string request, CancellationToken cancellationToken)
     {
         using var socket = await SendAsync(socketPath, request, cancellationToken);
-        return await AnswerAsync(socket, cancellationToken);
+        return await ReadResponseAsync(socket, cancellationToken);
     }
 
     /// <summary>Opens a connection to an address inside the sandbox.</summary>
@@ -26,7 +26,7 @@ internal static class ControlClient
         var socket = await SendAsync(socketPath, string.Create(null, $"connect {host} {port}"), cancellationToken);
         try
         {
-            await AnswerAsync(socket, cancellationToken);
+            await ReadResponseAsync(socket, cancellationToken);
             return socket;
         }
         catch
@@ -42,7 +42,7 @@ internal static class ControlClient
         var socket = await SendAsync(socketPath, $"hold {point} {resource}", cancellationToken);
         try
         {
-            await AnswerAsync(socket, cancellationToken);
+            await ReadResponseAsync(socket, cancellationToken);
             return new(socket);
         }
         catch
@@ -56,10 +56,10 @@ internal static class ControlClient
     public static async Task<string> ReadLineAsync(Socket socket, CancellationToken cancellationToken)
     {
         var line = new List<byte>();
-        var one = new byte[1];
-        while (await socket.ReceiveAsync(one, cancellationToken) == 1 && one[0] != (byte)'\n')
+        var buffer = new byte[1];
+        while (await socket.ReceiveAsync(buffer, cancellationToken) == 1 && buffer[0] != (byte)'\n')
         {
-            line.Add(one[0]);
+            line.Add(buffer[0]);
         }
 
         return Encoding.UTF8.GetString([.. line]);
@@ -84,13 +84,13 @@ internal static class ControlClient
         }
     }
 
-    internal static async Task<string> AnswerAsync(Socket socket, CancellationToken cancellationToken)
+    internal static async Task<string> ReadResponseAsync(Socket socket, CancellationToken cancellationToken)
     {
-        var answer = await ReadLineAsync(socket, cancellationToken);
-        return answer.StartsWith("ok", StringComparison.Ordinal)
-            ? answer[2..].Trim()
+        var response = await ReadLineAsync(socket, cancellationToken);
+        return response.StartsWith("ok", StringComparison.Ordinal)
+            ? response[2..].Trim()
             : throw new ControlException(
-                answer.Length == 0 ? "the sandbox did not respond" : answer.Replace("error ", "", StringComparison.Ordinal)
+                response.Length == 0 ? "the sandbox did not respond" : response.Replace("error ", "", StringComparison.Ordinal)
             );
     }
 }

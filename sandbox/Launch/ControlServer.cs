@@ -154,12 +154,12 @@ internal sealed class ControlServer : IDisposable
             return $"error the sandbox has no node {name}. Valid nodes: {string.Join(", ", NodeOptions.Names)}";
         }
 
-        if (Faults.Find(kind) is not { OfNode: true, Lasts: false } fault)
+        if (Faults.Find(kind) is not { OfNode: true, Lasts: false } injectedFault)
         {
             return $"error unknown node fault {kind}. Valid faults: {Names(ofNode: true)}";
         }
 
-        await (fault == Faults.NodeDown ? node.GoDownAsync(cancellationToken) : node.ComeUpAsync(cancellationToken));
+        await (injectedFault == Faults.NodeDown ? node.GoDownAsync(cancellationToken) : node.ComeUpAsync(cancellationToken));
         return "ok";
     }
 
@@ -175,16 +175,16 @@ internal sealed class ControlServer : IDisposable
             return NoSeconds(seconds);
         }
 
-        var fault = Faults.Find(kind);
-        if (fault == Faults.SlowStart)
+        var injectedFault = Faults.Find(kind);
+        if (injectedFault == Faults.SlowStart)
         {
             delays.Start = range;
         }
-        else if (fault == Faults.SlowStorage)
+        else if (injectedFault == Faults.SlowStorage)
         {
             delays.Storage = range;
         }
-        else if (fault == Faults.SilentAddresses)
+        else if (injectedFault == Faults.UnresponsiveAddresses)
         {
             delays.Silence = range;
         }
@@ -229,7 +229,7 @@ internal sealed class ControlServer : IDisposable
         }
     }
 
-    private static string NoSeconds(string given) => $"error '{given}' is not a number of seconds, such as 20 or 1-120";
+    private static string NoSeconds(string text) => $"error '{text}' is not a number of seconds, such as 20 or 1-120";
 
     private static string NoPod(string @namespace, string name) => $"error no pod {@namespace}/{name} is running in the sandbox";
 
@@ -268,5 +268,5 @@ internal sealed class ControlServer : IDisposable
     }
 
     private static string Names(bool ofNode) =>
-        string.Join(", ", Faults.All.Where(fault => fault.OfNode == ofNode).Select(fault => fault.Name));
+        string.Join(", ", Faults.All.Where(injectedFault => injectedFault.OfNode == ofNode).Select(injectedFault => injectedFault.Name));
 }

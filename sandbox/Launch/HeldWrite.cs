@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sandbox.Launch;
 internal sealed class HeldWrite(Socket control) : IDisposable
 {
     /// <summary>Waits until a write is paused, and returns its method and path.</summary>
-    public Task<string> UntilHeldAsync(CancellationToken cancellationToken) => ControlClient.AnswerAsync(control, cancellationToken);
+    public Task<string> UntilHeldAsync(CancellationToken cancellationToken) => ControlClient.ReadResponseAsync(control, cancellationToken);
 
     public void Dispose() => control.Dispose();
 }

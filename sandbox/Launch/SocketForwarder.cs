@@ -13,7 +13,7 @@ internal sealed class SocketForwarder : IDisposable
     private readonly Socket _listener;
     private readonly Func<CancellationToken, Task<Socket>> _connect;
 
-    private SocketForwarder(EndPoint endpoint, string shown, Func<CancellationToken, Task<Socket>> connect)
+    private SocketForwarder(EndPoint endpoint, string displayName, Func<CancellationToken, Task<Socket>> connect)
     {
         _connect = connect;
         _listener = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
@@ -25,7 +25,7 @@ internal sealed class SocketForwarder : IDisposable
         catch (SocketException e)
         {
             _listener.Dispose();
-            throw new ControlException($"cannot listen on {shown}: {e.Message}. Use another port, or 0 to select a free port");
+            throw new ControlException($"cannot listen on {displayName}: {e.Message}. Use another port, or 0 to select a free port");
         }
     }
 
@@ -77,8 +77,8 @@ internal sealed class SocketForwarder : IDisposable
         {
             try
             {
-                using var made = await _connect(cancellationToken);
-                await StreamJoin.RunAsync(accepted, made, cancellationToken);
+                using var upstream = await _connect(cancellationToken);
+                await StreamJoin.RunAsync(accepted, upstream, cancellationToken);
             }
             catch (Exception e) when (e is ControlException or SocketException)
             {

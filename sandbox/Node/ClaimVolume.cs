@@ -10,7 +10,7 @@ internal static class ClaimVolume
 {
     private const string Provisioner = "gitops-operator.dev/sandbox";
 
-    public static string NameOf(string claimUid) => $"pvc-{claimUid}";
+    public static string GetName(string claimUid) => $"pvc-{claimUid}";
 
     /// <summary>Creates or resizes the volume to match the PVC's request, and binds the volume to the PVC.</summary>
     public static async Task BindAsync(
@@ -66,8 +66,12 @@ internal static class ClaimVolume
     {
         try
         {
-            await client.CoreV1.PatchPersistentVolumeStatusAsync(Phase("Released"), NameOf(claimUid), cancellationToken: cancellationToken);
-            await client.CoreV1.DeletePersistentVolumeAsync(NameOf(claimUid), cancellationToken: cancellationToken);
+            await client.CoreV1.PatchPersistentVolumeStatusAsync(
+                Phase("Released"),
+                GetName(claimUid),
+                cancellationToken: cancellationToken
+            );
+            await client.CoreV1.DeletePersistentVolumeAsync(GetName(claimUid), cancellationToken: cancellationToken);
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -84,7 +88,7 @@ internal static class ClaimVolume
             Kind = "PersistentVolume",
             Metadata = new V1ObjectMeta
             {
-                Name = NameOf(claim.Metadata.Uid),
+                Name = GetName(claim.Metadata.Uid),
                 Annotations = new Dictionary<string, string> { ["pv.kubernetes.io/provisioned-by"] = Provisioner },
             },
             Spec = new V1PersistentVolumeSpec

@@ -52,7 +52,7 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
 
         foreach (var source in container.EnvFrom ?? [])
         {
-            foreach (var (key, value) in Whole(@namespace, source))
+            foreach (var (key, value) in ReadAllVariables(@namespace, source))
             {
                 result[source.Prefix + key] = value;
             }
@@ -86,7 +86,7 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
                     : match.Value
             );
 
-    private IEnumerable<KeyValuePair<string, string>> Whole(string @namespace, V1EnvFromSource source)
+    private IEnumerable<KeyValuePair<string, string>> ReadAllVariables(string @namespace, V1EnvFromSource source)
     {
         if (source.ConfigMapRef is { } configMap)
         {

@@ -16,7 +16,7 @@ internal sealed record ContainerLaunch
 
     public required ImageContent Image { get; init; }
 
-    public required PodAddress Place { get; init; }
+    public required PodAddress Location { get; init; }
 
     public required PodFiles Files { get; init; }
 

@@ -26,7 +26,7 @@ internal sealed class ContainerProbe(V1Container container, IPAddress podIp, Con
     public void Dispose() => _http.Dispose();
 
     /// <summary>Runs a probe once. Returns the reason for the failure, or null if the probe succeeds.</summary>
-    public async Task<string?> AskAsync(V1Probe probe, TimeProvider time, CancellationToken cancellationToken)
+    public async Task<string?> ProbeAsync(V1Probe probe, TimeProvider time, CancellationToken cancellationToken)
     {
         var timeout = TimeSpan.FromSeconds(probe.TimeoutSeconds ?? 1);
         using var deadline = new CancellationTokenSource(timeout, time);
@@ -66,8 +66,8 @@ internal sealed class ContainerProbe(V1Container container, IPAddress podIp, Con
             request.Headers.TryAddWithoutValidation(header.Name, header.Value);
         }
 
-        using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        return (int)answer.StatusCode is >= 200 and < 400 ? null : $"HTTP probe failed with statuscode: {(int)answer.StatusCode}";
+        using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        return (int)response.StatusCode is >= 200 and < 400 ? null : $"HTTP probe failed with statuscode: {(int)response.StatusCode}";
     }
 
     private async Task<string?> TcpAsync(V1TCPSocketAction action, CancellationToken cancellationToken)

@@ -51,7 +51,7 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
                     infoFile,
                     log,
                     "nsenter",
-                    $"--net={launch.Place.NamespacePath}",
+                    $"--net={launch.Location.NamespacePath}",
                     "bwrap",
                     .. launch.Bubblewrap(InfoDescriptor),
                 ]

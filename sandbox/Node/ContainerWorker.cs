@@ -9,7 +9,7 @@ internal interface IPodOfContainer
 {
     V1Pod Pod { get; }
 
-    PodAddress Place { get; }
+    PodAddress Location { get; }
 
     NodeOptions Options { get; }
 
@@ -362,7 +362,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
 
     private async Task ProbeAsync(ContainerProcess process, TaskCompletionSource<string> unwell, CancellationToken cancellationToken)
     {
-        using var asking = new ContainerProbe(container, owner.Place.Address, process);
+        using var asking = new ContainerProbe(container, owner.Location.Address, process);
         try
         {
             if (container.StartupProbe is { } startup)
@@ -392,7 +392,8 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested) { }
 
-        ProbeLoop Loop(V1Probe probe) => new(probe, cancellationToken => asking.AskAsync(probe, owner.Time, cancellationToken), owner.Time);
+        ProbeLoop Loop(V1Probe probe) =>
+            new(probe, cancellationToken => asking.ProbeAsync(probe, owner.Time, cancellationToken), owner.Time);
 
         bool Ready(string? reason)
         {

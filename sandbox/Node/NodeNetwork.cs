@@ -26,7 +26,7 @@ internal sealed record PartitionTarget(IPNetwork Addresses, int? Port)
     {
         var parts = text.Split(':');
         int? port =
-            parts.Length > 1 && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var given) ? given : null;
+            parts.Length > 1 && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) ? parsed : null;
         return
             parts.Length is 1 or 2
             && (parts.Length == 1 || port is not null)
@@ -82,48 +82,48 @@ internal sealed class NodeNetwork(NodeOptions options)
             host = _last;
         }
 
-        var place = new PodAddress($"pod{host.ToString(CultureInfo.InvariantCulture)}", AddressOf(host));
+        var location = new PodAddress($"pod{host.ToString(CultureInfo.InvariantCulture)}", GetAddress(host));
         await HostProgram.RunAsync(
             "ip",
             ["-batch", "-"],
             cancellationToken,
             $"""
-            netns add {place.Namespace}
-            link add v{place.Namespace} type veth peer name eth0 netns {place.Namespace}
-            link set v{place.Namespace} master {options.Bridge} up
+            netns add {location.Namespace}
+            link add v{location.Namespace} type veth peer name eth0 netns {location.Namespace}
+            link set v{location.Namespace} master {options.Bridge} up
 
             """
         );
         await HostProgram.RunAsync(
             "ip",
-            ["-netns", place.Namespace, "-batch", "-"],
+            ["-netns", location.Namespace, "-batch", "-"],
             cancellationToken,
             $"""
             link set lo up
-            addr add {place.Address}/{options.PrefixLength} dev eth0
+            addr add {location.Address}/{options.PrefixLength} dev eth0
             link set eth0 up
 
             """
         );
-        return place;
+        return location;
     }
 
     /// <summary>Disables the pod's bridge port. Packets are dropped in both directions, and no connection is reset.</summary>
-    public static Task PartitionAsync(PodAddress place, CancellationToken cancellationToken) =>
-        HostProgram.RunAsync("ip", ["link", "set", $"v{place.Namespace}", "down"], cancellationToken);
+    public static Task PartitionAsync(PodAddress location, CancellationToken cancellationToken) =>
+        HostProgram.RunAsync("ip", ["link", "set", $"v{location.Namespace}", "down"], cancellationToken);
 
     /// <summary>Reverses <see cref="PartitionAsync"/>.</summary>
-    public static Task HealAsync(PodAddress place, CancellationToken cancellationToken) =>
-        HostProgram.RunAsync("ip", ["link", "set", $"v{place.Namespace}", "up"], cancellationToken);
+    public static Task HealAsync(PodAddress location, CancellationToken cancellationToken) =>
+        HostProgram.RunAsync("ip", ["link", "set", $"v{location.Namespace}", "up"], cancellationToken);
 
     /// <summary>
     /// Drops the pod's packets to a target by routing them to a neighbor that does not exist. Blocking outgoing packets is enough to stall
     /// TCP, and no connection is reset.
     /// </summary>
-    public static Task PartitionFromAsync(PodAddress place, PartitionTarget target, CancellationToken cancellationToken) =>
+    public static Task PartitionFromAsync(PodAddress location, PartitionTarget target, CancellationToken cancellationToken) =>
         HostProgram.RunAsync(
             "ip",
-            ["-netns", place.Namespace, "-batch", "-"],
+            ["-netns", location.Namespace, "-batch", "-"],
             cancellationToken,
             $"""
             neigh replace {Nowhere} lladdr 02:00:00:00:00:01 dev eth0 nud permanent
@@ -134,10 +134,10 @@ internal sealed class NodeNetwork(NodeOptions options)
         );
 
     /// <summary>Reverses <see cref="PartitionFromAsync"/>.</summary>
-    public static Task HealFromAsync(PodAddress place, PartitionTarget target, CancellationToken cancellationToken) =>
+    public static Task HealFromAsync(PodAddress location, PartitionTarget target, CancellationToken cancellationToken) =>
         HostProgram.RunAsync(
             "ip",
-            ["-netns", place.Namespace, "-batch", "-"],
+            ["-netns", location.Namespace, "-batch", "-"],
             cancellationToken,
             $"rule del {target.Selector} lookup {CutTable}\n"
         );
@@ -146,24 +146,24 @@ internal sealed class NodeNetwork(NodeOptions options)
     /// Drops all packets that the pod sends, including TCP resets. The address still responds to ARP, so clients time out instead of
     /// failing immediately.
     /// </summary>
-    public static async Task FallSilentAsync(PodAddress place, CancellationToken cancellationToken)
+    public static async Task DropTrafficAsync(PodAddress location, CancellationToken cancellationToken)
     {
-        await PartitionFromAsync(place, new(new(IPAddress.Any, 0), null), cancellationToken);
-        await HealAsync(place, cancellationToken);
+        await PartitionFromAsync(location, new(new(IPAddress.Any, 0), null), cancellationToken);
+        await HealAsync(location, cancellationToken);
     }
 
     /// <summary>Removes the pod from the network. Deleting the namespace also deletes its veth pair.</summary>
-    public async Task RemoveAsync(PodAddress place, CancellationToken cancellationToken)
+    public async Task RemoveAsync(PodAddress location, CancellationToken cancellationToken)
     {
-        await HostProgram.RunAsync("ip", ["netns", "delete", place.Namespace], cancellationToken);
+        await HostProgram.RunAsync("ip", ["netns", "delete", location.Namespace], cancellationToken);
         lock (_gate)
         {
-            var bytes = place.Address.GetAddressBytes();
+            var bytes = location.Address.GetAddressBytes();
             _used.Remove((bytes[2] << 8) | bytes[3]);
         }
     }
 
-    private IPAddress AddressOf(int host)
+    private IPAddress GetAddress(int host)
     {
         var bytes = options.Address.GetAddressBytes();
         (bytes[2], bytes[3]) = ((byte)(host >> 8), (byte)host);

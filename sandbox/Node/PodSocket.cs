@@ -12,9 +12,9 @@ internal static class PodSocket
 {
     private const int NetworkNamespace = 0x40000000;
 
-    public static async Task<Socket> ConnectAsync(PodAddress place, int port, CancellationToken cancellationToken)
+    public static async Task<Socket> ConnectAsync(PodAddress location, int port, CancellationToken cancellationToken)
     {
-        var socket = await CreateAsync(place.NamespacePath);
+        var socket = await CreateAsync(location.NamespacePath);
         try
         {
             await socket.ConnectAsync(IPAddress.Loopback, port, cancellationToken);
@@ -33,13 +33,13 @@ internal static class PodSocket
     /// </summary>
     private static Task<Socket> CreateAsync(string path)
     {
-        var made = new TaskCompletionSource<Socket>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var completion = new TaskCompletionSource<Socket>(TaskCreationOptions.RunContinuationsAsynchronously);
         var thread = new Thread(() =>
         {
             try
             {
                 using var network = File.OpenHandle(path);
-                made.SetResult(
+                completion.SetResult(
                     SetNamespace(network, NetworkNamespace) == 0
                         ? new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
                         : throw new SocketException((int)SocketError.NetworkUnreachable)
@@ -47,11 +47,11 @@ internal static class PodSocket
             }
             catch (Exception e)
             {
-                made.SetException(e);
+                completion.SetException(e);
             }
         });
         thread.Start();
-        return made.Task;
+        return completion.Task;
     }
 
     [DllImport("libc", EntryPoint = "setns", SetLastError = true)]

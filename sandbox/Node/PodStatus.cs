@@ -10,7 +10,7 @@ internal sealed class PodStatus(NodeOptions options, TimeProvider time)
 
     public V1PodStatus Build(
         V1Pod pod,
-        PodAddress? place,
+        PodAddress? location,
         bool initialized,
         IReadOnlyList<V1ContainerStatus> init,
         IReadOnlyList<V1ContainerStatus> containers
@@ -22,8 +22,8 @@ internal sealed class PodStatus(NodeOptions options, TimeProvider time)
         {
             Phase = Phase(pod, initialized, containers),
             HostIP = options.HostAddress.ToString(),
-            PodIP = place?.Address.ToString(),
-            PodIPs = place is null ? null : [new V1PodIP { Ip = place.Address.ToString() }],
+            PodIP = location?.Address.ToString(),
+            PodIPs = location is null ? null : [new V1PodIP { Ip = location.Address.ToString() }],
             StartTime = _startTime,
             QosClass = pod.Status?.QosClass ?? QosClass(pod.Spec),
             InitContainerStatuses = init.Count == 0 ? null : [.. init],
@@ -47,18 +47,20 @@ internal sealed class PodStatus(NodeOptions options, TimeProvider time)
     private static string QosClass(V1PodSpec spec)
     {
         var resources = spec.Containers.Concat(spec.InitContainers ?? []).Select(container => container.Resources).ToList();
-        if (resources.TrueForAll(one => one?.Requests is not { Count: > 0 } && one?.Limits is not { Count: > 0 }))
+        if (
+            resources.TrueForAll(requirements => requirements?.Requests is not { Count: > 0 } && requirements?.Limits is not { Count: > 0 })
+        )
         {
             return "BestEffort";
         }
 
         return resources.TrueForAll(IsGuaranteed) ? "Guaranteed" : "Burstable";
 
-        static bool IsGuaranteed(V1ResourceRequirements? one) => IsFixed(one, "cpu") && IsFixed(one, "memory");
+        static bool IsGuaranteed(V1ResourceRequirements? requirements) => IsFixed(requirements, "cpu") && IsFixed(requirements, "memory");
 
-        static bool IsFixed(V1ResourceRequirements? one, string name) =>
-            one?.Limits?.TryGetValue(name, out var limit) == true
-            && (one.Requests?.TryGetValue(name, out var asked) != true || asked!.Equals(limit));
+        static bool IsFixed(V1ResourceRequirements? requirements, string name) =>
+            requirements?.Limits?.TryGetValue(name, out var limit) == true
+            && (requirements.Requests?.TryGetValue(name, out var requested) != true || requested!.Equals(limit));
     }
 
     private static string Phase(V1Pod pod, bool initialized, IReadOnlyList<V1ContainerStatus> containers)

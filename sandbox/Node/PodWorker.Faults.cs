@@ -13,7 +13,7 @@ internal sealed partial class PodWorker
     private readonly ConcurrentBag<PartitionTarget> _partitions = [];
     private readonly TaskCompletionSource _returned = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _lost;
-    private bool _silent;
+    private bool _unresponsive;
 
     /// <summary>Sends SIGKILL to all containers. They restart as they would after any other exit.</summary>
     public async Task<int> KillAsync() =>
@@ -32,12 +32,12 @@ internal sealed partial class PodWorker
     /// <returns>False if the pod has no network.</returns>
     public async Task<bool> PartitionAsync(CancellationToken cancellationToken)
     {
-        if (_place is not { } place)
+        if (_location is not { } location)
         {
             return false;
         }
 
-        await NodeNetwork.PartitionAsync(place, cancellationToken);
+        await NodeNetwork.PartitionAsync(location, cancellationToken);
         return true;
     }
 
@@ -45,12 +45,12 @@ internal sealed partial class PodWorker
     /// <returns>False if the pod has no network.</returns>
     public async Task<bool> PartitionFromAsync(PartitionTarget target, CancellationToken cancellationToken)
     {
-        if (_place is not { } place)
+        if (_location is not { } location)
         {
             return false;
         }
 
-        await NodeNetwork.PartitionFromAsync(place, target, cancellationToken);
+        await NodeNetwork.PartitionFromAsync(location, target, cancellationToken);
         _partitions.Add(target);
         return true;
     }
@@ -84,15 +84,15 @@ internal sealed partial class PodWorker
             await SlowDiskAsync(TimeSpan.Zero, cancellationToken);
         }
 
-        if (_place is not { } place)
+        if (_location is not { } location)
         {
             return false;
         }
 
-        await NodeNetwork.HealAsync(place, cancellationToken);
+        await NodeNetwork.HealAsync(location, cancellationToken);
         while (_partitions.TryTake(out var target))
         {
-            await NodeNetwork.HealFromAsync(place, target, cancellationToken);
+            await NodeNetwork.HealFromAsync(location, target, cancellationToken);
         }
 
         return true;
@@ -105,10 +105,10 @@ internal sealed partial class PodWorker
     public async Task NodeDownAsync(CancellationToken cancellationToken)
     {
         _lost = true;
-        if (_place is { } place && _node.Delays.Silence != DelayRange.None)
+        if (_location is { } location && _node.Delays.Silence != DelayRange.None)
         {
             // Drop traffic before killing the processes. Otherwise, their peers would see the connections close.
-            await FallSilentAsync(place);
+            await DropTrafficAsync(location);
         }
 
         Stop(TimeSpan.Zero);
@@ -134,12 +134,12 @@ internal sealed partial class PodWorker
         }
     }
 
-    private async Task FallSilentAsync(PodAddress place)
+    private async Task DropTrafficAsync(PodAddress location)
     {
-        if (!_silent)
+        if (!_unresponsive)
         {
-            _silent = true;
-            await NodeNetwork.FallSilentAsync(place, CancellationToken.None);
+            _unresponsive = true;
+            await NodeNetwork.DropTrafficAsync(location, CancellationToken.None);
         }
     }
 

@@ -49,11 +49,11 @@ internal sealed partial class PodWorker : IPodOfContainer
     private readonly Lock _gate = new();
     private readonly string _folder;
     private volatile V1Pod _pod;
-    private volatile PodAddress? _place;
+    private volatile PodAddress? _location;
     private volatile bool _initialized;
     private volatile string? _account;
     private TimeSpan? _grace;
-    private long? _endAsked;
+    private long? _stopRequestedAt;
     private long? _volumesOutdatedSince;
     private string? _published;
 
@@ -71,7 +71,7 @@ internal sealed partial class PodWorker : IPodOfContainer
 
     public V1Pod Pod => _pod;
 
-    public PodAddress Place => _place ?? throw new InvalidOperationException($"pod {Pod.Metadata.Name} is not on the network yet");
+    public PodAddress Location => _location ?? throw new InvalidOperationException($"pod {Pod.Metadata.Name} is not on the network yet");
 
     public NodeOptions Options => _node.Options;
 
@@ -89,7 +89,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         _pod = latest;
         if (latest.Metadata.DeletionTimestamp is not null)
         {
-            _endAsked ??= Time.GetTimestamp();
+            _stopRequestedAt ??= Time.GetTimestamp();
             Stop(TimeSpan.FromSeconds(latest.Metadata.DeletionGracePeriodSeconds ?? latest.Spec.TerminationGracePeriodSeconds ?? 30));
         }
     }
@@ -124,7 +124,7 @@ internal sealed partial class PodWorker : IPodOfContainer
     /// <exception cref="ApiException">See <see cref="IContainers.ConnectAsync"/>.</exception>
     public Task<Socket> ConnectAsync(int port, CancellationToken cancellationToken) =>
         PodSocket.ConnectAsync(
-            _place ?? throw ApiException.BadRequest($"pod {Pod.Metadata.Name} is not on the network"),
+            _location ?? throw ApiException.BadRequest($"pod {Pod.Metadata.Name} is not on the network"),
             port,
             cancellationToken
         );
@@ -133,7 +133,7 @@ internal sealed partial class PodWorker : IPodOfContainer
     {
         if (container is not null)
         {
-            return among.Find(one => one.Name == container)
+            return among.Find(candidate => candidate.Name == container)
                 ?? throw ApiException.BadRequest($"container {container} is not valid for pod {Pod.Metadata.Name}");
         }
 
@@ -141,7 +141,7 @@ internal sealed partial class PodWorker : IPodOfContainer
             ? only
             : throw ApiException.BadRequest(
                 $"a container name must be specified for pod {Pod.Metadata.Name}, choose one of: "
-                    + $"[{string.Join(' ', among.Select(one => one.Name))}]"
+                    + $"[{string.Join(' ', among.Select(candidate => candidate.Name))}]"
             );
     }
 
@@ -153,7 +153,7 @@ internal sealed partial class PodWorker : IPodOfContainer
     {
         try
         {
-            if (_place is not null && !_stop.IsCancellationRequested && !_volumes.AreUpToDate())
+            if (_location is not null && !_stop.IsCancellationRequested && !_volumes.AreUpToDate())
             {
                 _volumesOutdatedSince ??= Time.GetTimestamp();
                 if (Time.GetElapsedTime(_volumesOutdatedSince.Value) < Options.ProjectionDelay)
@@ -182,13 +182,13 @@ internal sealed partial class PodWorker : IPodOfContainer
             Pod = Pod,
             Container = container,
             Image = image,
-            Place = Place,
+            Location = Location,
             Files = new PodFiles(Path.Combine(_folder, "hosts"), Path.Combine(_folder, "resolv.conf"), Path.Combine(_folder, "passwd")),
             Environment = _environment.Of(
                 Pod,
                 container,
                 image.Environment,
-                Place.Address.ToString(),
+                Location.Address.ToString(),
                 _account is null ? null : _node.Options.ApiEndpoint
             ),
             ServiceAccount = Pod.Spec.AutomountServiceAccountToken == false ? null : _account,
@@ -245,7 +245,7 @@ internal sealed partial class PodWorker : IPodOfContainer
 
             Directory.CreateDirectory(_folder);
             Directory.CreateDirectory(Options.LogFolder(Pod.Metadata.NamespaceProperty, Pod.Metadata.Name));
-            _place = await _node.Network.AddAsync(cancellationToken);
+            _location = await _node.Network.AddAsync(cancellationToken);
             WriteFiles();
             _account = await _node.Accounts.WriteAsync(Pod, ServiceAccountFiles.FolderIn(_folder), cancellationToken);
             StatusChanged();
@@ -267,31 +267,31 @@ internal sealed partial class PodWorker : IPodOfContainer
 
     private async Task LeaveNetworkAsync()
     {
-        if (_place is { } place)
+        if (_location is { } location)
         {
-            _place = null;
+            _location = null;
             if (_node.Delays.Silence.Draw() is { Ticks: > 0 } silence)
             {
-                await FallSilentAsync(place);
-                _ = LeaveLaterAsync(place, silence);
+                await DropTrafficAsync(location);
+                _ = LeaveLaterAsync(location, silence);
             }
             else
             {
-                await _node.Network.RemoveAsync(place, CancellationToken.None);
+                await _node.Network.RemoveAsync(location, CancellationToken.None);
             }
         }
     }
 
-    private async Task LeaveLaterAsync(PodAddress place, TimeSpan silence)
+    private async Task LeaveLaterAsync(PodAddress location, TimeSpan silence)
     {
         try
         {
             await Task.Delay(silence, Time, CancellationToken.None);
-            await _node.Network.RemoveAsync(place, CancellationToken.None);
+            await _node.Network.RemoveAsync(location, CancellationToken.None);
         }
         catch (HostProgramException e)
         {
-            Logger.LogWarning("cannot release address {Address} of pod {Pod}: {Reason}", place.Address, Pod.Metadata.Name, e.Message);
+            Logger.LogWarning("cannot release address {Address} of pod {Pod}: {Reason}", location.Address, Pod.Metadata.Name, e.Message);
         }
     }
 
@@ -302,7 +302,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         var domain = string.IsNullOrEmpty(Pod.Spec.Subdomain)
             ? ""
             : $"{host}.{Pod.Spec.Subdomain}.{@namespace}.svc.{ServiceRecords.ClusterDomain}\t";
-        File.WriteAllText(Path.Combine(_folder, "hosts"), $"127.0.0.1\tlocalhost\n::1\tlocalhost\n{Place.Address}\t{domain}{host}\n");
+        File.WriteAllText(Path.Combine(_folder, "hosts"), $"127.0.0.1\tlocalhost\n::1\tlocalhost\n{Location.Address}\t{domain}{host}\n");
         File.WriteAllText(Path.Combine(_folder, "resolv.conf"), ResolvConf.For(Options, @namespace));
         File.WriteAllText(
             Path.Combine(_folder, "passwd"),
@@ -344,7 +344,13 @@ internal sealed partial class PodWorker : IPodOfContainer
 
     private async Task PublishOnceAsync(CancellationToken cancellationToken)
     {
-        var status = _status.Build(Pod, _place, _initialized, [.. _init.Select(c => c.Status())], [.. _containers.Select(c => c.Status())]);
+        var status = _status.Build(
+            Pod,
+            _location,
+            _initialized,
+            [.. _init.Select(c => c.Status())],
+            [.. _containers.Select(c => c.Status())]
+        );
         var json = KubernetesJson.Serialize(status);
         if (json == _published || _lost)
         {
@@ -382,7 +388,7 @@ internal sealed partial class PodWorker : IPodOfContainer
     {
         await LeaveNetworkAsync();
         _volumes.Remove();
-        if (_endAsked is { } asked && Options.EndNoticed - Time.GetElapsedTime(asked) is { Ticks: > 0 } early)
+        if (_stopRequestedAt is { } requestedAt && Options.EndNoticed - Time.GetElapsedTime(requestedAt) is { Ticks: > 0 } early)
         {
             // A force deletion cuts this wait short.
             await Task.WhenAny(_vanished.Task, Task.Delay(early, Time, cancellationToken));

@@ -3,7 +3,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Node;
 
 /// <summary>Runs a probe periodically, and reports each result that reaches the probe's success or failure threshold.</summary>
-internal sealed class ProbeLoop(V1Probe probe, Func<CancellationToken, Task<string?>> ask, TimeProvider time)
+internal sealed class ProbeLoop(V1Probe probe, Func<CancellationToken, Task<string?>> runProbe, TimeProvider time)
 {
     /// <param name="verdict">Receives the reason for a failure, or null for a success. Returning false stops the loop.</param>
     public async Task RunAsync(Func<string?, bool> verdict, CancellationToken cancellationToken)
@@ -15,7 +15,7 @@ internal sealed class ProbeLoop(V1Probe probe, Func<CancellationToken, Task<stri
             failures = 0;
         do
         {
-            if (await ask(cancellationToken) is { } reason)
+            if (await runProbe(cancellationToken) is { } reason)
             {
                 successes = 0;
                 failures = failures + 1;

@@ -66,8 +66,8 @@ internal static class ProjectedFolder
 
     private static void LinkEntries(string folder, IReadOnlyDictionary<string, byte[]> files)
     {
-        var wanted = files.Keys.Select(path => path.Split('/')[0]).ToHashSet(StringComparer.Ordinal);
-        foreach (var name in wanted.Where(name => new FileInfo(Path.Combine(folder, name)).LinkTarget is null))
+        var desired = files.Keys.Select(path => path.Split('/')[0]).ToHashSet(StringComparer.Ordinal);
+        foreach (var name in desired.Where(name => new FileInfo(Path.Combine(folder, name)).LinkTarget is null))
         {
             File.CreateSymbolicLink(Path.Combine(folder, name), Path.Combine(DataLink, name));
         }
@@ -75,7 +75,7 @@ internal static class ProjectedFolder
         foreach (
             var stale in new DirectoryInfo(folder)
                 .EnumerateFileSystemInfos()
-                .Where(entry => !entry.Name.StartsWith("..", StringComparison.Ordinal) && !wanted.Contains(entry.Name))
+                .Where(entry => !entry.Name.StartsWith("..", StringComparison.Ordinal) && !desired.Contains(entry.Name))
                 .ToList()
         )
         {
@@ -85,11 +85,11 @@ internal static class ProjectedFolder
 
     private static bool Same(string folder, IReadOnlyDictionary<string, byte[]> files)
     {
-        var there = Directory
+        var existing = Directory
             .EnumerateFiles(folder, "*", SearchOption.AllDirectories)
             .Select(path => Path.GetRelativePath(folder, path))
             .ToHashSet(StringComparer.Ordinal);
-        return there.SetEquals(files.Keys)
+        return existing.SetEquals(files.Keys)
             && files.All(file => File.ReadAllBytes(Path.Combine(folder, file.Key)).AsSpan().SequenceEqual(file.Value));
     }
 }

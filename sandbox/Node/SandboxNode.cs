@@ -113,14 +113,14 @@ internal sealed class SandboxNode
 
     private async Task<bool> SyncAsync(CancellationToken cancellationToken)
     {
-        var whole = true;
+        var succeeded = true;
         foreach (
             var claim in _services.View.Claims.All.Where(claim =>
                 !_lost && Placement.Home(claim) == Name && (claim.Status?.Phase != "Bound" || !Holds(claim))
             )
         )
         {
-            whole &= HasVolume(claim) && await TryAsync($"claim {claim.Metadata.Name}", () => BindAsync(claim, cancellationToken));
+            succeeded &= HasVolume(claim) && await TryAsync($"claim {claim.Metadata.Name}", () => BindAsync(claim, cancellationToken));
         }
 
         foreach (var pod in _services.View.Pods.All.Where(pod => !_lost && pod.Spec.NodeName == Name))
@@ -138,10 +138,10 @@ internal sealed class SandboxNode
 
         if (!_lost)
         {
-            whole &= await DropVolumesAsync(cancellationToken);
+            succeeded &= await DropVolumesAsync(cancellationToken);
         }
 
-        return whole;
+        return succeeded;
     }
 
     private void Take(V1Pod pod, CancellationToken cancellationToken)
@@ -202,10 +202,10 @@ internal sealed class SandboxNode
     private static bool Holds(V1PersistentVolumeClaim claim) =>
         !string.IsNullOrEmpty(claim.Spec.VolumeName)
         && (
-            claim.Spec.Resources?.Requests is not { } asked
+            claim.Spec.Resources?.Requests is not { } requested
             || (
                 claim.Status?.Capacity is { } has
-                && asked.All(entry => has.TryGetValue(entry.Key, out var size) && size.ToString() == entry.Value.ToString())
+                && requested.All(entry => has.TryGetValue(entry.Key, out var size) && size.ToString() == entry.Value.ToString())
             )
         );
 
@@ -227,10 +227,10 @@ internal sealed class SandboxNode
     private async Task<bool> DropVolumesAsync(CancellationToken cancellationToken)
     {
         var root = _services.Options.VolumesFolder;
-        var whole = true;
+        var succeeded = true;
         if (!Directory.Exists(root))
         {
-            return whole;
+            return succeeded;
         }
 
         var keep = _services
@@ -253,7 +253,7 @@ internal sealed class SandboxNode
             );
             if (!used)
             {
-                whole &= await TryAsync(
+                succeeded &= await TryAsync(
                     $"volume of claim {claim}",
                     async () =>
                     {
@@ -264,10 +264,10 @@ internal sealed class SandboxNode
             }
         }
 
-        return whole;
+        return succeeded;
     }
 
-    private async Task<bool> TryAsync(string what, Func<Task> act)
+    private async Task<bool> TryAsync(string description, Func<Task> act)
     {
         try
         {
@@ -278,7 +278,7 @@ internal sealed class SandboxNode
         {
             _services.Logger.LogWarning(
                 "{What}: {Reason} {Answer}. Retrying",
-                what,
+                description,
                 e.Message,
                 (e as HttpOperationException)?.Response.Content
             );

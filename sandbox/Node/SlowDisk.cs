@@ -22,7 +22,7 @@ internal sealed class SlowDisk : IAsyncDisposable
     /// <exception cref="HostProgramException">The process cannot be traced. The message includes the reason.</exception>
     public static async Task<SlowDisk> BeginAsync(int pid, TimeSpan delay, string log, CancellationToken cancellationToken)
     {
-        var said = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var output = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var tracer = Start(
             [
                 "strace",
@@ -33,14 +33,14 @@ internal sealed class SlowDisk : IAsyncDisposable
                 string.Create(CultureInfo.InvariantCulture, $"--inject={Calls}:delay_enter={delay.TotalMicroseconds:F0}"),
             ],
             log,
-            line => said.TrySetResult(line)
+            line => output.TrySetResult(line)
         );
         try
         {
             // The first line from strace reports either a successful attach or an error.
-            await Task.WhenAny(said.Task, tracer.EndedAsync(cancellationToken));
+            await Task.WhenAny(output.Task, tracer.EndedAsync(cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
-            var words = said.Task.IsCompleted ? await said.Task : "strace exited without output";
+            var words = output.Task.IsCompleted ? await output.Task : "strace exited without output";
             return words.Contains(" attached", StringComparison.Ordinal)
                 ? new SlowDisk(tracer)
                 : throw new HostProgramException($"cannot attach strace to process {pid} to slow its disk: {words}");

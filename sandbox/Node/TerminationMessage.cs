@@ -27,7 +27,7 @@ internal static class TerminationMessage
         return message.Length == 0 ? null : message;
     }
 
-    private static string Tail(string path, long from, int mostBytes)
+    private static string Tail(string path, long from, int maxBytes)
     {
         if (!File.Exists(path))
         {
@@ -35,7 +35,7 @@ internal static class TerminationMessage
         }
 
         using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        stream.Position = Math.Max(Math.Min(from, stream.Length), stream.Length - mostBytes);
+        stream.Position = Math.Max(Math.Min(from, stream.Length), stream.Length - maxBytes);
         var bytes = new byte[stream.Length - stream.Position];
         var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         return Encoding.UTF8.GetString(bytes, 0, length);

@@ -92,25 +92,25 @@ public sealed class ObjectServer : IAsyncDisposable
         {
             if (_options.Disturb is not { } disturb || !await disturb(context))
             {
-                await AnswerAsync(context);
+                await RespondAsync(context);
             }
         }
-        catch (ObjectFault fault)
+        catch (ObjectRequestException exception)
         {
-            await SayAsync(
+            await WriteXmlAsync(
                 context,
-                fault.Status,
-                new XElement("Error", new XElement("Code", fault.Code), new XElement("Message", fault.Message))
+                exception.Status,
+                new XElement("Error", new XElement("Code", exception.Code), new XElement("Message", exception.Message))
             );
         }
     }
 
-    private async Task AnswerAsync(HttpContext context)
+    private async Task RespondAsync(HttpContext context)
     {
         var request = context.Request;
-        if (ObjectSignature.Fault(request, _options.KeyId, _options.Secret) is { } fault)
+        if (ObjectSignature.FindError(request, _options.KeyId, _options.Secret) is { } error)
         {
-            throw new ObjectFault(HttpStatusCode.Forbidden, fault, "The request is not signed by anybody that this store knows");
+            throw new ObjectRequestException(HttpStatusCode.Forbidden, error, "The request is not signed by anybody that this store knows");
         }
 
         var (bucket, name) = request.Path.Value!.TrimStart('/').Split('/', 2) is [var first, var rest]
@@ -119,7 +119,7 @@ public sealed class ObjectServer : IAsyncDisposable
         var folder = Path.Combine(_options.Directory, Uri.EscapeDataString(bucket));
         if (bucket.Length == 0 || !Directory.Exists(folder))
         {
-            throw new ObjectFault(HttpStatusCode.NotFound, "NoSuchBucket", "The specified bucket does not exist");
+            throw new ObjectRequestException(HttpStatusCode.NotFound, "NoSuchBucket", "The specified bucket does not exist");
         }
 
         var file = Path.Combine(folder, Uri.EscapeDataString(name));
@@ -127,7 +127,7 @@ public sealed class ObjectServer : IAsyncDisposable
         switch (request.Method)
         {
             case "GET" when name.Length == 0:
-                await SayAsync(context, HttpStatusCode.OK, List(folder, request.Query));
+                await WriteXmlAsync(context, HttpStatusCode.OK, List(folder, request.Query));
                 break;
             case "GET" or "HEAD":
                 await GetAsync(context, file);
@@ -142,7 +142,7 @@ public sealed class ObjectServer : IAsyncDisposable
                 await PutAsync(context, file);
                 break;
             case "POST" when request.Query.ContainsKey("uploads"):
-                await SayAsync(context, HttpStatusCode.OK, Begin(context, folder, bucket, name));
+                await WriteXmlAsync(context, HttpStatusCode.OK, Begin(context, folder, bucket, name));
                 break;
             case "POST" when upload.Length > 0:
                 await CompleteAsync(context, file, Parts(folder, upload), bucket, name);
@@ -153,11 +153,11 @@ public sealed class ObjectServer : IAsyncDisposable
                 break;
             case "DELETE":
                 File.Delete(file);
-                File.Delete(MetadataOf(file));
+                File.Delete(GetMetadataPath(file));
                 context.Response.StatusCode = StatusCodes.Status204NoContent;
                 break;
             default:
-                throw new ObjectFault(
+                throw new ObjectRequestException(
                     HttpStatusCode.NotImplemented,
                     "NotImplemented",
                     $"{request.Method} {request.Path} is not served here"
@@ -173,7 +173,7 @@ public sealed class ObjectServer : IAsyncDisposable
         [
             .. Directory
                 .EnumerateFiles(folder)
-                .Where(file => !file.EndsWith(MetadataOf(""), StringComparison.Ordinal))
+                .Where(file => !file.EndsWith(GetMetadataPath(""), StringComparison.Ordinal))
                 .Select(file => Uri.UnescapeDataString(Path.GetFileName(file)))
                 .Where(name => name.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)
                 .Order(StringComparer.Ordinal),
@@ -200,11 +200,11 @@ public sealed class ObjectServer : IAsyncDisposable
     {
         if (!File.Exists(file))
         {
-            throw new ObjectFault(HttpStatusCode.NotFound, "NoSuchKey", "The specified key does not exist.");
+            throw new ObjectRequestException(HttpStatusCode.NotFound, "NoSuchKey", "The specified key does not exist.");
         }
 
         foreach (
-            var (name, value) in JsonSerializer.Deserialize<Dictionary<string, string>>(await File.ReadAllTextAsync(MetadataOf(file)))!
+            var (name, value) in JsonSerializer.Deserialize<Dictionary<string, string>>(await File.ReadAllTextAsync(GetMetadataPath(file)))!
         )
         {
             context.Response.Headers[name] = value;
@@ -219,9 +219,9 @@ public sealed class ObjectServer : IAsyncDisposable
 
     private async Task PutAsync(HttpContext context, string file)
     {
-        if (context.Request.Headers.ContentMD5 is not [{ } told])
+        if (context.Request.Headers.ContentMD5 is not [{ } checksum])
         {
-            throw new ObjectFault(
+            throw new ObjectRequestException(
                 HttpStatusCode.BadRequest,
                 "InvalidRequest",
                 "Content-MD5 OR x-amz-checksum- HTTP header is required for Put Object requests with Object Lock parameters"
@@ -231,10 +231,10 @@ public sealed class ObjectServer : IAsyncDisposable
         var signed = context.Request.Headers["x-amz-content-sha256"].ToString();
         if (signed.StartsWith("STREAMING-", StringComparison.Ordinal))
         {
-            throw new ObjectFault(HttpStatusCode.NotImplemented, "NotImplemented", "A body in signed chunks is not taken here");
+            throw new ObjectRequestException(HttpStatusCode.NotImplemented, "NotImplemented", "A body in signed chunks is not taken here");
         }
 
-        var part = $"{file}.{Guid.NewGuid():N}{MetadataOf("")}";
+        var part = $"{file}.{Guid.NewGuid():N}{GetMetadataPath("")}";
         string tag;
         await using (var stream = File.Create(part))
         {
@@ -242,16 +242,16 @@ public sealed class ObjectServer : IAsyncDisposable
             stream.Position = 0;
             if (signed != Unsigned && Convert.ToHexStringLower(await SHA256.HashDataAsync(stream)) != signed)
             {
-                throw new ObjectFault(HttpStatusCode.BadRequest, "XAmzContentSHA256Mismatch", "The body is not what was signed");
+                throw new ObjectRequestException(HttpStatusCode.BadRequest, "XAmzContentSHA256Mismatch", "The body is not what was signed");
             }
 
             stream.Position = 0;
 #pragma warning disable CA5351 // S3 uses MD5 for the ETag of a single-part upload, and clients verify it.
             var hash = await MD5.HashDataAsync(stream);
 #pragma warning restore CA5351
-            if (told != Convert.ToBase64String(hash))
+            if (checksum != Convert.ToBase64String(hash))
             {
-                throw new ObjectFault(HttpStatusCode.BadRequest, "BadDigest", "The body is not what Content-MD5 says");
+                throw new ObjectRequestException(HttpStatusCode.BadRequest, "BadDigest", "The body is not what Content-MD5 says");
             }
 
             tag = $"\"{Convert.ToHexStringLower(hash)}\"";
@@ -268,7 +268,7 @@ public sealed class ObjectServer : IAsyncDisposable
     {
         var upload = Guid.NewGuid().ToString("N");
         Directory.CreateDirectory(Parts(folder, upload));
-        File.WriteAllText(MetadataOf(Parts(folder, upload)), Metadata(context, TagOfParts));
+        File.WriteAllText(GetMetadataPath(Parts(folder, upload)), Metadata(context, TagOfParts));
         return new XElement(
             Xml + "InitiateMultipartUploadResult",
             new XElement(Xml + "Bucket", bucket),
@@ -280,19 +280,19 @@ public sealed class ObjectServer : IAsyncDisposable
     private async Task CompleteAsync(HttpContext context, string file, string parts, string bucket, string name)
     {
         var listed = await XDocument.LoadAsync(context.Request.Body, LoadOptions.None, context.RequestAborted);
-        await using (var whole = File.Create(file))
+        await using (var output = File.Create(file))
         {
             foreach (var number in listed.Descendants().Where(element => element.Name.LocalName == "PartNumber"))
             {
                 await using var part = File.OpenRead($"{parts}/{(int)number:D5}");
-                await part.CopyToAsync(whole, context.RequestAborted);
+                await part.CopyToAsync(output, context.RequestAborted);
             }
         }
 
         File.SetLastWriteTimeUtc(file, _options.Time.GetUtcNow().UtcDateTime);
-        File.Move(MetadataOf(parts), MetadataOf(file), overwrite: true);
+        File.Move(GetMetadataPath(parts), GetMetadataPath(file), overwrite: true);
         Directory.Delete(parts, recursive: true);
-        await SayAsync(
+        await WriteXmlAsync(
             context,
             HttpStatusCode.OK,
             new XElement(
@@ -306,10 +306,10 @@ public sealed class ObjectServer : IAsyncDisposable
 
     private static string Parts(string folder, string upload) => Path.Combine(folder, $".{Guid.Parse(upload):N}");
 
-    private static string MetadataOf(string file) => file + ".metadata";
+    private static string GetMetadataPath(string file) => file + ".metadata";
 
     private static Task NoteAsync(HttpContext context, string file, string tag) =>
-        File.WriteAllTextAsync(MetadataOf(file), Metadata(context, tag), context.RequestAborted);
+        File.WriteAllTextAsync(GetMetadataPath(file), Metadata(context, tag), context.RequestAborted);
 
     private static string Metadata(HttpContext context, string tag) =>
         JsonSerializer.Serialize(
@@ -320,7 +320,7 @@ public sealed class ObjectServer : IAsyncDisposable
                 .ToDictionary()
         );
 
-    private static async Task SayAsync(HttpContext context, HttpStatusCode status, XElement body)
+    private static async Task WriteXmlAsync(HttpContext context, HttpStatusCode status, XElement body)
     {
         context.Response.StatusCode = (int)status;
         context.Response.ContentType = "application/xml";
@@ -330,7 +330,7 @@ public sealed class ObjectServer : IAsyncDisposable
         }
     }
 
-    private sealed class ObjectFault(HttpStatusCode status, string code, string message) : Exception(message)
+    private sealed class ObjectRequestException(HttpStatusCode status, string code, string message) : Exception(message)
     {
         public HttpStatusCode Status { get; } = status;
 

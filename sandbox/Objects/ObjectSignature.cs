@@ -15,7 +15,7 @@ internal static class ObjectSignature
     private const string Algorithm = "AWS4-HMAC-SHA256";
 
     /// <returns>The S3 error code, or null if the signature is valid.</returns>
-    public static string? Fault(HttpRequest request, string keyId, string secret)
+    public static string? FindError(HttpRequest request, string keyId, string secret)
     {
         var header = request.Headers.Authorization.ToString();
         if (!header.StartsWith(Algorithm + " ", StringComparison.Ordinal))

@@ -63,13 +63,13 @@ internal sealed class ApiWay : IDisposable
             {
                 using var api = await SocketForwarder.ConnectAsync(new IPEndPoint(IPAddress.Loopback, apiPort), cancellationToken);
                 using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                var there = CarryAsync(accepted, api, () => TimeSpan.Zero, over.Token);
+                var upstream = CarryAsync(accepted, api, () => TimeSpan.Zero, over.Token);
                 var back = CarryAsync(api, accepted, () => Late, over.Token);
 
                 // Close both sides when either side closes, so that a disconnected client does not leave a watch open.
-                await Task.WhenAny(there, back);
+                await Task.WhenAny(upstream, back);
                 await over.CancelAsync();
-                await Task.WhenAll(there, back);
+                await Task.WhenAll(upstream, back);
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException) { }
         }

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Sandbox.Storm;
 /// <summary>A member's pod and the status that the member reports.</summary>
 /// <param name="Node">The pod's node, or null if the pod is not scheduled.</param>
 /// <param name="Address">The pod's IP address, or null if it is not assigned yet.</param>
-/// <param name="Answer">The member's status, or null if the member does not respond.</param>
-internal sealed record SeenMember(string Name, string? Node, string? Address, MemberAnswer? Answer)
+/// <param name="Response">The member's status, or null if the member does not respond.</param>
+internal sealed record SeenMember(string Name, string? Node, string? Address, MemberResponse? Response)
 {
     /// <summary>The name of the member's pod.</summary>
     public string Pod => $"{Name}-0";
@@ -18,7 +18,7 @@ internal sealed record SeenMember(string Name, string? Node, string? Address, Me
 }
 
 /// <summary>Observes the cluster by querying Kubernetes and the members directly, without relying on the operator.</summary>
-internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, TimeProvider time)
+internal sealed class ClusterSight(IKubernetes client, StormMemberClient queries, TimeProvider time)
 {
     public const string Namespace = "default";
     private const string Label = "gitops-operator.dev/cluster=" + DesiredCluster.Name;
@@ -35,7 +35,7 @@ internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, Ti
                         pod.Metadata.Name[..^2],
                         pod.Spec.NodeName,
                         pod.Status?.PodIP,
-                        pod.Status?.PodIP is { Length: > 0 } address ? await answers.StatusAsync(address, cancellationToken) : null
+                        pod.Status?.PodIP is { Length: > 0 } address ? await queries.StatusAsync(address, cancellationToken) : null
                     ))
                 )
             ).OrderBy(member => member.Name, StringComparer.Ordinal),
@@ -53,15 +53,15 @@ internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, Ti
     /// all entries committed before this call. Stop or partition the member first, so that it cannot help to commit more writes.
     /// </summary>
     /// <param name="damaged">The members whose data is incomplete or has diverged. They do not count toward the quorum.</param>
-    public async Task<bool> IsWholeWithoutAsync(string without, IReadOnlySet<string> damaged, CancellationToken cancellationToken)
+    public async Task<bool> IsHealthyWithoutAsync(string without, IReadOnlySet<string> damaged, CancellationToken cancellationToken)
     {
-        var begun = time.GetTimestamp();
-        while (time.GetElapsedTime(begun) < Patience)
+        var startedAt = time.GetTimestamp();
+        while (time.GetElapsedTime(startedAt) < Patience)
         {
             var others = (await MembersAsync(cancellationToken))
-                .Where(member => member.Name != without && !damaged.Contains(member.Name) && member.Answer is not null)
+                .Where(member => member.Name != without && !damaged.Contains(member.Name) && member.Response is not null)
                 .ToList();
-            var agreed = others.Count == 0 ? null : await answers.ListAsync(others[0].Address!, agreed: true, cancellationToken);
+            var agreed = others.Count == 0 ? null : await queries.ListAsync(others[0].Address!, agreed: true, cancellationToken);
             if (agreed is not null && await HoldAllAsync(others, agreed, cancellationToken))
             {
                 return true;
@@ -76,20 +76,20 @@ internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, Ti
     private async Task<bool> HoldAllAsync(List<SeenMember> others, IReadOnlyList<Member> agreed, CancellationToken cancellationToken)
     {
         var voters = agreed.Where(member => !member.IsLearner).Select(member => member.ID).ToHashSet();
-        var first = await Task.WhenAll(others.Select(member => answers.StatusAsync(member.Address!, cancellationToken)));
-        var committed = first.Max(answer => answer?.Committed ?? 0);
-        var second = await Task.WhenAll(others.Select(member => answers.StatusAsync(member.Address!, cancellationToken)));
-        return second.Count(answer => answer is { Leader: not 0 } && voters.Contains(answer.Id) && answer.Applied >= committed)
+        var first = await Task.WhenAll(others.Select(member => queries.StatusAsync(member.Address!, cancellationToken)));
+        var committed = first.Max(response => response?.Committed ?? 0);
+        var second = await Task.WhenAll(others.Select(member => queries.StatusAsync(member.Address!, cancellationToken)));
+        return second.Count(response => response is { Leader: not 0 } && voters.Contains(response.Id) && response.Applied >= committed)
             >= (voters.Count / 2) + 1;
     }
 
     /// <summary>Checks whether a member belongs to a cluster that has quorum, and has caught up with the other members.</summary>
     public async Task<bool> HasCaughtUpAsync(string name, IReadOnlyList<SeenMember> members, CancellationToken cancellationToken)
     {
-        var member = members.FirstOrDefault(one => one.Name == name);
-        return member?.Answer is { Leader: not 0 } answer
-            && answer.Applied + 5 >= members.Max(one => one.Answer?.Committed ?? 0)
-            && members.Count(one => one.Answer is { } other && (other.Leader, other.Term) == (answer.Leader, answer.Term)) > 1
-            && await answers.ListAsync(member.Address!, agreed: true, cancellationToken) is { Count: > 1 };
+        var member = members.FirstOrDefault(peer => peer.Name == name);
+        return member?.Response is { Leader: not 0 } response
+            && response.Applied + 5 >= members.Max(peer => peer.Response?.Committed ?? 0)
+            && members.Count(peer => peer.Response is { } other && (other.Leader, other.Term) == (response.Leader, response.Term)) > 1
+            && await queries.ListAsync(member.Address!, agreed: true, cancellationToken) is { Count: > 1 };
     }
 }

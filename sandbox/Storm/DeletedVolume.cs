@@ -3,7 +3,7 @@ namespace GitOpsOperator.Sandbox.Storm;
 /// <summary>A member's deleted volume, and the cluster's membership at the time of the deletion.</summary>
 /// <param name="ByPerson">Whether the simulated administrator deleted the volume.</param>
 /// <param name="ListedBy">The other members that still had the volume's member in their member list.</param>
-/// <param name="Answered">The number of other members that responded.</param>
+/// <param name="Responded">The number of other members that responded.</param>
 /// <param name="Voters">The highest number of voting members in any response.</param>
 /// <param name="Words">The operator's most recent log lines about the member.</param>
 internal sealed record DeletedVolume(
@@ -11,7 +11,7 @@ internal sealed record DeletedVolume(
     DateTimeOffset At,
     bool ByPerson,
     IReadOnlyList<string> ListedBy,
-    int Answered,
+    int Responded,
     int Voters,
     IReadOnlyList<string> Words
 )
@@ -23,5 +23,5 @@ internal sealed record DeletedVolume(
     public bool OfListedMember => !ByPerson && Voters > 0 && ListedBy.Count >= (Voters / 2) + 1;
 
     /// <summary>Whether too few members responded to determine if the deletion was safe.</summary>
-    public bool Unclear => !ByPerson && !OfListedMember && Answered - ListedBy.Count < (Voters / 2) + 1 && ListedBy.Count > 0;
+    public bool Unclear => !ByPerson && !OfListedMember && Responded - ListedBy.Count < (Voters / 2) + 1 && ListedBy.Count > 0;
 }

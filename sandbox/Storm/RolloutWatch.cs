@@ -27,7 +27,7 @@ internal sealed class RolloutWatch(
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A frozen API server or a paused operator can delay a step that was admitted just before the window closed.</summary>
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(45);
 
     /// <summary>The snapshot counts that a canary pod has had. The value is true if the other cluster may run the snapshot count.</summary>
     private readonly ConcurrentDictionary<int, bool> _canary = new();
@@ -36,7 +36,7 @@ internal sealed class RolloutWatch(
     /// <summary>The only versions that members may run until the window opens, or null if members may currently change.</summary>
     private HashSet<string?>? _frozen;
     private DateTimeOffset _lastOpen = DateTimeOffset.MinValue;
-    private int _jumps = programs.ClockOf(0).Jumps;
+    private int _jumps = programs.GetClock(0).Jumps;
 
     public IReadOnlyList<string> Violations => [.. _violations.Keys.Order(StringComparer.Ordinal)];
 
@@ -79,19 +79,19 @@ internal sealed class RolloutWatch(
         foreach (var pod in canaries)
         {
             var runs = pod.Status?.ContainerStatuses?.Any(container => container.State?.Running is not null) == true;
-            _canary.AddOrUpdate(SnapshotCountOf(pod), runs, (_, hasRun) => hasRun || runs);
+            _canary.AddOrUpdate(GetSnapshotCount(pod), runs, (_, hasRun) => hasRun || runs);
         }
 
-        foreach (var pod in members.Where(pod => !_canary.GetValueOrDefault(SnapshotCountOf(pod))))
+        foreach (var pod in members.Where(pod => !_canary.GetValueOrDefault(GetSnapshotCount(pod))))
         {
-            Report($"{pod.Name()} has snapshot count {SnapshotCountOf(pod)}, which the canary has not run");
+            Report($"{pod.Name()} has snapshot count {GetSnapshotCount(pod)}, which the canary has not run");
         }
     }
 
     private async Task CheckWindowAsync(List<V1Pod> members, CancellationToken cancellationToken)
     {
         // An operator with a wrong clock may see an open window at any time. The pods were listed before this check.
-        var (now, clock) = (time.GetUtcNow(), programs.ClockOf(0));
+        var (now, clock) = (time.GetUtcNow(), programs.GetClock(0));
         var jumps = clock.Jumps;
         if (programs.Windows.IsOpen(now) || !clock.IsRight || jumps != _jumps)
         {
@@ -99,12 +99,12 @@ internal sealed class RolloutWatch(
         }
         else if (_frozen is not null)
         {
-            foreach (var pod in members.Where(pod => VersionOf(pod.Spec) is { } version && !_frozen.Contains(version)))
+            foreach (var pod in members.Where(pod => FindVersion(pod.Spec) is { } version && !_frozen.Contains(version)))
             {
-                Report($"{pod.Name()} got version {VersionOf(pod.Spec)} while the window was closed");
+                Report($"{pod.Name()} got version {FindVersion(pod.Spec)} while the window was closed");
             }
         }
-        else if (now - _lastOpen > LongestDelay && await IsAtRestAsync(cancellationToken))
+        else if (now - _lastOpen > MaxDelay && await IsAtRestAsync(cancellationToken))
         {
             await FreezeAsync(members, cancellationToken);
         }
@@ -126,7 +126,7 @@ internal sealed class RolloutWatch(
     {
         var sets = await client.AppsV1.ListNamespacedStatefulSetAsync(ClusterSight.Namespace, cancellationToken: cancellationToken);
         var templates = sets.Items.Where(set => IsMember(set.Metadata, DesiredCluster.Name)).Select(set => set.Spec.Template.Spec);
-        var inUse = templates.Concat(members.Select(pod => pod.Spec)).Select(VersionOf).ToHashSet(StringComparer.Ordinal);
+        var inUse = templates.Concat(members.Select(pod => pod.Spec)).Select(FindVersion).ToHashSet(StringComparer.Ordinal);
         if (!inUse.Contains(null))
         {
             _frozen = inUse;
@@ -144,14 +144,14 @@ internal sealed class RolloutWatch(
     }
 
     /// <summary>Returns the etcd version in the image's tag, or null if a bad commit has set another tag.</summary>
-    private string? VersionOf(V1PodSpec pod) =>
+    private string? FindVersion(V1PodSpec pod) =>
         versions.FirstOrDefault(version => pod.Containers[0].Image.EndsWith($":v{version}", StringComparison.Ordinal));
 
     /// <summary>Matches the pods and StatefulSets of a cluster's members, whose names continue with the member's index.</summary>
     private static bool IsMember(V1ObjectMeta metadata, string cluster) =>
         metadata.Name.Split('-') is [var name, [>= '0' and <= '9', ..], ..] && name == cluster;
 
-    private static int SnapshotCountOf(V1Pod pod) =>
+    private static int GetSnapshotCount(V1Pod pod) =>
         int.Parse(
             pod.Spec.Containers[0].Args.Single(flag => flag.StartsWith(SnapshotFlag, StringComparison.Ordinal))[SnapshotFlag.Length..],
             CultureInfo.InvariantCulture

@@ -17,28 +17,28 @@ internal sealed class SandboxFaults(string controlSocket)
     public void Release(string pod) => _kept.Remove(pod);
 
     /// <returns>False if the fault was not applied, for example because the pod is not running or has no address yet.</returns>
-    public async Task<bool> OfPodAsync(Fault fault, string pod, CancellationToken cancellationToken) =>
-        !((fault == Faults.Heal || fault == Faults.Continue) && _kept.Contains(pod))
-        && await AskAsync($"fault {fault.Name} {ClusterSight.Namespace} {pod}", cancellationToken);
+    public async Task<bool> OfPodAsync(FaultKind injectedFault, string pod, CancellationToken cancellationToken) =>
+        !((injectedFault == Faults.Heal || injectedFault == Faults.Continue) && _kept.Contains(pod))
+        && await SendAsync($"fault {injectedFault.Name} {ClusterSight.Namespace} {pod}", cancellationToken);
 
     /// <summary>Drops the pod's outgoing traffic to an address.</summary>
     public Task<bool> CutAsync(string pod, string from, CancellationToken cancellationToken) =>
-        AskAsync($"partition {ClusterSight.Namespace} {pod} {from}", cancellationToken);
+        SendAsync($"partition {ClusterSight.Namespace} {pod} {from}", cancellationToken);
 
-    public Task<bool> OfNodeAsync(Fault fault, string node, CancellationToken cancellationToken) =>
-        AskAsync($"node {fault.Name} {node}", cancellationToken);
+    public Task<bool> OfNodeAsync(FaultKind injectedFault, string node, CancellationToken cancellationToken) =>
+        SendAsync($"node {injectedFault.Name} {node}", cancellationToken);
 
-    public Task<bool> SlowAsync(Fault fault, string node, string seconds, CancellationToken cancellationToken) =>
-        AskAsync($"slow {fault.Name} {node} {seconds}", cancellationToken);
+    public Task<bool> SlowAsync(FaultKind injectedFault, string node, string seconds, CancellationToken cancellationToken) =>
+        SendAsync($"slow {injectedFault.Name} {node} {seconds}", cancellationToken);
 
     public Task<bool> SlowDiskAsync(string pod, string seconds, CancellationToken cancellationToken) =>
-        AskAsync($"slow {Faults.SlowDisk.Name} {ClusterSight.Namespace} {pod} {seconds}", cancellationToken);
+        SendAsync($"slow {Faults.SlowDisk.Name} {ClusterSight.Namespace} {pod} {seconds}", cancellationToken);
 
-    private async Task<bool> AskAsync(string request, CancellationToken cancellationToken)
+    private async Task<bool> SendAsync(string request, CancellationToken cancellationToken)
     {
         try
         {
-            await ControlClient.AskAsync(controlSocket, request, cancellationToken);
+            await ControlClient.RequestAsync(controlSocket, request, cancellationToken);
             return true;
         }
         catch (ControlException)

@@ -3,9 +3,9 @@ namespace GitOpsOperator.Sandbox.Storm;
 /// <summary>An action that a storm can perform. Actions that can cause divergent histories in a cluster have the highest weights.</summary>
 /// <param name="Name">The name in the report.</param>
 /// <param name="Weight">The action's relative probability.</param>
-/// <param name="Least">The minimum duration in seconds.</param>
-/// <param name="Most">The maximum duration in seconds, or 0 for an instantaneous action.</param>
-internal sealed record StormAction(string Name, int Weight, int Least, int Most)
+/// <param name="Min">The minimum duration in seconds.</param>
+/// <param name="Max">The maximum duration in seconds, or 0 for an instantaneous action.</param>
+internal sealed record StormAction(string Name, int Weight, int Min, int Max)
 {
     public static readonly StormAction CutMinority = new("partition of a minority", 4, 5, 60);
     public static readonly StormAction CutMajority = new("partition of a majority", 2, 5, 30);
@@ -22,7 +22,7 @@ internal sealed record StormAction(string Name, int Weight, int Least, int Most)
     public static readonly StormAction SlowDisk = new("slow disk", 5, 10, 60);
     public static readonly StormAction SlowStart = new("slow kubelet", 4, 30, 120);
     public static readonly StormAction SlowStorage = new("slow storage", 2, 30, 90);
-    public static readonly StormAction SilentAddresses = new("silent addresses", 3, 30, 120);
+    public static readonly StormAction UnresponsiveAddresses = new("silent addresses", 3, 30, 120);
     public static readonly StormAction ApiFrozen = new("API server frozen", 3, 3, 40);
     public static readonly StormAction ApiLate = new("API server delayed", 3, 10, 60);
     public static readonly StormAction OperatorKilled = new("operator killed", 4, 0, 20);
@@ -31,7 +31,7 @@ internal sealed record StormAction(string Name, int Weight, int Least, int Most)
     public static readonly StormAction ClockJumps = new("operator's clock jumps", 5, 10, 90);
     public static readonly StormAction DeletePod = new("pod deleted", 3, 0, 0);
     public static readonly StormAction DeleteStatefulSet = new("StatefulSet deleted", 3, 0, 0);
-    public static readonly StormAction NodeGone = new("node down", 8, 10, 100);
+    public static readonly StormAction NodeDown = new("node down", 8, 10, 100);
     public static readonly StormAction CutNewcomer = new("newcomer cut off at its first start", 8, 5, 90);
     public static readonly StormAction Resize = new("size committed", 8, 0, 0);
     public static readonly StormAction Upgrade = new("version committed", 3, 0, 0);
@@ -59,7 +59,7 @@ internal sealed record StormAction(string Name, int Weight, int Least, int Most)
         SlowDisk,
         SlowStart,
         SlowStorage,
-        SilentAddresses,
+        UnresponsiveAddresses,
         ApiFrozen,
         ApiLate,
         OperatorKilled,
@@ -68,7 +68,7 @@ internal sealed record StormAction(string Name, int Weight, int Least, int Most)
         ClockJumps,
         DeletePod,
         DeleteStatefulSet,
-        NodeGone,
+        NodeDown,
         CutNewcomer,
         Resize,
         Upgrade,

@@ -73,12 +73,12 @@ internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versi
     private async Task<string> PushAsync(CancellationToken cancellationToken)
     {
         var (version, snapshots, heartbeat) = scene.Desired.Settings;
-        var what = string.Create(
+        var description = string.Create(
             CultureInfo.InvariantCulture,
             $"size {scene.Desired.Size}, version {version}, snapshots {snapshots}, heartbeat {heartbeat}"
         );
-        await scene.Desired.PushAsync(what, cancellationToken);
-        return what;
+        await scene.Desired.PushAsync(description, cancellationToken);
+        return description;
     }
 
     /// <summary>Commits a change for both clusters, with a temporary line that keeps the canary from running the change.</summary>
@@ -92,7 +92,7 @@ internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versi
 
         var before = desired.Settings;
         desired.CanaryLine = line;
-        var what = await CommitAsync(drawn, cancellationToken);
+        var description = await CommitAsync(drawn, cancellationToken);
         scene.Last(
             drawn.Action.Name,
             drawn.Lasts,
@@ -106,18 +106,18 @@ internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versi
                     : desired.PushAsync($"Canary without {line}", token);
             }
         );
-        return what;
+        return description;
     }
 
     /// <summary>Returns only the canary to earlier settings, until the time has elapsed or another commit changes both clusters.</summary>
     private Task RevertCanaryAsync(SharedSettings before, TimeSpan lasts, CancellationToken cancellationToken)
     {
-        const string What = "canary reverted";
+        const string Description = "canary reverted";
         scene.Desired.CanarySettings = before;
-        scene.Journal.Count(What);
-        scene.Journal.Tell($"{What} to snapshots {before.SnapshotCount}");
+        scene.Journal.Count(Description);
+        scene.Journal.Tell($"{Description} to snapshots {before.SnapshotCount}");
         scene.Last(
-            What,
+            Description,
             lasts,
             token =>
             {

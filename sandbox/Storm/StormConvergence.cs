@@ -8,9 +8,9 @@ internal static class StormConvergence
     /// </summary>
     public static async Task<string?> WaitAsync(StormScene scene, StormPerson person, TimeSpan within, CancellationToken cancellationToken)
     {
-        var begun = scene.Time.GetTimestamp();
+        var startedAt = scene.Time.GetTimestamp();
         string? left = null;
-        while (scene.Time.GetElapsedTime(begun) < within)
+        while (scene.Time.GetElapsedTime(startedAt) < within)
         {
             await scene.EndDueAsync(cancellationToken);
             await person.LookAsync(cancellationToken);

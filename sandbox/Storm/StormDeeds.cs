@@ -25,8 +25,8 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
         var random = new Random(drawn.Pick);
         var shuffled = members.Where(member => member.Address is not null).ToArray();
         random.Shuffle(shuffled);
-        var running = shuffled.Where(member => member.Answer is not null).ToList();
-        var voter = running.Find(member => member.Answer is { IsLearner: false } && !scene.Damaged.ContainsKey(member.Name));
+        var running = shuffled.Where(member => member.Response is not null).ToList();
+        var voter = running.Find(member => member.Response is { IsLearner: false } && !scene.Damaged.ContainsKey(member.Name));
         var node = NodeOptions.Names[random.Next(NodeOptions.Names.Count)];
         var action = drawn.Action;
         return action switch
@@ -35,8 +35,8 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
             _ when action == StormAction.CutMajority => await CutAsync(drawn, shuffled, (_, _) => true, cancellationToken),
             _ when action == StormAction.CutRing => shuffled.Length < 4
                 ? null
-                : await CutAsync(drawn, shuffled, (one, other) => IsFar(one, other, shuffled.Length), cancellationToken),
-            _ when action == StormAction.CutOneWay => await CutAsync(drawn, shuffled, (one, _) => one == 0, cancellationToken),
+                : await CutAsync(drawn, shuffled, (index, other) => IsFar(index, other, shuffled.Length), cancellationToken),
+            _ when action == StormAction.CutOneWay => await CutAsync(drawn, shuffled, (index, _) => index == 0, cancellationToken),
             _ when action == StormAction.CutOff => await LastingAsync(
                 drawn,
                 shuffled.FirstOrDefault(),
@@ -81,9 +81,9 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
                 $"1-{1 + random.Next(60)}",
                 cancellationToken
             ),
-            _ when action == StormAction.SilentAddresses => await SlowAsync(
+            _ when action == StormAction.UnresponsiveAddresses => await SlowAsync(
                 drawn,
-                Sandbox.Faults.SilentAddresses,
+                Sandbox.Faults.UnresponsiveAddresses,
                 node,
                 $"5-{6 + random.Next(90)}",
                 cancellationToken
@@ -99,7 +99,7 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
             ),
             _ when action == StormAction.DeletePod => await DeletePodAsync(shuffled.FirstOrDefault(), cancellationToken),
             _ when action == StormAction.DeleteStatefulSet => await DeleteStatefulSetAsync(shuffled.FirstOrDefault(), cancellationToken),
-            _ when action == StormAction.NodeGone => await LoseNodeAsync(drawn, node, cancellationToken),
+            _ when action == StormAction.NodeDown => await LoseNodeAsync(drawn, node, cancellationToken),
             _ when action == StormAction.CutNewcomer => AwaitNewcomer(drawn, cancellationToken),
             _ => await commits.DoAsync(drawn, cancellationToken),
         };
@@ -117,11 +117,12 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
     private Task<string?> CutMinorityAsync(StormEvent drawn, SeenMember[] members, CancellationToken cancellationToken)
     {
         var few = Math.Max(1, (members.Length - 1) / 2);
-        return CutAsync(drawn, members, (one, other) => one < few != other < few, cancellationToken);
+        return CutAsync(drawn, members, (index, other) => index < few != other < few, cancellationToken);
     }
 
     /// <summary>Checks whether two positions in a ring are not adjacent.</summary>
-    private static bool IsFar(int one, int other, int count) => Math.Abs(one - other) is var apart && apart > 1 && apart < count - 1;
+    private static bool IsFar(int index, int other, int count) =>
+        Math.Abs(index - other) is var distance && distance > 1 && distance < count - 1;
 
     /// <param name="cut">Receives the indexes of a sender and a receiver, and returns true to drop that traffic.</param>
     private async Task<string?> CutAsync(
@@ -132,10 +133,10 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
     )
     {
         var pairs = (
-            from one in Enumerable.Range(0, members.Length)
+            from index in Enumerable.Range(0, members.Length)
             from other in Enumerable.Range(0, members.Length)
-            where one != other && cut(one, other)
-            select (From: members[one], To: members[other])
+            where index != other && cut(index, other)
+            select (From: members[index], To: members[other])
         ).ToList();
         if (pairs.Count == 0)
         {
@@ -177,14 +178,14 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
         return members[0].Name;
     }
 
-    private async Task<string?> OnceAsync(SeenMember? member, Fault fault, CancellationToken cancellationToken) =>
-        member is not null && await scene.Faults.OfPodAsync(fault, member.Pod, cancellationToken) ? member.Name : null;
+    private async Task<string?> OnceAsync(SeenMember? member, FaultKind injectedFault, CancellationToken cancellationToken) =>
+        member is not null && await scene.Faults.OfPodAsync(injectedFault, member.Pod, cancellationToken) ? member.Name : null;
 
     private async Task<string?> LastingAsync(
         StormEvent drawn,
         SeenMember? member,
-        Fault begin,
-        Fault end,
+        FaultKind begin,
+        FaultKind end,
         CancellationToken cancellationToken
     )
     {
@@ -200,7 +201,7 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
     private async Task<string?> CopyAsync(SeenMember[] members, CancellationToken cancellationToken)
     {
         // Skip damaged members, because the copy would contain the damaged data.
-        var member = Array.Find(members, member => member.Answer is not null && !scene.Damaged.ContainsKey(member.Name));
+        var member = Array.Find(members, member => member.Response is not null && !scene.Damaged.ContainsKey(member.Name));
         if (await OnceAsync(member, Sandbox.Faults.CopyVolume, cancellationToken) is not { } name)
         {
             return null;
@@ -219,9 +220,9 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
     /// Checks that the cluster can lose a member, and heals other faults first if necessary. Damaging a member is a more valuable test than
     /// another partition. No faults are healed while a node is down.
     /// </summary>
-    private async Task<bool> IsWholeOnceHealedAsync(string without, CancellationToken cancellationToken)
+    private async Task<bool> IsHealthyOnceHealedAsync(string without, CancellationToken cancellationToken)
     {
-        if (await scene.IsWholeWithoutAsync(without, cancellationToken))
+        if (await scene.IsHealthyWithoutAsync(without, cancellationToken))
         {
             return true;
         }
@@ -232,11 +233,11 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
         }
 
         await scene.HealAsync(without, cancellationToken);
-        return await scene.IsWholeWithoutAsync(without, cancellationToken);
+        return await scene.IsHealthyWithoutAsync(without, cancellationToken);
     }
 
     /// <summary>Stops a member and damages its data, after checking that the other members hold all committed writes.</summary>
-    private async Task<string?> DamageAsync(SeenMember? member, Fault fault, CancellationToken cancellationToken)
+    private async Task<string?> DamageAsync(SeenMember? member, FaultKind injectedFault, CancellationToken cancellationToken)
     {
         if (!MayDamage || member is null || !await scene.Faults.OfPodAsync(Sandbox.Faults.Stop, member.Pod, cancellationToken))
         {
@@ -245,8 +246,8 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
 
         scene.Faults.Keep(member.Pod);
         var damaged =
-            await IsWholeOnceHealedAsync(member.Name, cancellationToken)
-            && await scene.Faults.OfPodAsync(fault, member.Pod, cancellationToken);
+            await IsHealthyOnceHealedAsync(member.Name, cancellationToken)
+            && await scene.Faults.OfPodAsync(injectedFault, member.Pod, cancellationToken);
         scene.Faults.Release(member.Pod);
         if (damaged)
         {
@@ -271,7 +272,7 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
 
         scene.Faults.Keep(member.Pod);
         if (
-            !await IsWholeOnceHealedAsync(member.Name, cancellationToken)
+            !await IsHealthyOnceHealedAsync(member.Name, cancellationToken)
             || await RestartsAsync(member.Pod, cancellationToken) is not { } before
         )
         {
@@ -299,24 +300,24 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
 
         // Inject no other faults during this time, so that the operator's reaction can be observed.
         scene.Journal.Tell($"{member.Name} now runs as a separate cluster");
-        var begun = scene.Time.GetTimestamp();
-        var told = "";
-        while (scene.Time.GetElapsedTime(begun) < lasts + RestartPatience)
+        var startedAt = scene.Time.GetTimestamp();
+        var message = "";
+        while (scene.Time.GetElapsedTime(startedAt) < lasts + RestartPatience)
         {
             await scene.EndDueAsync(cancellationToken);
             if (
                 await scene.Desired.StatusAsync(DesiredCluster.Name, cancellationToken)
                     is { Blocked: { Rule: "two-histories" or "departure-unconfirmed" } blocked }
-                && blocked.Rule != told
+                && blocked.Rule != message
             )
             {
-                scene.Journal.Tell($"the operator reports {told = blocked.Rule}: {blocked.Reason}");
+                scene.Journal.Tell($"the operator reports {message = blocked.Rule}: {blocked.Reason}");
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), scene.Time, cancellationToken);
         }
 
-        scene.Journal.Count(told.Length > 0 ? $"forced member detected by {told}" : "forced member not detected in time");
+        scene.Journal.Count(message.Length > 0 ? $"forced member detected by {message}" : "forced member not detected in time");
         for (var tries = 0; tries < 10 && !await scene.TakeAwayAsync(member.Name, cancellationToken); tries++)
         {
             await scene.HealAsync(member.Name, cancellationToken);
@@ -327,14 +328,14 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
 
     private async Task<int?> RestartsAsync(string pod, CancellationToken cancellationToken) =>
         (await scene.Sight.PodsAsync(cancellationToken))
-            .FirstOrDefault(one => one.Metadata.Name == pod)
+            .FirstOrDefault(candidate => candidate.Metadata.Name == pod)
             ?.Status?.ContainerStatuses?.FirstOrDefault()
             ?.RestartCount;
 
     private async Task UntilRestartedAsync(string pod, int before, CancellationToken cancellationToken)
     {
-        var begun = scene.Time.GetTimestamp();
-        while (scene.Time.GetElapsedTime(begun) < RestartPatience && !(await RestartsAsync(pod, cancellationToken) > before))
+        var startedAt = scene.Time.GetTimestamp();
+        while (scene.Time.GetElapsedTime(startedAt) < RestartPatience && !(await RestartsAsync(pod, cancellationToken) > before))
         {
             await Task.Delay(Look, scene.Time, cancellationToken);
         }
@@ -343,10 +344,16 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
         await Task.Delay(TimeSpan.FromSeconds(2), scene.Time, cancellationToken);
     }
 
-    private async Task<string?> SlowAsync(StormEvent drawn, Fault fault, string node, string seconds, CancellationToken cancellationToken)
+    private async Task<string?> SlowAsync(
+        StormEvent drawn,
+        FaultKind injectedFault,
+        string node,
+        string seconds,
+        CancellationToken cancellationToken
+    )
     {
-        await scene.Faults.SlowAsync(fault, node, seconds, cancellationToken);
-        scene.Last($"{drawn.Action.Name}, {node}", drawn.Lasts, token => scene.Faults.SlowAsync(fault, node, "0", token));
+        await scene.Faults.SlowAsync(injectedFault, node, seconds, cancellationToken);
+        scene.Last($"{drawn.Action.Name}, {node}", drawn.Lasts, token => scene.Faults.SlowAsync(injectedFault, node, "0", token));
         return $"{node}, {seconds} s";
     }
 
@@ -438,7 +445,7 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
     /// <summary>Shifts the operator's clock and later restores it, so the operator sees a jump in each direction.</summary>
     private string? JumpClock(StormEvent drawn, TimeSpan ahead)
     {
-        var clock = scene.Programs.ClockOf(0);
+        var clock = scene.Programs.GetClock(0);
         if (!clock.IsRight)
         {
             return null;
@@ -521,8 +528,8 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
         return "the next new member";
     }
 
-    /// <param name="whole">True to block all traffic, or false to block only traffic to the other members.</param>
-    private async Task CutNewcomerAsync(Action<string> cut, bool whole, CancellationToken cancellationToken)
+    /// <param name="isComplete">True to block all traffic, or false to block only traffic to the other members.</param>
+    private async Task CutNewcomerAsync(Action<string> cut, bool isComplete, CancellationToken cancellationToken)
     {
         var seen = _seen.ToHashSet(StringComparer.Ordinal);
         try
@@ -535,7 +542,7 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
                     { } newcomer
                 )
                 {
-                    if (whole)
+                    if (isComplete)
                     {
                         await scene.Faults.OfPodAsync(Sandbox.Faults.Partition, newcomer.Metadata.Name, cancellationToken);
                     }
@@ -548,7 +555,9 @@ internal sealed class StormDeeds(StormScene scene, StormCommits commits)
                     }
 
                     cut(newcomer.Metadata.Name[..^2]);
-                    scene.Journal.Tell($"newcomer {newcomer.Metadata.Name} is cut off from {(whole ? "everything" : "the other members")}");
+                    scene.Journal.Tell(
+                        $"newcomer {newcomer.Metadata.Name} is cut off from {(isComplete ? "everything" : "the other members")}"
+                    );
                     return;
                 }
 

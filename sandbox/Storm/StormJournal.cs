@@ -25,7 +25,7 @@ internal sealed class StormJournal(TextWriter output, string file, TimeProvider 
         }
     }
 
-    public void Count(string what) => _counts.AddOrUpdate(what, 1, (_, count) => count + 1);
+    public void Count(string description) => _counts.AddOrUpdate(description, 1, (_, count) => count + 1);
 
     /// <summary>Records a line of the operator's output.</summary>
     public void Hear(string line) => _heard.Enqueue((time.GetUtcNow(), line));

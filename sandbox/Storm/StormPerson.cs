@@ -23,7 +23,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
     private static readonly TimeSpan OfTheRest = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan OfOldVolumes = TimeSpan.FromSeconds(120);
 
-    private (string Rule, DateTimeOffset Since) _told = ("", DateTimeOffset.MinValue);
+    private (string Rule, DateTimeOffset Since) _reported = ("", DateTimeOffset.MinValue);
     private (string Digests, DateTimeOffset Since) _offered = ("", DateTimeOffset.MinValue);
 
     /// <summary>Returns the name under which the journal counts how often the cluster has started to report a rule.</summary>
@@ -41,9 +41,9 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         await ApproveUntestedAsync(cancellationToken);
         var status = await scene.Desired.StatusAsync(DesiredCluster.Name, cancellationToken);
         var rule = status?.Blocked?.Rule ?? "";
-        if (rule != _told.Rule)
+        if (rule != _reported.Rule)
         {
-            _told = (rule, scene.Time.GetUtcNow());
+            _reported = (rule, scene.Time.GetUtcNow());
             if (rule.Length > 0)
             {
                 scene.Journal.Count(BlockedBy(rule));
@@ -57,18 +57,18 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
             return;
         }
 
-        var stands = scene.Time.GetUtcNow() - _told.Since;
-        var answered = rule switch
+        var stands = scene.Time.GetUtcNow() - _reported.Since;
+        var response = rule switch
         {
             "two-histories" or "departure-unconfirmed" => stands > OfTruth && await ChooseAsync(status!.Blocked!, cancellationToken),
             "member-without-node" => stands > OfNodes && await ReturnOrApproveAsync(status!.Blocked!, cancellationToken),
             "pod-does-not-end" => stands > OfNodes && await EndPodAsync(status!.Blocked!, cancellationToken),
             _ => stands > OfTheRest && await BringBackAsync(rule, cancellationToken),
         };
-        if (answered)
+        if (response)
         {
             scene.Journal.Count($"answered {rule}");
-            _told = (rule, scene.Time.GetUtcNow());
+            _reported = (rule, scene.Time.GetUtcNow());
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
     /// <summary>Resolves divergent histories, either by committing the requested approval or by removing the damaged member.</summary>
     private async Task<bool> ChooseAsync(StormStatus.Blocker blocked, CancellationToken cancellationToken)
     {
-        var minority = scene.Damaged.OrderBy(one => one.Value).Select(one => one.Key).FirstOrDefault();
+        var minority = scene.Damaged.OrderBy(entry => entry.Value).Select(entry => entry.Key).FirstOrDefault();
         if (
             minority is not null
             && random.Next(2) == 0
@@ -131,7 +131,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
             && scene.Damaged.Count < (scene.Desired.Size - 1) / 2
             && Approval().Match(blocked.Remediation) is { Success: true } approval
             && Member().Match(blocked.Reason) is { Success: true } member
-            && await scene.IsWholeWithoutAsync(member.Value, cancellationToken)
+            && await scene.IsHealthyWithoutAsync(member.Value, cancellationToken)
         )
         {
             scene.Journal.Tell($"the administrator approves the loss of {member.Value}");
@@ -148,13 +148,13 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
     private async Task<bool> EndPodAsync(StormStatus.Blocker blocked, CancellationToken cancellationToken)
     {
         if (
-            scene.NodeDown is { } gone
+            scene.NodeDown is { } downNode
             && Member().Match(blocked.Reason) is { Success: true } member
-            && (await scene.Sight.MembersAsync(cancellationToken)).Any(one => one.Name == member.Value && one.Node == gone)
-            && await scene.IsWholeWithoutAsync(member.Value, cancellationToken)
+            && (await scene.Sight.MembersAsync(cancellationToken)).Any(entry => entry.Name == member.Value && entry.Node == downNode)
+            && await scene.IsHealthyWithoutAsync(member.Value, cancellationToken)
         )
         {
-            scene.Journal.Tell($"the administrator force-deletes the pod of {member.Value} because node {gone} is down");
+            scene.Journal.Tell($"the administrator force-deletes the pod of {member.Value} because node {downNode} is down");
             return await StormScene.TryAsync(() =>
                 scene.Client.CoreV1.DeleteNamespacedPodAsync(
                     $"{member.Value}-0",
@@ -184,7 +184,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
     private async Task GiveUpOldVolumesAsync(CancellationToken cancellationToken)
     {
         var now = scene.Time.GetUtcNow();
-        foreach (var (member, since) in scene.Damaged.Where(one => now - one.Value > OfOldVolumes).ToList())
+        foreach (var (member, since) in scene.Damaged.Where(entry => now - entry.Value > OfOldVolumes).ToList())
         {
             if (scene.Volumes.Has($"data-{member}-0") && scene.NodeDown is null && await scene.TakeAwayAsync(member, cancellationToken))
             {

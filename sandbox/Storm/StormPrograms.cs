@@ -23,7 +23,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     private readonly string? _git;
     private readonly OperatorClock[] _clocks;
     private readonly BackgroundProgram?[] _operators = [null, null];
-    private readonly bool[] _wanted = [false, false];
+    private readonly bool[] _desired = [false, false];
     private BackgroundProgram? _writer;
 
     private StormPrograms(StormOptions options, TimeProvider time, Action<string> heard, BackgroundProgram sandbox, SandboxState state)
@@ -118,7 +118,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     /// <param name="which">0 for the primary operator, or 1 for a second operator that runs concurrently.</param>
     public void StartOperator(int which)
     {
-        _wanted[which] = true;
+        _desired[which] = true;
         _operators[which] = BackgroundProgram.Start(
             Inside(["env", .. _clocks[which].Variables, _options.Operator, "run", "--config", OfOperator(which, "yaml")]),
             OfOperator(which, "log"),
@@ -132,7 +132,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     /// <returns>The number of operators that were restarted.</returns>
     public async Task<int> RestartEndedOperatorsAsync()
     {
-        var ended = (int[])[.. Enumerable.Range(0, _operators.Length).Where(which => _wanted[which] && !OperatorRuns(which))];
+        var ended = (int[])[.. Enumerable.Range(0, _operators.Length).Where(which => _desired[which] && !OperatorRuns(which))];
         foreach (var which in ended)
         {
             await _operators[which]!.DisposeAsync();
@@ -145,7 +145,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     /// <summary>Kills an operator with SIGKILL.</summary>
     public async Task KillOperatorAsync(int which)
     {
-        _wanted[which] = false;
+        _desired[which] = false;
         if (_operators[which] is { } running)
         {
             await running.KillAsync();
@@ -163,7 +163,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
         StartOperator(0);
     }
 
-    public OperatorClock ClockOf(int which) => _clocks[which];
+    public OperatorClock GetClock(int which) => _clocks[which];
 
     public Task PauseOperatorAsync(int which, CancellationToken cancellationToken) =>
         SignalAsync(_operators[which], "-STOP", cancellationToken);
@@ -178,7 +178,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
                 .. ProgramPath.Self(),
                 "write",
                 "--endpoint",
-                $"{Scheme}://{DesiredCluster.Name}-client.{ClusterSight.Namespace}.svc:{MemberAnswers.ClientPort}",
+                $"{Scheme}://{DesiredCluster.Name}-client.{ClusterSight.Namespace}.svc:{StormMemberClient.ClientPort}",
                 "--history",
                 HistoryPath,
                 "--pause",

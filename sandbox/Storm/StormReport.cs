@@ -41,7 +41,7 @@ internal static class StormReport
             yield return string.Create(
                 CultureInfo.InvariantCulture,
                 $"  {volume.At:HH:mm:ss} {volume.Claim}{(volume.ByPerson ? " by hand" : "")}: listed by {volume.ListedBy.Count} of "
-                    + $"{volume.Answered} responding members, voters {volume.Voters}{(volume.OfListedMember ? " VIOLATION" : "")}"
+                    + $"{volume.Responded} responding members, voters {volume.Voters}{(volume.OfListedMember ? " VIOLATION" : "")}"
             );
             foreach (var words in volume.Words)
             {

@@ -17,7 +17,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
 {
     private const int Held = 0;
     private const int Violated = 3;
-    private const int MostAtOnce = 5;
+    private const int MaxConcurrent = 5;
 
     private static readonly TimeSpan FirstConvergence = TimeSpan.FromMinutes(4);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
@@ -70,9 +70,9 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var access = await KubernetesClientConfiguration.BuildConfigFromConfigFileAsync(new FileInfo(programs.Kubeconfig));
         using var client = new Kubernetes(access);
-        var answers = new MemberAnswers(programs.ControlSocket, options.Certificates, time);
-        var sight = new ClusterSight(client, answers, time);
-        var volumes = new VolumeWatch(client, sight, answers, journal, time);
+        var queries = new StormMemberClient(programs.ControlSocket, options.Certificates, time);
+        var sight = new ClusterSight(client, queries, time);
+        var volumes = new VolumeWatch(client, sight, queries, journal, time);
         var scene = new StormScene(
             client,
             programs,
@@ -91,7 +91,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         {
             await CreateClustersAsync(scene, person, cancellationToken);
             beside.Add(scene.Rollouts.RunAsync(over.Token));
-            return await RunAsync(scene, person, answers, versions, cancellationToken);
+            return await RunAsync(scene, person, queries, versions, cancellationToken);
         }
         finally
         {
@@ -117,7 +117,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     private async Task<int> RunAsync(
         StormScene scene,
         StormPerson person,
-        MemberAnswers answers,
+        StormMemberClient queries,
         IReadOnlyList<string> versions,
         CancellationToken cancellationToken
     )
@@ -129,8 +129,8 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
 
         // The first faults hit a cluster whose upgrade has passed the canary and is waiting for the window.
         scene.Journal.Tell($"committed before the first window: {await commits.SwitchVersionAsync(cancellationToken)}");
-        var begun = time.GetTimestamp();
-        while (CountWaits(scene, StormStatus.WindowRule) == 0 && time.GetElapsedTime(begun) < FirstConvergence)
+        var startedAt = time.GetTimestamp();
+        while (CountWaits(scene, StormStatus.WindowRule) == 0 && time.GetElapsedTime(startedAt) < FirstConvergence)
         {
             await Task.Delay(Tick, time, cancellationToken);
             await person.LookAsync(cancellationToken);
@@ -145,7 +145,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         scene.Desired.Change(scene.Desired.Settings with { Version = versions[^1] });
         await scene.Desired.PushAsync("After the storm", cancellationToken);
         var left = await StormConvergence.WaitAsync(scene, person, options.Settling, cancellationToken);
-        var verdict = await JudgeAsync(scene, answers, versions, left, cancellationToken);
+        var verdict = await EvaluateAsync(scene, queries, versions, left, cancellationToken);
         var status = (await scene.Desired.StatusAsync(DesiredCluster.Name, cancellationToken))?.ToString() ?? "none";
         foreach (var line in StormReport.Of(options, verdict, scene.Journal.Counts, status))
         {
@@ -192,13 +192,13 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         CancellationToken cancellationToken
     )
     {
-        var begun = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         using var events = StormSchedule.Of(options.Seed).GetEnumerator();
         events.MoveNext();
         var next = time.GetUtcNow();
         var look = time.GetUtcNow();
         var isOpen = false;
-        while (time.GetElapsedTime(begun) < options.Duration && scene.Programs.WriterRuns)
+        while (time.GetElapsedTime(startedAt) < options.Duration && scene.Programs.WriterRuns)
         {
             await scene.EndDueAsync(cancellationToken);
             if (scene.Programs.Windows.IsOpen(time.GetUtcNow()) != isOpen)
@@ -215,7 +215,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
                 look = time.GetUtcNow() + StormPerson.Interval;
             }
 
-            if (time.GetUtcNow() >= next && scene.Lasting < MostAtOnce)
+            if (time.GetUtcNow() >= next && scene.Lasting < MaxConcurrent)
             {
                 await DoAsync(scene, deeds, events.Current, cancellationToken);
                 events.MoveNext();
@@ -249,9 +249,9 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         }
     }
 
-    private async Task<StormVerdict> JudgeAsync(
+    private async Task<StormVerdict> EvaluateAsync(
         StormScene scene,
-        MemberAnswers answers,
+        StormMemberClient queries,
         IReadOnlyList<string> versions,
         string? left,
         CancellationToken cancellationToken
@@ -264,16 +264,16 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
                 (await File.ReadAllLinesAsync(Path.Combine(options.Directory, "writer.log"), cancellationToken)).TakeLast(5)
             );
         await scene.Programs.StopWriterAsync();
-        var told = await ClientHistories.ReadAsync(scene.Programs.HistoryPath, cancellationToken);
-        var stored = await StoredAsync(scene, answers, cancellationToken);
-        var lost = stored is null ? null : told.Puts.Lost(stored);
+        var histories = await ClientHistories.ReadAsync(scene.Programs.HistoryPath, cancellationToken);
+        var stored = await StoredAsync(scene, queries, cancellationToken);
+        var lost = stored is null ? null : histories.Puts.Lost(stored);
         var rollouts = new RolloutVerdict(
             options.Duration,
             CountWaits(scene, StormStatus.WindowRule),
             CountWaits(scene, StormStatus.WaveRule),
             scene.Rollouts.Violations
         );
-        return new(told.Puts, lost, told.Verify(versions), ended, scene.Volumes.Deleted, left, rollouts);
+        return new(histories.Puts, lost, histories.Verify(versions), ended, scene.Volumes.Deleted, left, rollouts);
     }
 
     /// <summary>
@@ -281,15 +281,15 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     /// </summary>
     private async Task<IReadOnlyDictionary<string, string>?> StoredAsync(
         StormScene scene,
-        MemberAnswers answers,
+        StormMemberClient queries,
         CancellationToken cancellationToken
     )
     {
-        foreach (var member in (await scene.Sight.MembersAsync(cancellationToken)).Where(member => member.Answer is { IsLearner: false }))
+        foreach (var member in (await scene.Sight.MembersAsync(cancellationToken)).Where(member => member.Response is { IsLearner: false }))
         {
             try
             {
-                using var channel = answers.Connect(member.Address!);
+                using var channel = queries.Connect(member.Address!);
                 return await StoredKeys.ReadAsync(channel, time, cancellationToken);
             }
             catch (RpcException e)

@@ -18,7 +18,7 @@ internal sealed class StormScene(
     TimeProvider time
 )
 {
-    private readonly List<(DateTimeOffset Due, string What, Func<CancellationToken, Task> End)> _lasting = [];
+    private readonly List<(DateTimeOffset Due, string Description, Func<CancellationToken, Task> End)> _lasting = [];
     private readonly Dictionary<string, DateTimeOffset> _damaged = new(StringComparer.Ordinal);
 
     public IKubernetes Client => client;
@@ -53,11 +53,12 @@ internal sealed class StormScene(
 
     public void Damage(string member) => _damaged[member] = time.GetUtcNow();
 
-    public Task<bool> IsWholeWithoutAsync(string member, CancellationToken cancellationToken) =>
-        sight.IsWholeWithoutAsync(member, _damaged.Keys.ToHashSet(StringComparer.Ordinal), cancellationToken);
+    public Task<bool> IsHealthyWithoutAsync(string member, CancellationToken cancellationToken) =>
+        sight.IsHealthyWithoutAsync(member, _damaged.Keys.ToHashSet(StringComparer.Ordinal), cancellationToken);
 
     /// <summary>Registers an active fault, which is reverted when its duration elapses or when all faults are healed.</summary>
-    public void Last(string what, TimeSpan lasts, Func<CancellationToken, Task> end) => _lasting.Add((time.GetUtcNow() + lasts, what, end));
+    public void Last(string description, TimeSpan lasts, Func<CancellationToken, Task> end) =>
+        _lasting.Add((time.GetUtcNow() + lasts, description, end));
 
     /// <summary>Reverts the faults whose duration has elapsed.</summary>
     public Task EndDueAsync(CancellationToken cancellationToken) => EndAsync(entry => entry.Due <= time.GetUtcNow(), cancellationToken);
@@ -83,13 +84,13 @@ internal sealed class StormScene(
         }
 
         var members = await sight.MembersAsync(cancellationToken);
-        foreach (var (name, since) in _damaged.Where(one => time.GetUtcNow() - one.Value > TimeSpan.FromSeconds(5)).ToList())
+        foreach (var (name, since) in _damaged.Where(entry => time.GetUtcNow() - entry.Value > TimeSpan.FromSeconds(5)).ToList())
         {
-            var gone = !volumes.Has($"data-{name}-0") && members.All(member => member.Name != name);
-            if (gone || await sight.HasCaughtUpAsync(name, members, cancellationToken))
+            var isDeleted = !volumes.Has($"data-{name}-0") && members.All(member => member.Name != name);
+            if (isDeleted || await sight.HasCaughtUpAsync(name, members, cancellationToken))
             {
                 _damaged.Remove(name);
-                journal.Tell($"{name} is {(gone ? "removed" : "in sync")} after {(time.GetUtcNow() - since).TotalSeconds:F0} s");
+                journal.Tell($"{name} is {(isDeleted ? "removed" : "in sync")} after {(time.GetUtcNow() - since).TotalSeconds:F0} s");
             }
         }
     }
@@ -100,7 +101,7 @@ internal sealed class StormScene(
     {
         // Partition the member first. A member that was forced into its own cluster reports its peers as removed, which makes them exit.
         await faults.OfPodAsync(Sandbox.Faults.Partition, $"{member}-0", cancellationToken);
-        if (!await IsWholeWithoutAsync(member, cancellationToken))
+        if (!await IsHealthyWithoutAsync(member, cancellationToken))
         {
             return false;
         }
@@ -153,7 +154,7 @@ internal sealed class StormScene(
     }
 
     private async Task EndAsync(
-        Func<(DateTimeOffset Due, string What, Func<CancellationToken, Task> End), bool> chosen,
+        Func<(DateTimeOffset Due, string Description, Func<CancellationToken, Task> End), bool> chosen,
         CancellationToken cancellationToken
     )
     {
@@ -161,7 +162,7 @@ internal sealed class StormScene(
         {
             _lasting.Remove(entry);
             await entry.End(cancellationToken);
-            journal.Tell($"fault ended: {entry.What}");
+            journal.Tell($"fault ended: {entry.Description}");
         }
     }
 }

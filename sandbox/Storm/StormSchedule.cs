@@ -11,7 +11,7 @@ internal sealed record StormEvent(int Number, TimeSpan Pause, StormAction Action
 internal static class StormSchedule
 {
     private const double ShortestPause = 2;
-    private const double LongestPause = 12;
+    private const double MaxPause = 12;
 
     /// <summary>Returns an infinite sequence of events.</summary>
     public static IEnumerable<StormEvent> Of(int seed)
@@ -21,13 +21,13 @@ internal static class StormSchedule
         for (var number = 1; ; number++)
         {
             var drawn = random.Next(weights);
-            var action = StormAction.All.First(one => (drawn -= one.Weight) < 0);
+            var action = StormAction.All.First(candidate => (drawn -= candidate.Weight) < 0);
             yield return new(
                 number,
-                TimeSpan.FromSeconds(ShortestPause + (random.NextDouble() * (LongestPause - ShortestPause))),
+                TimeSpan.FromSeconds(ShortestPause + (random.NextDouble() * (MaxPause - ShortestPause))),
                 action,
                 random.Next(),
-                TimeSpan.FromSeconds(action.Least + (random.NextDouble() * (action.Most - action.Least)))
+                TimeSpan.FromSeconds(action.Min + (random.NextDouble() * (action.Max - action.Min)))
             );
         }
     }

@@ -25,10 +25,10 @@ internal sealed class StormWindows
         var opens = start + Closed;
         for (; opens + Open < end; opens += Open + Closed)
         {
-            _windows.Add((InWholeSeconds(opens), Open));
+            _windows.Add((TruncateToSeconds(opens), Open));
         }
 
-        _windows.Add((InWholeSeconds(opens < end ? opens : end), LastOpen));
+        _windows.Add((TruncateToSeconds(opens < end ? opens : end), LastOpen));
     }
 
     /// <summary>The value of <c>maintenanceWindows</c>. Each window is a Quartz expression that matches one point in time.</summary>
@@ -36,7 +36,8 @@ internal sealed class StormWindows
 
     public bool IsOpen(DateTimeOffset now) => _windows.Exists(window => window.Opens <= now && now < window.Opens + window.Duration);
 
-    private static DateTimeOffset InWholeSeconds(DateTimeOffset moment) => DateTimeOffset.FromUnixTimeSeconds(moment.ToUnixTimeSeconds());
+    private static DateTimeOffset TruncateToSeconds(DateTimeOffset moment) =>
+        DateTimeOffset.FromUnixTimeSeconds(moment.ToUnixTimeSeconds());
 
     private static string Format(DateTimeOffset opens, TimeSpan duration) =>
         string.Create(

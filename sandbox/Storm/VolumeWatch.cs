@@ -5,7 +5,13 @@ using k8s.Autorest;
 namespace GitOpsOperator.Sandbox.Storm;
 
 /// <summary>Detects the deletion of a member's volume, and immediately checks whether the other members still list that member.</summary>
-internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, MemberAnswers answers, StormJournal journal, TimeProvider time)
+internal sealed class VolumeWatch(
+    IKubernetes client,
+    ClusterSight sight,
+    StormMemberClient queries,
+    StormJournal journal,
+    TimeProvider time
+)
 {
     private const string Prefix = "data-" + DesiredCluster.Name + "-";
 
@@ -45,14 +51,14 @@ internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, Member
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        List<(string Claim, string Uid)> there;
+        List<(string Claim, string Uid)> existing;
         try
         {
             var claims = await client.CoreV1.ListNamespacedPersistentVolumeClaimAsync(
                 ClusterSight.Namespace,
                 cancellationToken: cancellationToken
             );
-            there =
+            existing =
             [
                 .. claims
                     .Items.Where(claim =>
@@ -66,18 +72,18 @@ internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, Member
             return;
         }
 
-        List<string> gone;
+        List<string> deleted;
         lock (_known)
         {
-            gone = [.. _known.Where(known => !there.Contains((known.Key, known.Value))).Select(known => known.Key)];
-            gone.ForEach(claim => _known.Remove(claim));
-            foreach (var (claim, uid) in there)
+            deleted = [.. _known.Where(known => !existing.Contains((known.Key, known.Value))).Select(known => known.Key)];
+            deleted.ForEach(claim => _known.Remove(claim));
+            foreach (var (claim, uid) in existing)
             {
                 _known[claim] = uid;
             }
         }
 
-        foreach (var claim in gone)
+        foreach (var claim in deleted)
         {
             await NoteAsync(claim, cancellationToken);
         }
@@ -87,24 +93,24 @@ internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, Member
     {
         var at = time.GetUtcNow();
         var member = claim["data-".Length..^2];
-        var others = (await sight.MembersAsync(cancellationToken)).Where(one => one.Name != member && one.Address is not null).ToList();
+        var others = (await sight.MembersAsync(cancellationToken)).Where(peer => peer.Name != member && peer.Address is not null).ToList();
         var lists = await Task.WhenAll(
-            others.Select(async one => (one.Name, List: await answers.ListAsync(one.Address!, agreed: false, cancellationToken)))
+            others.Select(async peer => (peer.Name, List: await queries.ListAsync(peer.Address!, agreed: false, cancellationToken)))
         );
-        var given = lists.Where(one => one.List is not null).ToList();
+        var responses = lists.Where(peer => peer.List is not null).ToList();
         var deleted = new DeletedVolume(
             claim,
             at,
             _byPerson.ContainsKey(claim),
-            [.. given.Where(one => one.List!.Any(listed => IsOf(listed, member))).Select(one => one.Name)],
-            given.Count,
-            given.Select(one => one.List!.Count(listed => !listed.IsLearner)).DefaultIfEmpty(0).Max(),
+            [.. responses.Where(peer => peer.List!.Any(listed => IsOf(listed, member))).Select(peer => peer.Name)],
+            responses.Count,
+            responses.Select(peer => peer.List!.Count(listed => !listed.IsLearner)).DefaultIfEmpty(0).Max(),
             journal.Heard(member, 4)
         );
         _deleted.Enqueue(deleted);
         journal.Tell(
             $"volume {claim} deleted{(deleted.ByPerson ? " by hand" : "")}; listed by {deleted.ListedBy.Count} of "
-                + $"{deleted.Answered} responding members"
+                + $"{deleted.Responded} responding members"
         );
     }
 

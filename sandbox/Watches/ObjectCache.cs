@@ -69,9 +69,9 @@ internal sealed class ObjectCache<T>(string kind, ObjectCache<T>.List list, Obje
             _objects[Key(item)] = item;
         }
 
-        foreach (var gone in _objects.Keys.Where(key => !present.Contains(key)).ToList())
+        foreach (var deletedKey in _objects.Keys.Where(key => !present.Contains(key)).ToList())
         {
-            _objects.TryRemove(gone, out _);
+            _objects.TryRemove(deletedKey, out _);
         }
 
         _listed.TrySetResult();

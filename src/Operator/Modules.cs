@@ -23,29 +23,29 @@ internal static class Modules
     public static ImmutableArray<IDomainModule> Create() => [new EtcdModule(), new PrometheusModule(), new AlertmanagerModule()];
 
     /// <summary>The manifest kinds of all workload types, including disabled types.</summary>
-    public static ImmutableArray<DocumentKind> AllKinds { get; } = KindsOf(Create());
+    public static ImmutableArray<DocumentKind> AllKinds { get; } = ListKinds(Create());
 
     /// <summary>Creates the converters of the <c>convert</c> command, in the order in which the command tries them.</summary>
     public static ImmutableArray<IManifestConverter> CreateConverters() =>
-        [new StackConverter(AllKinds, new SilenceApproval()), new EtcdConverter(new EtcdModule().KindsOfOthers)];
+        [new StackConverter(AllKinds, new SilenceApproval()), new EtcdConverter(new EtcdModule().ForeignKinds)];
 
-    /// <inheritdoc cref="ChartOutput.Complete"/>
-    public static Func<ClusterDocument, DesiredState> ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file).Complete;
+    /// <inheritdoc cref="ChartOutput.AddRenderedSpec"/>
+    public static Func<ClusterDocument, DesiredState> ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file).AddRenderedSpec;
 
-    public static ImmutableArray<DocumentKind> KindsOf(ImmutableArray<IDomainModule> modules) =>
+    public static ImmutableArray<DocumentKind> ListKinds(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];
 
     /// <summary>Returns every manifest kind that the modules can read, including kinds that other Kubernetes operators define.</summary>
-    public static ImmutableArray<DocumentKind> EveryKindOf(ImmutableArray<IDomainModule> modules) =>
-        [.. modules.SelectMany(module => module.Kinds.Concat(module.KindsOfOthers))];
+    public static ImmutableArray<DocumentKind> ListReadableKinds(ImmutableArray<IDomainModule> modules) =>
+        [.. modules.SelectMany(module => module.Kinds.Concat(module.ForeignKinds))];
 
     /// <summary>
     /// Returns the manifest kinds in the given API groups. Only kinds that other Kubernetes operators define are included.
     /// </summary>
-    public static IEnumerable<DocumentKind> KindsOfOthers(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
-        modules.SelectMany(module => module.KindsOfOthers).Where(kind => groups.Contains(kind.ApiGroup));
+    public static IEnumerable<DocumentKind> ListForeignKinds(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
+        modules.SelectMany(module => module.ForeignKinds).Where(kind => groups.Contains(kind.ApiGroup));
 
     /// <summary>Returns the API groups of other operators whose manifests the modules can read.</summary>
-    public static ImmutableArray<string> GroupsOfOthers(IEnumerable<IDomainModule> modules) =>
-        [.. modules.SelectMany(module => module.KindsOfOthers).Select(kind => kind.ApiGroup).Distinct()];
+    public static ImmutableArray<string> ListForeignGroups(IEnumerable<IDomainModule> modules) =>
+        [.. modules.SelectMany(module => module.ForeignKinds).Select(kind => kind.ApiGroup).Distinct()];
 }

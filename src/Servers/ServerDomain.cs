@@ -43,7 +43,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     where TContext : ServerComparison
 {
     /// <summary>The pod that each cluster is restarting. Its deletion is not drift.</summary>
-    private readonly ConcurrentDictionary<ClusterKey, (string Name, string Uid)> _restarting = [];
+    private readonly ConcurrentDictionary<ClusterKey, (string Name, string Uid)> _restartingPods = [];
 
     private readonly SpecFollower _specs = new(services.Kubernetes, kind);
     private readonly UpstreamStatusWriter _statuses = new(services, kind);
@@ -79,21 +79,24 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// compared, because the operator does not store their previous manifests. Changing them also does not restart pods.
     /// </summary>
     public sealed override bool IsChange(ClusterDocument document) =>
-        !(document.AwaitsSpec && ReadAccepted(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster")
-        && FindLastApplied(document.Key) is { } applied
-        && Ownership.IsOurs(applied.Metadata, Services.Owner)
-        && applied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
-        && hash != ServerObjects.DesiredHash(CreateDesired(document, new("", "")));
+        !(
+            document.AwaitsSpec
+            && ReadStoredManifest(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster"
+        )
+        && FindLastApplied(document.Key) is { } lastApplied
+        && Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
+        && lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
+        && hash != ServerObjects.ComputeDesiredHash(CreateDesired(document, new("", "")));
 
     protected abstract ServerNames GetNames(ClusterKey cluster);
 
     /// <summary>Returns the object that records the hash of the last applied spec, or null if the object does not exist.</summary>
-    protected virtual IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) => FindConfirmed(cluster);
+    protected virtual IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) => FindStateSecret(cluster);
 
     protected abstract TDesired CreateDesired(ClusterDocument document, DocumentSource source);
 
     /// <summary>Returns whether the manifest selects resources from Kubernetes, or null if the manifest does not configure this.</summary>
-    protected virtual bool? TakesFromCluster(TDesired desired) => null;
+    protected virtual bool? SelectsFromCluster(TDesired desired) => null;
 
     /// <summary>Returns the observation together with the files that are rendered for it.</summary>
     protected abstract Task<TLive> RenderAsync(TDesired desired, TLive live, CancellationToken cancellationToken);
@@ -111,15 +114,15 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Keeps the previous version of each selected resource whose manifest is now invalid. A mistake in one file must not stop scraping or
     /// notifications.
     /// </summary>
-    protected sealed override TDesired DesiredOf(ClusterDocument document, DocumentSource source, TDesired? before) =>
-        CreateDesired(before is null ? document : document.After(before.Source), source) with
+    protected sealed override TDesired BuildDesired(ClusterDocument document, DocumentSource source, TDesired? before) =>
+        CreateDesired(before is null ? document : document.WithLastKnownGood(before.Source), source) with
         {
             Reviewed = source.Reviewed,
         };
 
-    protected sealed override async Task<TDesired> CompleteAsync(TDesired desired, CancellationToken cancellationToken) =>
+    protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken) =>
         desired.Source.AwaitsSpec
-            ? (TDesired)await _specs.CompleteAsync(desired, () => ReadAccepted(desired.Cluster)?.Spec, cancellationToken)
+            ? (TDesired)await _specs.ResolveSpecAsync(desired, () => ReadStoredManifest(desired.Cluster)?.Spec, cancellationToken)
             : desired;
 
     protected sealed override Task ExportStatusAsync(
@@ -135,10 +138,10 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         _executor?.Checks.Clear();
     }
 
-    protected sealed override void Reset(ClusterKey cluster) => _statuses.Forget(cluster);
+    protected sealed override void ResetCluster(ClusterKey cluster) => _statuses.RemoveCluster(cluster);
 
     /// <summary>Watches the resources that the manifest can select for as long as the operator manages the cluster.</summary>
-    protected sealed override IDisposable WatchReferences(TDesired desired) => Selectable.Watch(TakesFromCluster(desired));
+    protected sealed override IDisposable WatchReferences(TDesired desired) => Selectable.Watch(SelectsFromCluster(desired));
 
     /// <inheritdoc/>
     protected sealed override async Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken)
@@ -146,7 +149,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         using var watch = WatchReferences(desired);
         var live = await Observer.ObserveAsync(desired, cancellationToken);
         live = live with { Shards = live.WithRestarts(desired, Services.Restarts) };
-        await Selectable.WaitFreshAsync(TakesFromCluster(desired), cancellationToken);
+        await Selectable.WaitFreshAsync(SelectsFromCluster(desired), cancellationToken);
         live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
         var context = Compare(desired, live);
@@ -160,7 +163,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
 
     private ImmutableArray<DriftFact> ExcludeOwnRestart(TLive live, ImmutableArray<DriftFact> facts)
     {
-        if (!_restarting.TryGetValue(live.Cluster, out var pod))
+        if (!_restartingPods.TryGetValue(live.Cluster, out var pod))
         {
             return facts;
         }
@@ -168,12 +171,12 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         var deletion = facts.FirstOrDefault(fact => fact is { Path: "", IsDrift: true } && fact.Target == $"Pod/{pod.Name}");
         if (deletion is not null)
         {
-            return facts.Replace(deletion, DriftFact.NotChecked(deletion.Target, "", "the replica is restarting"));
+            return facts.Replace(deletion, DriftFact.CreateNotChecked(deletion.Target, "", "the replica is restarting"));
         }
 
         if (!live.Shards.Any(shard => shard.Replicas.Any(replica => replica.PodUid == pod.Uid)))
         {
-            _restarting.TryRemove(live.Cluster, out _);
+            _restartingPods.TryRemove(live.Cluster, out _);
         }
 
         return facts;
@@ -182,52 +185,52 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>The first shard represents all shards, because their templates differ only in the shard number.</summary>
     private async Task<PodCheck?> CheckPodAsync(TContext context, CancellationToken cancellationToken)
     {
-        var isApplied = context.Pods.IsReached || (context.Live.Shard(0) is { } shard && context.Pods.IsTemplateAsDesired(shard));
+        var isApplied = context.Pods.IsRolledOut || (context.Live.FindShard(0) is { } shard && context.Pods.IsTemplateAsDesired(shard));
         if (isApplied || context.Desired.Paused || context.FilePlan.Desired is null)
         {
             return null;
         }
 
-        var next = CreateRendering(context).StatefulSet(shard: 0, replicas: 1);
-        return await DryRun.CheckAsync(next, View.StatefulSets.Find(next.Namespace(), next.Name()), cancellationToken);
+        var desiredSet = CreateRendering(context).RenderStatefulSet(shard: 0, replicas: 1);
+        return await DryRun.CheckAsync(desiredSet, View.StatefulSets.Find(desiredSet.Namespace(), desiredSet.Name()), cancellationToken);
     }
 
     /// <summary>
     /// Rebuilds a manifest from the copy that is stored in Kubernetes. The rebuilt manifest uses the last known good versions of its
     /// selected resources.
     /// </summary>
-    protected abstract ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed);
+    protected abstract ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest);
 
     /// <inheritdoc/>
-    protected sealed override TDesired? Accepted(ClusterKey cluster, DocumentSource source)
+    protected sealed override TDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
     {
-        if (ReadAccepted(cluster) is not { } accepted)
+        if (ReadStoredManifest(cluster) is not { } accepted)
         {
             return null;
         }
 
-        var document = Recall(cluster, accepted) with { Policy = source.Policy };
+        var document = RestoreManifest(cluster, accepted) with { Policy = source.Policy };
 
         // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
         // status cannot be read, assume that the cluster is paused.
-        return DesiredOf(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
+        return BuildDesired(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
         {
-            WasPaused = source.StatusUnread is not null || source.Written()?.Phase == ClusterPhase.Suspended,
+            WasPaused = source.StatusReadError is not null || source.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
         };
     }
 
     /// <inheritdoc/>
-    protected sealed override Finding? FindViolation(DocumentPolicy policy, TDesired recalled, TLive live, ServerStep step) =>
-        JudgeRecalled(policy, recalled, live) is { } violations ? ServerPolicy.FindViolation(violations, step) : null;
+    protected sealed override Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, ServerStep step) =>
+        ValidateStoredManifest(policy, accepted, live) is { } violations ? ServerPolicy.FindViolation(violations, step) : null;
 
     /// <inheritdoc/>
-    protected sealed override ImmutableArray<DriftFact> DriftsOf(TLive live) => live.Drifts;
+    protected sealed override ImmutableArray<DriftFact> GetDrifts(TLive live) => live.Drifts;
 
     /// <inheritdoc/>
     protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
     /// <inheritdoc/>
-    protected sealed override (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, ServerStep step) =>
+    protected sealed override (bool Urgent, bool? HasStarted) ClassifyForAdmission(TLive live, ServerStep step) =>
         ServerAdmission.Classify(live, step);
 
     /// <inheritdoc/>
@@ -255,12 +258,12 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     {
         if (step is ServerStep.Restart restart)
         {
-            _restarting[live.Cluster] = (live.PodOf(restart.Shard, restart.Ordinal), restart.PodUid);
+            _restartingPods[live.Cluster] = (live.GetPodName(restart.Shard, restart.Ordinal), restart.PodUid);
         }
 
         if (ServerAdmission.EndsRollout(live, step))
         {
-            Services.Admission.Release(desired.Cluster);
+            Services.Admission.ReleaseSlot(desired.Cluster);
         }
 
         var context = Compare(desired, live);
@@ -270,9 +273,9 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <inheritdoc/>
     protected sealed override ClusterReport Report(TDesired desired, TLive live, Decision<ServerStep> decision, string? note)
     {
-        if (!desired.Paused && live is { OtherOperator: null, Foreign.IsEmpty: true })
+        if (!desired.Paused && live is { OtherOperator: null, ForeignObjects.IsEmpty: true })
         {
-            Annotator.Offer(desired.Cluster, [.. live.Shards.SelectMany(shard => shard.Claims).Select(claim => claim.Uid)]);
+            Annotator.EnqueueCluster(desired.Cluster, [.. live.Shards.SelectMany(shard => shard.Claims).Select(claim => claim.Uid)]);
         }
 
         return CreateReport(desired, live, decision, note);
@@ -287,8 +290,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         string.Join(
             '\n',
             [
-                .. SelectionExplanation.Lines(live.Outcome),
-                .. new ClusterHealth(desired, live, HealthCheck.All).Explain(),
+                .. SelectionExplanation.FormatLines(live.Outcome),
+                .. new ClusterHealth(desired, live, HealthCheck.All).ExplainProblems(),
                 .. ExplainConfiguration(desired, live),
                 "",
                 base.Explain(desired, live),
@@ -307,9 +310,10 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         from shard in live.Shards
         from replica in shard.Replicas
         where replica is { Running: true, Terminating: false, Server: null, Address: not null }
-        select replica.PodName ?? live.Names.Pod(shard.Index, replica.Ordinal);
+        select replica.PodName ?? live.Names.GetPodName(shard.Index, replica.Ordinal);
 
-    private FollowedDocument? ReadAccepted(ClusterKey cluster) => FollowedDocument.Read(FindConfirmed(cluster), cluster, Services.Owner);
+    private FollowedDocument? ReadStoredManifest(ClusterKey cluster) =>
+        FollowedDocument.Read(FindStateSecret(cluster), cluster, Services.Owner);
 
-    private V1Secret? FindConfirmed(ClusterKey cluster) => View.Secrets?.Find(cluster.Namespace, GetNames(cluster).Confirmed);
+    private V1Secret? FindStateSecret(ClusterKey cluster) => View.Secrets?.Find(cluster.Namespace, GetNames(cluster).ConfirmedSecret);
 }

@@ -9,7 +9,7 @@ public readonly record struct Backoff(TimeSpan First, TimeSpan Max)
     private const int MaxDoublings = 30;
 
     /// <summary>Returns the delay after the given number of consecutive failures, or zero if there were no failures.</summary>
-    public TimeSpan After(int failures)
+    public TimeSpan GetDelay(int failures)
     {
         if (failures <= 0)
         {

@@ -15,15 +15,15 @@ public sealed class BackoffTable<TKey, TReason>(Backoff backoff, TimeProvider ti
     public int Count => _entries.Count;
 
     /// <summary>Records a failure, and starts the next delay.</summary>
-    public void Record(TKey key, TReason reason) =>
-        _entries.AddOrUpdate(key, _ => Create(reason, failures: 1), (_, last) => Create(reason, last.Failures + 1));
+    public void RecordFailure(TKey key, TReason reason) =>
+        _entries.AddOrUpdate(key, _ => CreateEntry(reason, failures: 1), (_, entry) => CreateEntry(reason, entry.Failures + 1));
 
     /// <summary>Returns the last failure, even if its delay has expired. Returns null if no failure is known.</summary>
     public BackoffEntry<TReason>? FindLast(TKey key) => _entries.GetValueOrDefault(key);
 
     /// <summary>Returns the last failure, or null if no failure is known or the next attempt is due.</summary>
     public BackoffEntry<TReason>? FindActive(TKey key) =>
-        FindLast(key) is { } last && time.GetElapsedTime(last.Since) < last.Delay ? last : null;
+        FindLast(key) is { } entry && time.GetElapsedTime(entry.Since) < entry.Delay ? entry : null;
 
     /// <summary>Forgets a key's failures, so that its next failure starts with the shortest delay.</summary>
     public void Reset(TKey key) => _entries.TryRemove(key, out _);
@@ -36,8 +36,8 @@ public sealed class BackoffTable<TKey, TReason>(Backoff backoff, TimeProvider ti
         }
     }
 
-    private BackoffEntry<TReason> Create(TReason reason, int failures) =>
-        new(reason, failures, backoff.After(failures), time.GetTimestamp());
+    private BackoffEntry<TReason> CreateEntry(TReason reason, int failures) =>
+        new(reason, failures, backoff.GetDelay(failures), time.GetTimestamp());
 }
 
 /// <param name="Failures">The number of consecutive failures.</param>

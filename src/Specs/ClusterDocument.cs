@@ -40,7 +40,7 @@ public abstract record ClusterDocument(
     /// <summary>With the value <c>Cluster</c>, the spec comes from the Kubernetes object of the same kind and name.</summary>
     public const string SpecFromAnnotation = "gitops-operator.dev/spec-from";
 
-    private const string OwnAnnotations = "metadata.annotations.gitops-operator.dev/";
+    private const string OwnAnnotationPrefix = "metadata.annotations.gitops-operator.dev/";
 
     /// <summary>Annotations that authorize an action on the live cluster. They are not part of the desired state.</summary>
     private static readonly string[] AuthorizingAnnotations = [ApprovalAnnotation, TombstoneAnnotation];
@@ -60,7 +60,7 @@ public abstract record ClusterDocument(
     public bool AwaitsSpec { get; init; }
 
     /// <summary>Completes a manifest that awaits its spec. The metadata and the resources from Git are kept.</summary>
-    public virtual ClusterDocument WithSpecOf(ClusterDocument other) => throw new NotSupportedException($"{Key} needs a spec in Git");
+    public virtual ClusterDocument WithSpecFrom(ClusterDocument other) => throw new NotSupportedException($"{Key} needs a spec in Git");
 
     /// <summary>
     /// The location where the manifest is defined or included within the repository's configured folder. The operator uses this location to
@@ -97,37 +97,37 @@ public abstract record ClusterDocument(
     /// cluster counts as changed only if these fields change. Pull request reviews, rollout waves and the bulk change limit all use this
     /// definition.
     /// </summary>
-    public IEnumerable<KeyValuePair<string, string>> DesiredFields => Fields.Where(entry => IsDesired(entry.Key));
+    public IEnumerable<KeyValuePair<string, string>> DesiredFields => Fields.Where(entry => IsDesiredField(entry.Key));
 
     /// <summary>
     /// Returns true if a field is part of the desired state. Most of <c>metadata</c> is excluded. The exceptions are this operator's
     /// annotations that configure the cluster, such as the annotation that sets the rule source of a Prometheus.
     /// </summary>
-    public static bool IsDesired(string path) =>
+    public static bool IsDesiredField(string path) =>
         !path.StartsWith("metadata", StringComparison.Ordinal)
         || (
-            path.StartsWith(OwnAnnotations, StringComparison.Ordinal)
-            && !AuthorizingAnnotations.Any(answer => path.EndsWith(answer, StringComparison.Ordinal))
+            path.StartsWith(OwnAnnotationPrefix, StringComparison.Ordinal)
+            && !AuthorizingAnnotations.Any(annotation => path.EndsWith(annotation, StringComparison.Ordinal))
         );
 
     /// <summary>The fields that suspend or resume a cluster.</summary>
-    private static readonly string[] Switches = ["spec.suspend", "spec.paused"];
+    private static readonly string[] SuspendFields = ["spec.suspend", "spec.paused"];
 
     /// <summary>Returns true if the only effect of a field is to suspend or resume the cluster.</summary>
-    public static bool IsSwitch(string path) => Switches.Contains(path);
+    public static bool IsSuspendField(string path) => SuspendFields.Contains(path);
 
     /// <summary>
     /// True if the manifest suspends all changes to the cluster. Each kind reads the same field as its planner, because a kind may ignore
     /// the switch of another kind.
     /// </summary>
-    public virtual bool IsSwitchedOff => false;
+    public virtual bool IsSuspended => false;
 
     /// <summary>
     /// Returns the manifest to apply when this manifest replaces the previous version, <c>before</c>. A selected resource may have become
     /// invalid, for example because of a typo in a PrometheusRule. In that case, the result keeps the resource's content from
     /// <c>before</c>.
     /// </summary>
-    public virtual ClusterDocument After(ClusterDocument before) => this;
+    public virtual ClusterDocument WithLastKnownGood(ClusterDocument before) => this;
 
     /// <summary>
     /// Returns an equal manifest that uses less memory. The result shares its unchanged <see cref="Fields"/> entries with the previous
@@ -136,7 +136,7 @@ public abstract record ClusterDocument(
     public virtual ClusterDocument ShareFieldsWith(ClusterDocument before) => this;
 
     /// <summary>Returns true if the desired state has changed between the previous version, <c>before</c>, and this manifest.</summary>
-    public bool DiffersFrom(ClusterDocument before) => !After(before).DesiredFields.SequenceEqual(before.DesiredFields);
+    public bool DiffersFrom(ClusterDocument before) => !WithLastKnownGood(before).DesiredFields.SequenceEqual(before.DesiredFields);
 
     /// <summary>Every image that the pods would run, including default images, with the field that sets the image.</summary>
     public virtual IEnumerable<(string Field, string Image)> Images => [];
@@ -168,7 +168,7 @@ public abstract record ClusterDocument(
     /// <summary>
     /// The paths of the files that define resources that the cluster can select, such as the ServiceMonitors of a Prometheus.
     /// </summary>
-    public virtual IEnumerable<string> PartFiles => [];
+    public virtual IEnumerable<string> ResourceFiles => [];
 
     /// <summary>The StatefulSet names that must be checked for collisions with the objects of other clusters.</summary>
     public virtual IEnumerable<string> SetNames => [];

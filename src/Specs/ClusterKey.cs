@@ -15,11 +15,8 @@ public readonly record struct ClusterKey(string Domain, string Namespace, string
         key = text?.Split('/') switch
         {
             [{ Length: > 0 } domain, { Length: > 0 } name] => new(domain, @namespace ?? "default", name),
-            [{ Length: > 0 } domain, { Length: > 0 } space, { Length: > 0 } name] when (@namespace ?? space) == space => new(
-                domain,
-                space,
-                name
-            ),
+            [{ Length: > 0 } domain, { Length: > 0 } namespaceName, { Length: > 0 } name]
+                when (@namespace ?? namespaceName) == namespaceName => new(domain, namespaceName, name),
             _ => default,
         };
         return key != default;

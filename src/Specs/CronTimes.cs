@@ -9,7 +9,7 @@ namespace GitOpsOperator.Specs;
 public sealed class CronTimes
 {
     /// <summary>The number of fields in a cron expression. Macros such as <c>@daily</c> are an exception.</summary>
-    public const int Fields = 5;
+    public const int FieldCount = 5;
 
     /// <summary>The fix to suggest for an invalid schedule.</summary>
     public const string Advice = "use five cron fields (minute, hour, day, month and day of the week), such as \"0 3 * * *\"";
@@ -29,10 +29,11 @@ public sealed class CronTimes
         var fields = SplitFields(cron);
         _alternatives =
             fields.Length > DayOfWeek && IsRestricted(fields[DayOfMonth]) && IsRestricted(fields[DayOfWeek])
-                ? [Without(DayOfWeek), Without(DayOfMonth)]
+                ? [ParseWithout(DayOfWeek), ParseWithout(DayOfMonth)]
                 : [CronExpression.Parse(IsEverySecond(cron) ? EveryMinute : cron)];
 
-        CronExpression Without(int field) => CronExpression.Parse(string.Join(' ', fields.Select((text, at) => at == field ? "*" : text)));
+        CronExpression ParseWithout(int field) =>
+            CronExpression.Parse(string.Join(' ', fields.Select((text, index) => index == field ? "*" : text)));
     }
 
     /// <summary>Returns the cron expression with exactly one space between its fields.</summary>
@@ -43,7 +44,7 @@ public sealed class CronTimes
     public static bool IsValid(string cron) => CronExpression.TryParse(Normalize(cron), out _);
 
     /// <summary>Returns the first occurrence after the given time, or null if the schedule never fires again.</summary>
-    public DateTimeOffset? Next(DateTimeOffset after, TimeZoneInfo zone) =>
+    public DateTimeOffset? GetNextOccurrence(DateTimeOffset after, TimeZoneInfo zone) =>
         _alternatives.Min(expression => expression.GetNextOccurrence(after, zone));
 
     /// <summary>

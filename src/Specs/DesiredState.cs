@@ -10,7 +10,7 @@ namespace GitOpsOperator.Specs;
 public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, ImmutableArray<Finding> Findings)
 {
     /// <summary>The resources that clusters can select, such as monitors. Several clusters can select the same resource.</summary>
-    public ImmutableArray<ClusterDocument> Parts { get; init; } = [];
+    public ImmutableArray<ClusterDocument> Resources { get; init; } = [];
 
     /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
@@ -23,7 +23,7 @@ public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, Imm
     /// manifest might define the cluster. For example, a manifest cannot be identified if a syntax error precedes its name, or if its file
     /// exceeds a limit.
     /// </summary>
-    public bool IsWithdrawn(ClusterKey cluster) =>
+    public bool IsRemovedFromGit(ClusterKey cluster) =>
         !Documents.Any(document => document.Key == cluster)
         && !Findings.Any(finding => finding.Severity == FindingSeverity.Error && (finding.Subject is null || finding.Subject == cluster));
 }

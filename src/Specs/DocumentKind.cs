@@ -66,19 +66,20 @@ public abstract class DocumentKind
     public virtual ImmutableArray<string> KindsOfGroup => [];
 
     /// <summary>Combines a cluster's manifest with the other manifests that belong to the cluster.</summary>
-    /// <param name="all">All valid manifests of the revision.</param>
-    /// <param name="broken">The keys of the invalid manifests.</param>
+    /// <param name="manifests">All valid manifests of the revision.</param>
+    /// <param name="invalidKeys">The keys of the invalid manifests.</param>
     /// <param name="unread">The unreadable files, which may contain more manifests.</param>
     public virtual ClusterDocument Assemble(
         ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> all,
-        IReadOnlySet<ClusterKey> broken,
+        IReadOnlyCollection<ClusterDocument> manifests,
+        IReadOnlySet<ClusterKey> invalidKeys,
         UnreadFiles unread
     ) => document;
 
     /// <summary>Returns the errors and warnings that can be found only by comparing the manifest with other manifests.</summary>
-    /// <param name="all">All manifests that are valid on their own.</param>
-    public virtual IEnumerable<Finding> FindingsBeside(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all) => [];
+    /// <param name="manifests">All manifests that are valid on their own.</param>
+    public virtual IEnumerable<Finding> ValidateAcrossManifests(ClusterDocument document, IReadOnlyCollection<ClusterDocument> manifests) =>
+        [];
 
     /// <summary>Reads <c>spec</c>. The caller discards the result if any error was reported.</summary>
     public abstract ClusterDocument? Read(Metadata? metadata, Fields spec);

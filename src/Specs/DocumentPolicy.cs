@@ -59,10 +59,10 @@ public sealed record DocumentPolicy
     public bool VolumeDeletion { get; init; } = true;
 
     /// <summary>Returns whether the repository may define this kind in this namespace.</summary>
-    public bool Allows(string kind, string @namespace) => Matches(Kinds, kind) && Reaches(@namespace);
+    public bool Allows(string kind, string @namespace) => Matches(Kinds, kind) && AllowsNamespace(@namespace);
 
     /// <summary>Returns whether manifests may use the objects in a namespace.</summary>
-    public bool Reaches(string @namespace) => Matches(Namespaces, @namespace) && Sees(@namespace);
+    public bool AllowsNamespace(string @namespace) => Matches(Namespaces, @namespace) && IsWatched(@namespace);
 
     /// <summary>
     /// Returns true if the operator may contact a URL to import data. The URL comes from the <c>importFrom</c> field, or is reported by the
@@ -72,21 +72,21 @@ public sealed record DocumentPolicy
     /// True if the manifest is on the repository's configured branch. Unmerged manifests are less trusted, because any user who can push a
     /// branch can open a pull request.
     /// </param>
-    public bool MayCall(string url, bool isMerged) =>
-        ImportFrom is not { } allowed
+    public bool AllowsImport(string url, bool isMerged) =>
+        ImportFrom is not { } patterns
             ? isMerged
             : Uri.TryCreate(url, UriKind.Absolute, out var server)
-                && (Matches(allowed, server.IdnHost) || Matches(allowed, $"{server.IdnHost}:{server.Port}"));
+                && (Matches(patterns, server.IdnHost) || Matches(patterns, $"{server.IdnHost}:{server.Port}"));
 
     /// <param name="kind">The name of the manifest's kind.</param>
-    internal IEnumerable<Finding> Findings(ClusterDocument document, string kind)
+    internal IEnumerable<Finding> FindViolations(ClusterDocument document, string kind)
     {
         if (!Matches(Kinds, kind))
         {
             yield return CreateFinding(
                 document,
                 "kind",
-                $"this repository is not allowed to define {kind} resources (allowed: {Allowed(Kinds)})",
+                $"this repository is not allowed to define {kind} resources (allowed: {FormatList(Kinds)})",
                 DocumentRules.KindNotAllowed
             );
         }
@@ -96,18 +96,18 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 "metadata.namespace",
-                $"this repository is not allowed to use {DescribeNamespace(document)} (allowed: {Allowed(Namespaces)})",
+                $"this repository is not allowed to use {DescribeNamespace(document)} (allowed: {FormatList(Namespaces)})",
                 DocumentRules.NamespaceNotAllowed,
                 ChooseNamespace
             );
         }
 
-        if (!Sees(document.Key.Namespace))
+        if (!IsWatched(document.Key.Namespace))
         {
             yield return CreateFinding(
                 document,
                 "metadata.namespace",
-                $"the operator does not watch {DescribeNamespace(document)} (allowed: {Allowed(VisibleNamespaces)})",
+                $"the operator does not watch {DescribeNamespace(document)} (allowed: {FormatList(VisibleNamespaces)})",
                 DocumentRules.NamespaceNotAllowed,
                 ChooseNamespace,
                 option: "namespaces"
@@ -131,14 +131,14 @@ public sealed record DocumentPolicy
             );
         }
 
-        foreach (var privilege in document.Privileges.Where(asked => !Matches(Privileges ?? [], asked.Name)))
+        foreach (var privilege in document.Privileges.Where(request => !Matches(Privileges ?? [], request.Name)))
         {
             yield return Privileges is null
                 ? new(
                     FindingSeverity.Warning,
                     document.Location,
                     privilege.Field,
-                    $"{DisplayText.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
+                    $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
                         + $"The manifest is applied only if the operator's configuration allows this privilege ({Option}.privileges: "
                         + $"{privilege.Name})",
                     DocumentRules.PrivilegeNotAllowed.Id,
@@ -147,7 +147,7 @@ public sealed record DocumentPolicy
                 : CreateFinding(
                     document,
                     privilege.Field,
-                    $"{DisplayText.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
+                    $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
                         + "This repository is not allowed to use this privilege",
                     DocumentRules.PrivilegeNotAllowed,
                     "Remove the field",
@@ -155,35 +155,35 @@ public sealed record DocumentPolicy
                 );
         }
 
-        if (document.ServiceAccount is var (named, account) && !Matches(ServiceAccounts, account))
+        if (document.ServiceAccount is var (accountField, account) && !Matches(ServiceAccounts, account))
         {
             yield return CreateFinding(
                 document,
-                named,
-                $"this repository is not allowed to run pods as service account {DisplayText.Quoted(account)} (allowed: "
-                    + $"{Allowed(ServiceAccounts)})",
+                accountField,
+                $"this repository is not allowed to run pods as service account {DisplayText.Quote(account)} (allowed: "
+                    + $"{FormatList(ServiceAccounts)})",
                 DocumentRules.ServiceAccountNotAllowed
             );
         }
 
-        if (document.ImportedServer is var (importing, url) && !MayCall(url, isMerged: true))
+        if (document.ImportedServer is var (importField, url) && !AllowsImport(url, isMerged: true))
         {
             yield return CreateFinding(
                 document,
-                importing,
-                $"this repository is not allowed to import data from {DisplayText.Quoted(url)} "
-                    + (ImportFrom is { IsEmpty: false } servers ? $"(allowed: {Allowed(servers)})" : "or any other server"),
+                importField,
+                $"this repository is not allowed to import data from {DisplayText.Quote(url)} "
+                    + (ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server"),
                 DocumentRules.ImportNotAllowed,
                 "Remove the field",
                 $"{Option}.importFrom"
             );
         }
 
-        if (document.OpenService is var (opening, type) && !Matches(OpenServices, type))
+        if (document.OpenService is var (serviceField, type) && !Matches(OpenServices, type))
         {
             yield return CreateFinding(
                 document,
-                opening,
+                serviceField,
                 $"this repository is not allowed to expose clusters with a Service of type {type}",
                 DocumentRules.ServiceNotAllowed,
                 "Remove the field",
@@ -191,12 +191,12 @@ public sealed record DocumentPolicy
             );
         }
 
-        foreach (var (field, image) in document.Images.Where(entry => !IsAllowed(entry.Image)))
+        foreach (var (field, image) in document.Images.Where(entry => !AllowsImage(entry.Image)))
         {
             yield return CreateFinding(
                 document,
                 field,
-                $"this repository is not allowed to run image {DisplayText.Quoted(image)} (allowed registries: {Allowed(Images)})",
+                $"this repository is not allowed to run image {DisplayText.Quote(image)} (allowed registries: {FormatList(Images)})",
                 DocumentRules.ImageNotAllowed
             );
         }
@@ -211,19 +211,19 @@ public sealed record DocumentPolicy
     private IEnumerable<Finding> FindOtherNamespaces(ClusterDocument document)
     {
         var selected = document
-            .SelectedNamespaces.Where(named => !Reaches(named.Namespace))
-            .Select(named => (named.Field, named.Namespace, Effect: "Resources in that namespace are ignored"));
+            .SelectedNamespaces.Where(entry => !AllowsNamespace(entry.Namespace))
+            .Select(entry => (entry.Field, entry.Namespace, Effect: "Resources in that namespace are ignored"));
         var scraped = document
-            .ScrapedNamespaces.Where(named => !Matches(Namespaces, named.Namespace))
-            .Select(named => (named.Field, named.Namespace, Effect: "However, targets in that namespace can still be scraped"));
+            .ScrapedNamespaces.Where(entry => !Matches(Namespaces, entry.Namespace))
+            .Select(entry => (entry.Field, entry.Namespace, Effect: "However, targets in that namespace can still be scraped"));
         return selected
             .Concat(scraped)
-            .DistinctBy(named => named.Field)
-            .Select(named => new Finding(
+            .DistinctBy(entry => entry.Field)
+            .Select(entry => new Finding(
                 FindingSeverity.Warning,
                 document.Location,
-                named.Field,
-                $"this repository is not allowed to use namespace {DisplayText.Quoted(named.Namespace)}. {named.Effect}",
+                entry.Field,
+                $"this repository is not allowed to use namespace {DisplayText.Quote(entry.Namespace)}. {entry.Effect}",
                 DocumentRules.NamespaceNotAllowed.Id,
                 document.Key
             ));
@@ -231,7 +231,7 @@ public sealed record DocumentPolicy
 
     private static string DescribeNamespace(ClusterDocument document)
     {
-        var name = DisplayText.Quoted(document.Key.Namespace);
+        var name = DisplayText.Quote(document.Key.Namespace);
 
         // If the manifest was restored from the operator's state in Kubernetes, Fields is empty.
         var isMissing = document.Fields.ContainsKey("metadata.name") && !document.Fields.ContainsKey("metadata.namespace");
@@ -255,24 +255,24 @@ public sealed record DocumentPolicy
             document.Key
         );
 
-    private static string Allowed(ImmutableArray<string> allowed) => string.Join(", ", allowed);
+    private static string FormatList(ImmutableArray<string> patterns) => string.Join(", ", patterns);
 
-    private bool Sees(string @namespace) => VisibleNamespaces.IsEmpty || VisibleNamespaces.Contains(@namespace);
+    private bool IsWatched(string @namespace) => VisibleNamespaces.IsEmpty || VisibleNamespaces.Contains(@namespace);
 
-    private static bool Matches(ImmutableArray<string> allowed, string name) =>
-        allowed.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+    private static bool Matches(ImmutableArray<string> patterns, string name) =>
+        patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
 
-    private bool IsAllowed(string image)
+    private bool AllowsImage(string image)
     {
         var name = WithRegistry(image);
         return Images
-            .Select(allowed => allowed.TrimEnd('/'))
-            .Any(allowed =>
-                allowed == "*"
+            .Select(registry => registry.TrimEnd('/'))
+            .Any(registry =>
+                registry == "*"
                 || (
-                    name.StartsWith(allowed, StringComparison.Ordinal)
-                    && name.AsSpan(allowed.Length) is [] or ['/' or ':' or '@', ..]
-                    && !IsPort(name, allowed)
+                    name.StartsWith(registry, StringComparison.Ordinal)
+                    && name.AsSpan(registry.Length) is [] or ['/' or ':' or '@', ..]
+                    && !IsPort(name, registry)
                 )
             );
     }
@@ -280,8 +280,8 @@ public sealed record DocumentPolicy
     /// <summary>
     /// Returns true if the allowed host is followed by a port in the image name. Allowing <c>HOST</c> must not allow <c>HOST:PORT</c>.
     /// </summary>
-    private static bool IsPort(string image, string allowed) =>
-        !allowed.Contains('/', StringComparison.Ordinal) && image.AsSpan(allowed.Length) is [':', ..];
+    private static bool IsPort(string image, string registry) =>
+        !registry.Contains('/', StringComparison.Ordinal) && image.AsSpan(registry.Length) is [':', ..];
 
     /// <summary>
     /// Adds <c>docker.io</c> to an image name that has no registry. The first component of an image name is a registry only if it is

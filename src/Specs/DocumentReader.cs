@@ -33,7 +33,8 @@ public sealed class DocumentReader
 
     /// <summary>Returns whether the policy allows the kind and the namespace of a cluster.</summary>
     public bool MayDefine(ClusterKey cluster) =>
-        _kinds.FirstOrDefault(kind => kind.Domain == cluster.Domain) is { } own && _policy.Allows(own.Name, cluster.Namespace);
+        _kinds.FirstOrDefault(kind => kind.Domain == cluster.Domain) is { } clusterKind
+        && _policy.Allows(clusterKind.Name, cluster.Namespace);
 
     /// <summary>Returns the clusters that are defined in one file, including clusters whose manifests have errors.</summary>
     public IEnumerable<ClusterKey> ListClusters(SourceFile file) =>
@@ -52,65 +53,68 @@ public sealed class DocumentReader
     /// <param name="files">
     /// The files to read. A file without a YAML or JSON extension is skipped, unless the user or a kustomization refers to it explicitly.
     /// </param>
-    /// <param name="refused">The paths of unreadable files and folders. These paths are not in <c>files</c>.</param>
-    /// <param name="skipped">The paths in <c>refused</c> that do not count as errors, such as a symbolic link to a README.</param>
+    /// <param name="refusedPaths">The paths of unreadable files and folders. These paths are not in <c>files</c>.</param>
+    /// <param name="skippedPaths">The paths in <c>refusedPaths</c> that do not count as errors, such as a symbolic link to a README.</param>
     public DesiredState Read(
         IReadOnlyCollection<SourceFile> files,
-        IReadOnlyCollection<string>? refused = null,
-        IReadOnlyCollection<string>? skipped = null,
+        IReadOnlyCollection<string>? refusedPaths = null,
+        IReadOnlyCollection<string>? skippedPaths = null,
         IReadingMeter? meter = null
-    ) => Read(files, refused ?? [], skipped ?? [], meter, isKept: true);
+    ) => Read(files, refusedPaths ?? [], skippedPaths ?? [], meter, updatesCache: true);
 
     /// <summary>
     /// Reads a revision that is based on the last read revision, such as a pull request. This method uses the file cache but does not
     /// update the cache.
     /// </summary>
     /// <returns>The desired state. Its memory estimate covers only the files that were not cached.</returns>
-    public DesiredState ReadBeside(
+    public DesiredState ReadWithoutCaching(
         IReadOnlyCollection<SourceFile> files,
-        IReadOnlyCollection<string> refused,
-        IReadOnlyCollection<string> skipped,
+        IReadOnlyCollection<string> refusedPaths,
+        IReadOnlyCollection<string> skippedPaths,
         IReadingMeter? meter
-    ) => Read(files, refused, skipped, meter, isKept: false);
+    ) => Read(files, refusedPaths, skippedPaths, meter, updatesCache: false);
 
     private DesiredState Read(
         IReadOnlyCollection<SourceFile> files,
-        IReadOnlyCollection<string> refused,
-        IReadOnlyCollection<string> skipped,
+        IReadOnlyCollection<string> refusedPaths,
+        IReadOnlyCollection<string> skippedPaths,
         IReadingMeter? meter,
-        bool isKept
+        bool updatesCache
     )
     {
-        var yaml = files
-            .Where(file => file.IsNamed || file.Rendering is not null || IsDocumentFile(file.Path) || IsJsonFile(file.Path))
+        var yamlFiles = files
+            .Where(file => file.IsExplicit || file.Rendering is not null || IsDocumentFile(file.Path) || IsJsonFile(file.Path))
             .OrderBy(file => file.Path, StringComparer.Ordinal)
             .ToArray();
-        if (TooMuch(yaml) is { } refusal)
+        if (CheckSizeLimits(yamlFiles) is { } refusal)
         {
             return new([], [refusal]);
         }
 
-        var known = _lastRead;
-        Action<long>? spend = meter is null ? null : meter.Spend;
-        var contents = yaml.Select(file => (Key: (file.Path, file.BlobId), File: file))
-            .Select(file => KeyValuePair.Create(file.Key, known.GetValueOrDefault(file.Key) ?? Judge(_files.Read(file.File, spend))))
+        var cache = _lastRead;
+        Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
+        var contents = yamlFiles
+            .Select(file => (Key: (file.Path, file.BlobId), File: file))
+            .Select(file =>
+                KeyValuePair.Create(file.Key, cache.GetValueOrDefault(file.Key) ?? AddPolicyFindings(_files.Read(file.File, trackMemory)))
+            )
             .ToArray();
 
         // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
-        string[] cut = [.. contents.Where(content => EndsInInvalidManifest(content.Value)).Select(content => content.Key.Path)];
-        var state = Combine(
-            DeliverySemantics.RemoveOverridden(yaml, [.. contents.Select(content => content.Value)]),
-            findings => Unread(findings, refused, skipped, cut, yaml),
+        string[] truncatedPaths = [.. contents.Where(content => EndsInInvalidManifest(content.Value)).Select(content => content.Key.Path)];
+        var state = CombineFiles(
+            DeliverySemantics.RemoveOverridden(yamlFiles, [.. contents.Select(content => content.Value)]),
+            findings => FindUnreadFiles(findings, refusedPaths, skippedPaths, truncatedPaths, yamlFiles),
             meter
         );
         state = state with
         {
-            Bytes = isKept
+            Bytes = updatesCache
                 ? state.Bytes + contents.Sum(content => content.Value.Bytes)
-                : contents.Where(content => !known.ContainsKey(content.Key)).Sum(content => content.Value.Bytes),
+                : contents.Where(content => !cache.ContainsKey(content.Key)).Sum(content => content.Value.Bytes),
         };
         meter?.Finish(state);
-        if (isKept)
+        if (updatesCache)
         {
             _lastRead = contents.Where(content => content.Key.BlobId.Length > 0).DistinctBy(content => content.Key).ToImmutableDictionary();
         }
@@ -118,86 +122,91 @@ public sealed class DocumentReader
         return state;
     }
 
-    private static bool EndsInInvalidManifest(FileContent content) => content.Documents is [.., { Key: not null, Valid: null }];
+    private static bool EndsInInvalidManifest(FileContent content) => content.Documents is [.., { Key: not null, Manifest: null }];
 
-    private static UnreadFiles Unread(
+    private static UnreadFiles FindUnreadFiles(
         IEnumerable<Finding> findings,
-        IEnumerable<string> refused,
-        IEnumerable<string> skipped,
-        string[] cut,
+        IEnumerable<string> refusedPaths,
+        IEnumerable<string> skippedPaths,
+        string[] truncatedPaths,
         IEnumerable<SourceFile> files
     )
     {
         ImmutableSortedSet<string> unread =
         [
             .. findings.Where(finding => finding.IsOfUnknownDocument).Select(finding => finding.Location.Path),
-            .. refused,
+            .. refusedPaths,
         ];
-        return unread.IsEmpty && cut.Length == 0
+        return unread.IsEmpty && truncatedPaths.Length == 0
             ? UnreadFiles.None
-            : new(unread.Union(cut), [.. files.Select(file => file.Path)], [.. skipped, .. cut.Except(unread)]);
+            : new(unread.Union(truncatedPaths), [.. files.Select(file => file.Path)], [.. skippedPaths, .. truncatedPaths.Except(unread)]);
     }
 
     /// <summary>Adds policy violations to a file's findings. The result is cached until the file changes.</summary>
-    private FileContent Judge(FileContent content) =>
+    private FileContent AddPolicyFindings(FileContent content) =>
         content with
         {
             Findings =
             [
                 .. content.Findings,
                 .. content
-                    .Documents.Select(document => document.Valid)
+                    .Documents.Select(document => document.Manifest)
                     .OfType<ClusterDocument>()
                     .SelectMany(document =>
-                        _policy.Findings(document, Kind(document).Name).Concat(DeliverySemantics.WarnOfSkipAnnotations(document))
+                        _policy.FindViolations(document, GetKind(document).Name).Concat(DeliverySemantics.WarnOfSkipAnnotations(document))
                     ),
             ],
         };
 
-    private DesiredState Combine(FileContent[] contents, Func<IEnumerable<Finding>, UnreadFiles> unreadBy, IReadingMeter? meter)
+    private DesiredState CombineFiles(FileContent[] contents, Func<IEnumerable<Finding>, UnreadFiles> findUnread, IReadingMeter? meter)
     {
         var documents = contents.SelectMany(content => content.Documents).ToArray();
         var findings = contents.SelectMany(content => content.Findings).ToList();
-        var defining = documents.Where(document => document is { Key: not null, IsRequest: false });
-        foreach (var same in defining.GroupBy(document => document.Key!.Value))
+        var definitions = documents.Where(document => document is { Key: not null, IsRequest: false });
+        foreach (var group in definitions.GroupBy(document => document.Key!.Value))
         {
             // An invalid manifest also counts as a duplicate, because the author may have intended it to replace the valid manifest.
-            var places = same.Select(document => document.Location).ToArray();
-            var described = same.Select(Describe).ToArray();
-            for (var i = 0; places.Length > 1 && i < places.Length; i++)
+            var locations = group.Select(document => document.Location).ToArray();
+            var descriptions = group.Select(DescribeLocation).ToArray();
+            for (var i = 0; locations.Length > 1 && i < locations.Length; i++)
             {
-                var others = string.Join(", ", described.Where((_, index) => index != i).Take(3));
-                others += places.Length > 4 ? ", …" : "";
+                var others = string.Join(", ", descriptions.Where((_, index) => index != i).Take(3));
+                others += locations.Length > 4 ? ", …" : "";
                 findings.Add(
                     new(
                         FindingSeverity.Error,
-                        places[i],
+                        locations[i],
                         "metadata.name",
-                        $"{same.Key} is also defined at {others}. All definitions are rejected until you remove the duplicates",
+                        $"{group.Key} is also defined at {others}. All definitions are rejected until you remove the duplicates",
                         DocumentRules.DefinedTwice.Id,
-                        same.Key
+                        group.Key
                     )
                 );
             }
         }
 
-        var held = findings.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => finding.Subject).ToHashSet();
+        var rejectedKeys = findings
+            .Where(finding => finding.Severity == FindingSeverity.Error)
+            .Select(finding => finding.Subject)
+            .ToHashSet();
         var valid = documents
-            .Select(document => document.Valid)
+            .Select(document => document.Manifest)
             .OfType<ClusterDocument>()
-            .Where(document => !held.Contains(document.Key))
+            .Where(document => !rejectedKeys.Contains(document.Key))
             .OrderBy(document => document.Key)
             .ToArray();
         var bytes = 0L;
-        var beside = valid.SelectMany(FindBeside).Concat(SharedNames.Find(valid)).ToArray();
-        findings.AddRange(beside);
-        held.UnionWith(beside.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => finding.Subject));
-        valid = [.. valid.Where(document => !held.Contains(document.Key))];
-        var broken = held.OfType<ClusterKey>().ToHashSet();
-        var unread = unreadBy(findings);
-        var parts = _kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Domain).ToHashSet();
+        var crossFindings = valid.SelectMany(FindConflicts).Concat(SharedNames.FindConflicts(valid)).ToArray();
+        findings.AddRange(crossFindings);
+        rejectedKeys.UnionWith(
+            crossFindings.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => finding.Subject)
+        );
+        valid = [.. valid.Where(document => !rejectedKeys.Contains(document.Key))];
+        var invalidKeys = rejectedKeys.OfType<ClusterKey>().ToHashSet();
+        var unread = findUnread(findings);
+        var resourceDomains = _kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Domain).ToHashSet();
         return new(
-            [.. valid.Where(document => !parts.Contains(document.Key.Domain)).Select(Assemble)],
+            [.. valid.Where(document => !resourceDomains.Contains(document.Key.Domain)).Select(Assemble)],
             [
                 .. WarningGroups
                     .Combine(findings)
@@ -208,33 +217,37 @@ public sealed class DocumentReader
             ]
         )
         {
-            Parts = [.. valid.Where(document => parts.Contains(document.Key.Domain))],
+            Resources = [.. valid.Where(document => resourceDomains.Contains(document.Key.Domain))],
             Bytes = bytes,
         };
 
         // FindBeside and Assemble compare each manifest with every other manifest, so they can use much more memory than parsing does.
-        Finding[] FindBeside(ClusterDocument document)
+        Finding[] FindConflicts(ClusterDocument document)
         {
-            Finding[] found = [.. Kind(document).FindingsBeside(document, valid)];
-            Spend(found.Sum(MemoryEstimate.ForFinding));
-            return found;
+            Finding[] conflicts = [.. GetKind(document).ValidateAcrossManifests(document, valid)];
+            TrackMemory(conflicts.Sum(MemoryEstimate.MeasureFinding));
+            return conflicts;
         }
 
         ClusterDocument Assemble(ClusterDocument document)
         {
-            var whole = Kind(document).Assemble(document, valid, broken, unread) with { Policy = _policy, Origin = document.Origin };
-            if (meter is not null && whole.PartFiles.Count() is > 0 and var candidates)
+            var assembled = GetKind(document).Assemble(document, valid, invalidKeys, unread) with
             {
-                Spend((candidates * (long)IntPtr.Size) + MemoryEstimate.ForPaths(whole.Fields.Keys));
+                Policy = _policy,
+                Origin = document.Origin,
+            };
+            if (meter is not null && assembled.ResourceFiles.Count() is > 0 and var candidates)
+            {
+                TrackMemory((candidates * (long)IntPtr.Size) + MemoryEstimate.MeasurePaths(assembled.Fields.Keys));
             }
 
-            return whole;
+            return assembled;
         }
 
-        void Spend(long more)
+        void TrackMemory(long extraBytes)
         {
-            meter?.Spend(more);
-            bytes += more;
+            meter?.TrackMemory(extraBytes);
+            bytes += extraBytes;
         }
     }
 
@@ -242,16 +255,16 @@ public sealed class DocumentReader
     /// Describes where a duplicate manifest is defined and which file includes the manifest. Both facts are needed, because two Kustomize
     /// overlays can include the same base.
     /// </summary>
-    private static string Describe(ReadDocument document) =>
-        document.Valid?.Origin is { } origin ? $"{document.Location} (included by {origin.Entry.Path})" : $"{document.Location}";
+    private static string DescribeLocation(ReadDocument document) =>
+        document.Manifest?.Origin is { } origin ? $"{document.Location} (included by {origin.Entry.Path})" : $"{document.Location}";
 
-    private DocumentKind Kind(ClusterDocument document) => _kinds.First(kind => kind.Domain == document.Key.Domain);
+    private DocumentKind GetKind(ClusterDocument document) => _kinds.First(kind => kind.Domain == document.Key.Domain);
 
-    private Finding? TooMuch(SourceFile[] files)
+    private Finding? CheckSizeLimits(SourceFile[] files)
     {
         if (files.Length > _limits.Files)
         {
-            return Error(
+            return CreateError(
                 $"too many YAML files: found {files.Length}, but the limit is {_limits.Files}. Point the operator to a smaller folder",
                 DocumentRules.TooManyFiles
             );
@@ -259,12 +272,12 @@ public sealed class DocumentReader
 
         var bytes = files.Sum(file => (long)file.Content.Length);
         return bytes > _limits.TotalBytes
-            ? Error(
+            ? CreateError(
                 $"the YAML files add up to {bytes} bytes, but the limit is {_limits.TotalBytes}. Point the operator to a smaller folder",
                 DocumentRules.TooManyBytes
             )
             : null;
 
-        static Finding Error(string message, Rule rule) => new(FindingSeverity.Error, new(".", 1, 1), "", message, rule.Id);
+        static Finding CreateError(string message, Rule rule) => new(FindingSeverity.Error, new(".", 1, 1), "", message, rule.Id);
     }
 }

@@ -9,21 +9,21 @@ public static partial class Duration
     public static bool TryParse(string text, out TimeSpan duration)
     {
         duration = TimeSpan.Zero;
-        var match = Pattern().Match(text);
+        var match = DurationRegex().Match(text);
         if (!match.Success || text.Length == 0)
         {
             return false;
         }
 
         duration =
-            Part("d", TimeSpan.FromDays(1))
-            + Part("h", TimeSpan.FromHours(1))
-            + Part("m", TimeSpan.FromMinutes(1))
-            + Part("s", TimeSpan.FromSeconds(1))
-            + Part("ms", TimeSpan.FromMilliseconds(1));
+            ParseUnit("d", TimeSpan.FromDays(1))
+            + ParseUnit("h", TimeSpan.FromHours(1))
+            + ParseUnit("m", TimeSpan.FromMinutes(1))
+            + ParseUnit("s", TimeSpan.FromSeconds(1))
+            + ParseUnit("ms", TimeSpan.FromMilliseconds(1));
         return true;
 
-        TimeSpan Part(string unit, TimeSpan size) =>
+        TimeSpan ParseUnit(string unit, TimeSpan size) =>
             match.Groups[unit] is { Success: true } group ? size * int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : TimeSpan.Zero;
     }
 
@@ -31,7 +31,7 @@ public static partial class Duration
     /// Formats a duration in the largest unit that produces a whole number, such as <c>90m</c> for 1.5 hours. The smallest unit is
     /// milliseconds.
     /// </summary>
-    public static string Write(TimeSpan duration)
+    public static string Format(TimeSpan duration)
     {
         if (duration.TotalMilliseconds % 1000 != 0)
         {
@@ -51,5 +51,5 @@ public static partial class Duration
     [GeneratedRegex(
         @"\A(?:(?<d>[0-9]{1,4})d)?(?:(?<h>[0-9]{1,5})h)?(?:(?<m>[0-9]{1,6})m)?(?:(?<s>[0-9]{1,7})s)?(?:(?<ms>[0-9]{1,7})ms)?\z"
     )]
-    private static partial Regex Pattern();
+    private static partial Regex DurationRegex();
 }

@@ -25,5 +25,5 @@ public interface IManifestRendering
     /// Applies the default namespace to a parsed manifest. Also changes the locations of the manifest's nodes and findings to the original
     /// repository files.
     /// </summary>
-    void Complete(YamlDocument manifest);
+    void ApplyTo(YamlDocument manifest);
 }

@@ -8,7 +8,7 @@ public interface IReadingMeter
 {
     /// <summary>Called after each step of the read.</summary>
     /// <param name="bytes">The estimated additional memory that the step used.</param>
-    void Spend(long bytes);
+    void TrackMemory(long bytes);
 
     /// <summary>Called when the read is complete, before the reader caches the parsed files.</summary>
     void Finish(DesiredState state);

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Specs;
 public static partial class LogLine
 {
     /// <summary>Inserts a zero-width space into each command marker, which disables the marker without changing its appearance.</summary>
-    public static string Sanitize(string line) => Command().Replace(line, "$0\u200b");
+    public static string Sanitize(string line) => CommandRegex().Replace(line, "$0\u200b");
 
     [GeneratedRegex(@"(?<=^\s*):(?=:)|#(?=#[A-Za-z]*\[)", RegexOptions.CultureInvariant)]
-    private static partial Regex Command();
+    private static partial Regex CommandRegex();
 }

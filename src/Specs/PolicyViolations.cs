@@ -12,7 +12,7 @@ public sealed class PolicyViolations(DocumentPolicy policy, string kind, Cluster
 {
     private readonly ImmutableArray<Finding> _errors =
     [
-        .. policy.Findings(document, kind).Where(finding => finding.Severity == FindingSeverity.Error),
+        .. policy.FindViolations(document, kind).Where(finding => finding.Severity == FindingSeverity.Error),
     ];
 
     /// <summary>

@@ -40,20 +40,20 @@ public readonly partial record struct Quantity : IComparable<Quantity>
     public static bool TryParse([NotNullWhen(true)] string? text, out Quantity quantity)
     {
         quantity = default;
-        if (text is null || text.Length > 32 || Pattern().Match(text) is not { Success: true } match)
+        if (text is null || text.Length > 32 || QuantityRegex().Match(text) is not { Success: true } match)
         {
             return false;
         }
 
-        var (factor, divisor) = Scale(match.Groups["suffix"].Value);
-        var whole = match.Groups["whole"].Value;
+        var (factor, divisor) = GetScale(match.Groups["suffix"].Value);
+        var integerPart = match.Groups["whole"].Value;
         var fraction = match.Groups["fraction"].Value;
-        if (whole.Length + fraction.Length == 0)
+        if (integerPart.Length + fraction.Length == 0)
         {
             return false;
         }
 
-        var scaled = BigInteger.Parse("0" + whole + fraction, CultureInfo.InvariantCulture) * factor * NanosPerUnit;
+        var scaled = BigInteger.Parse("0" + integerPart + fraction, CultureInfo.InvariantCulture) * factor * NanosPerUnit;
         divisor *= BigInteger.Pow(10, fraction.Length);
         var nanos = BigInteger.DivRem(scaled, divisor, out var remainder) + (remainder.IsZero ? 0 : 1);
         quantity = new(text, match.Groups["sign"].Value == "-" ? -nanos : nanos);
@@ -76,7 +76,7 @@ public readonly partial record struct Quantity : IComparable<Quantity>
 
     public static bool operator >=(Quantity left, Quantity right) => left.CompareTo(right) >= 0;
 
-    private static (BigInteger Factor, BigInteger Divisor) Scale(string suffix) =>
+    private static (BigInteger Factor, BigInteger Divisor) GetScale(string suffix) =>
         suffix switch
         {
             "" => (1, 1),
@@ -87,18 +87,18 @@ public readonly partial record struct Quantity : IComparable<Quantity>
             "Ki" => (1024, 1),
             [var letter] => (BigInteger.Pow(1000, "kMGTPE".IndexOf(letter, StringComparison.Ordinal) + 1), 1),
             [var letter, 'i'] => (BigInteger.Pow(1024, "KMGTPE".IndexOf(letter, StringComparison.Ordinal) + 1), 1),
-            ['e' or 'E', .. var exponent] => Exponent(int.Parse(exponent, CultureInfo.InvariantCulture)),
+            ['e' or 'E', .. var exponent] => GetExponentScale(int.Parse(exponent, CultureInfo.InvariantCulture)),
             _ => throw new InvalidOperationException($"Unexpected quantity suffix '{suffix}'"),
         };
 
-    private static (BigInteger Factor, BigInteger Divisor) Exponent(int exponent) =>
+    private static (BigInteger Factor, BigInteger Divisor) GetExponentScale(int exponent) =>
         exponent >= 0 ? (BigInteger.Pow(10, exponent), 1) : (1, BigInteger.Pow(10, -exponent));
 
     [GeneratedRegex(
         @"\A(?<sign>[+-]?)(?<whole>[0-9]*)(?:\.(?<fraction>[0-9]*))?(?<suffix>[numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Pattern();
+    private static partial Regex QuantityRegex();
 }
 
 public sealed class QuantityJsonConverter : JsonConverter<Quantity>

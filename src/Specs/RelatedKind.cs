@@ -7,5 +7,5 @@ namespace GitOpsOperator.Specs;
 /// the other operator's kinds. It reports a warning, because users might expect the manifests to be applied.
 /// </summary>
 /// <param name="Project">The common name of the other project.</param>
-/// <param name="WayOver">The end of the warning message, which refers the user to the migration instructions.</param>
-public sealed record RelatedKind(string Group, ImmutableArray<string> Kinds, string Project, string WayOver);
+/// <param name="MigrationHint">The end of the warning message, which refers the user to the migration instructions.</param>
+public sealed record RelatedKind(string Group, ImmutableArray<string> Kinds, string Project, string MigrationHint);

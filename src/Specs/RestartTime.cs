@@ -7,7 +7,7 @@ public static class RestartTime
 {
     private const string Format = "yyyy-MM-ddTHH:mm:ssZ";
 
-    public const string Allowed = "specify a time in UTC, such as 2026-12-24T08:00:00Z";
+    public const string Advice = "specify a time in UTC, such as 2026-12-24T08:00:00Z";
 
     /// <summary>Returns the time, or null if the text is not in the expected format.</summary>
     public static DateTimeOffset? Parse(string? text) =>

@@ -4,11 +4,11 @@ namespace GitOpsOperator.Specs;
 /// A Kubernetes object that the operator creates for a cluster. The object's name can collide with the name of another cluster's object.
 /// </summary>
 /// <param name="Severity">The severity of a collision. Use <c>Warning</c> if the object exists only in some cases.</param>
-/// <param name="AskedForBy">
+/// <param name="SourceField">
 /// The manifest field that causes the object to be created. The user can change this field to resolve a collision. Null if the object is
 /// always created, in which case the other cluster must be renamed.
 /// </param>
-public sealed record OwnObject(FindingSeverity Severity, string? AskedForBy = null);
+public sealed record OwnObject(FindingSeverity Severity, string? SourceField = null);
 
 /// <summary>
 /// Finds pairs of clusters whose Kubernetes objects would have the same name. In such a pair, one cluster would block the other. For
@@ -17,45 +17,52 @@ public sealed record OwnObject(FindingSeverity Severity, string? AskedForBy = nu
 /// </summary>
 internal static class SharedNames
 {
-    public static IEnumerable<Finding> Find(IReadOnlyCollection<ClusterDocument> all)
+    public static IEnumerable<Finding> FindConflicts(IReadOnlyCollection<ClusterDocument> documents)
     {
-        var owners = all.ToLookup(document => (document.Key.Namespace, document.ObjectName));
-        return from document in all
+        var owners = documents.ToLookup(document => (document.Key.Namespace, document.ObjectName));
+        return from document in documents
             from name in document.SetNames
-            from end in Hyphens(name)
+            from end in FindHyphens(name)
             from owner in owners[(document.Key.Namespace, name[..end])]
             where owner.Key != document.Key
-            let shared = owner.FindObject(name[(end + 1)..])
-            where shared is not null
-            from finding in Report(document, owner, name, shared)
+            let sharedObject = owner.FindObject(name[(end + 1)..])
+            where sharedObject is not null
+            from finding in ReportConflict(document, owner, name, sharedObject)
             select finding;
     }
 
-    private static IEnumerable<int> Hyphens(string name) => Enumerable.Range(0, name.Length).Where(at => name[at] == '-');
+    private static IEnumerable<int> FindHyphens(string name) => Enumerable.Range(0, name.Length).Where(index => name[index] == '-');
 
-    private static IEnumerable<Finding> Report(ClusterDocument document, ClusterDocument owner, string name, OwnObject shared)
+    private static IEnumerable<Finding> ReportConflict(ClusterDocument document, ClusterDocument owner, string name, OwnObject sharedObject)
     {
         if (document.Key.Domain != owner.Key.Domain)
         {
             // The manifests do not show which cluster existed first, so both are reported.
             const string Advice = "Rename one of the two clusters";
-            yield return Report(shared.Severity, document, owner, name, "metadata.name", Advice);
-            yield return Report(shared.Severity, owner, document, name, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, document, owner, name, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, owner, document, name, "metadata.name", Advice);
         }
-        else if (shared.AskedForBy is { } field)
+        else if (sharedObject.SourceField is { } field)
         {
-            yield return Report(shared.Severity, owner, document, name, field, "Change this field, or rename one of the two clusters");
+            yield return CreateFinding(
+                sharedObject.Severity,
+                owner,
+                document,
+                name,
+                field,
+                "Change this field, or rename one of the two clusters"
+            );
         }
         else
         {
-            yield return Report(shared.Severity, document, owner, name, "metadata.name", "Rename this cluster");
+            yield return CreateFinding(sharedObject.Severity, document, owner, name, "metadata.name", "Rename this cluster");
         }
     }
 
-    /// <param name="at">The manifest that must be changed.</param>
-    private static Finding Report(
+    /// <param name="document">The manifest that must be changed.</param>
+    private static Finding CreateFinding(
         FindingSeverity severity,
-        ClusterDocument at,
+        ClusterDocument document,
         ClusterDocument other,
         string name,
         string field,
@@ -63,10 +70,10 @@ internal static class SharedNames
     ) =>
         new(
             severity,
-            at.Location,
+            document.Location,
             field,
             $"name conflict: this cluster and {other.Key} ({other.Location}) would both create an object named {name}. {advice}",
             DocumentRules.Name.Id,
-            at.Key
+            document.Key
         );
 }

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Specs;
 public sealed record SourceFile(string Path, string BlobId, ReadOnlyMemory<byte> Content)
 {
     /// <summary>True if the user specified the file explicitly. The file is then read regardless of its extension.</summary>
-    public bool IsNamed { get; init; }
+    public bool IsExplicit { get; init; }
 
     /// <summary>
     /// Describes how Kustomize, Flux or Argo CD produced the content. Null if the file is read directly. Each manifest in Kustomize's

@@ -41,26 +41,37 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     }
 
     /// <summary>Returns the current manifests, plus the previous version of each manifest that is now invalid or unreadable.</summary>
-    /// <param name="broken">The keys of the manifests that have errors.</param>
-    public ImmutableArray<T> Keep<T>(ImmutableArray<T> now, ImmutableArray<T> before, IReadOnlyCollection<ClusterKey> broken)
+    /// <param name="invalidKeys">The keys of the manifests that have errors.</param>
+    public ImmutableArray<T> KeepLastKnownGood<T>(
+        ImmutableArray<T> current,
+        ImmutableArray<T> before,
+        IReadOnlyCollection<ClusterKey> invalidKeys
+    )
         where T : ClusterDocument
     {
-        if (IsEmpty && broken.Count == 0)
+        if (IsEmpty && invalidKeys.Count == 0)
         {
-            return now;
+            return current;
         }
 
-        var there = now.Select(one => one.Key).ToHashSet();
-        var files = before.Select(one => one.Location.Path).ToHashSet();
-        var kept = before.Where(one => !there.Contains(one.Key) && (broken.Contains(one.Key) || MayContain(one.Location.Path, files)));
-        return [.. now.Concat(kept).OrderBy(one => one.Key)];
+        var currentKeys = current.Select(manifest => manifest.Key).ToHashSet();
+        var files = before.Select(manifest => manifest.Location.Path).ToHashSet();
+        var retained = before.Where(manifest =>
+            !currentKeys.Contains(manifest.Key) && (invalidKeys.Contains(manifest.Key) || MayContain(manifest.Location.Path, files))
+        );
+        return [.. current.Concat(retained).OrderBy(manifest => manifest.Key)];
     }
 
     /// <summary>
-    /// Returns the keys of the invalid manifests, plus the keys of the manifests whose previous version <see cref="Keep"/> retained.
+    /// Returns the keys of the invalid manifests, plus the keys of the manifests whose previous version <see cref="KeepLastKnownGood"/> retained.
     /// </summary>
-    public static ImmutableArray<ClusterKey> AddKept<T>(ImmutableArray<ClusterKey> broken, ImmutableArray<T> now, ImmutableArray<T> kept)
-        where T : ClusterDocument => [.. broken.Union(kept.Select(one => one.Key).Except(now.Select(one => one.Key))).Order()];
+    public static ImmutableArray<ClusterKey> AddRetainedKeys<T>(
+        ImmutableArray<ClusterKey> invalidKeys,
+        ImmutableArray<T> current,
+        ImmutableArray<T> retained
+    )
+        where T : ClusterDocument =>
+        [.. invalidKeys.Union(retained.Select(manifest => manifest.Key).Except(current.Select(manifest => manifest.Key))).Order()];
 
     public bool Equals(UnreadFiles? other) => other is not null && unread.SetEquals(other.Unread) && present.SetEquals(other.Present);
 
@@ -73,5 +84,5 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     private ImmutableHashSet<string> Present => present;
 
     private bool IsUnread(string path) =>
-        unread.Any(one => one.Length == 0 || path == one || path.StartsWith($"{one}/", StringComparison.Ordinal));
+        unread.Any(entry => entry.Length == 0 || path == entry || path.StartsWith($"{entry}/", StringComparison.Ordinal));
 }

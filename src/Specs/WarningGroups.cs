@@ -22,13 +22,13 @@ public static class WarningGroups
 
     private static Finding Summarize(List<Finding> members)
     {
-        if (members is [var only])
+        if (members is [var finding])
         {
-            return only;
+            return finding;
         }
 
         var locations = members.Skip(1).Select(member => $"{member.Location.Path}:{member.Location.Line}").Distinct().ToList();
-        var listed = string.Join(", ", locations.Take(MaxLocations)) + (locations.Count > MaxLocations ? ", …" : "");
-        return members[0] with { Message = $"{members[0].Message} (and {members.Count - 1} more: {listed})", Members = members };
+        var locationList = string.Join(", ", locations.Take(MaxLocations)) + (locations.Count > MaxLocations ? ", …" : "");
+        return members[0] with { Message = $"{members[0].Message} (and {members.Count - 1} more: {locationList})", Members = members };
     }
 }

@@ -42,11 +42,11 @@ internal static class AccessToken
 
             return System.Text.Encoding.UTF8.GetString(await File.ReadAllBytesAsync(file, cancellationToken));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new UnusableTokenException(
-                $"Cannot read the token file {file} ({e.GetType().Name}). Check that the file exists and that the operator can read it.",
-                e
+                $"Cannot read the token file {file} ({exception.GetType().Name}). Check that the file exists and that the operator can read it.",
+                exception
             );
         }
     }

@@ -8,13 +8,13 @@ namespace GitOpsOperator.Sync;
 /// <summary>
 /// Validates server certificates against the CAs in a file. The file is read for each connection, so a renewed CA requires no restart.
 /// </summary>
-/// <param name="isBesideOthers">True to also trust the system's CAs.</param>
-internal sealed class PrivateAuthority(string file, bool isBesideOthers)
+/// <param name="trustsSystemCas">True to also trust the system's CAs.</param>
+internal sealed class PrivateAuthority(string file, bool trustsSystemCas)
 {
     /// <summary>Implements <see cref="RemoteCertificateValidationCallback"/>.</summary>
     public bool Accepts(object sender, X509Certificate? certificate, X509Chain? presented, SslPolicyErrors errors)
     {
-        if (errors == SslPolicyErrors.None && isBesideOthers)
+        if (errors == SslPolicyErrors.None && trustsSystemCas)
         {
             return true;
         }
@@ -24,9 +24,9 @@ internal sealed class PrivateAuthority(string file, bool isBesideOthers)
         {
             authorities.ImportFromPemFile(file);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new HttpRequestException($"cannot read CA certificates from {file} ({e.GetType().Name})", e);
+            throw new HttpRequestException($"cannot read CA certificates from {file} ({exception.GetType().Name})", exception);
         }
 
         return new TrustedAuthorities(authorities).Accepts(sender, certificate, presented, errors);

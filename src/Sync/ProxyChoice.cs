@@ -14,14 +14,14 @@ public static class ProxyChoice
     /// <summary>
     /// Returns the validation error, or null if the proxy setting is valid. The error is a sentence that starts with the word <c>proxy</c>.
     /// </summary>
-    public static string? Error(string configured)
+    public static string? FindError(string setting)
     {
-        if (configured is "" or None)
+        if (setting is "" or None)
         {
             return null;
         }
 
-        if (!TryParse(configured, out var proxy))
+        if (!TryParse(setting, out var proxy))
         {
             return "proxy is invalid. Specify an http:// URL such as http://proxy.example:3128, or 'none' to disable the proxy";
         }
@@ -33,17 +33,17 @@ public static class ProxyChoice
     }
 
     /// <summary>Returns the proxy for a URL, or null for a direct connection.</summary>
-    /// <param name="configured">A proxy URL, <see cref="None"/>, or an empty string to use the environment variables.</param>
-    public static Uri? For(Uri url, string configured, Func<string, string?> environment)
+    /// <param name="setting">A proxy URL, <see cref="None"/>, or an empty string to use the environment variables.</param>
+    public static Uri? FindProxy(Uri url, string setting, Func<string, string?> environment)
     {
-        if (url.Scheme != "https" || configured == None)
+        if (url.Scheme != "https" || setting == None)
         {
             return null;
         }
 
-        if (configured.Length > 0)
+        if (setting.Length > 0)
         {
-            return TryParse(configured, out var own) ? own : null;
+            return TryParse(setting, out var configuredProxy) ? configuredProxy : null;
         }
 
         return TryParse(FromEnvironment(url, environment), out var proxy) ? proxy : null;
@@ -53,10 +53,10 @@ public static class ProxyChoice
     /// If the environment specifies an unsupported proxy, returns a note to append to an error message. The note starts with a space.
     /// Otherwise, returns an empty string.
     /// </summary>
-    public static string NoteOnIgnored(Uri url, string configured, Func<string, string?> environment)
+    public static string DescribeIgnored(Uri url, string setting, Func<string, string?> environment)
     {
-        var named = url.Scheme == "https" && configured.Length == 0 ? FromEnvironment(url, environment) : null;
-        return named is null || TryParse(named, out _)
+        var environmentProxy = url.Scheme == "https" && setting.Length == 0 ? FromEnvironment(url, environment) : null;
+        return environmentProxy is null || TryParse(environmentProxy, out _)
             ? ""
             : " The proxy in HTTPS_PROXY or ALL_PROXY was ignored because it is not an http:// URL. "
                 + "Specify an http:// URL in the environment variable or in the proxy setting.";
@@ -66,9 +66,9 @@ public static class ProxyChoice
     /// Returns the proxy for a .NET HTTP client. Without an explicit proxy, .NET would interpret the environment variables by its own
     /// rules.
     /// </summary>
-    public static IWebProxy? ClientFor(Uri url, string configured)
+    public static IWebProxy? CreateWebProxy(Uri url, string setting)
     {
-        if (For(url, configured, Environment.GetEnvironmentVariable) is not { } proxy)
+        if (FindProxy(url, setting, Environment.GetEnvironmentVariable) is not { } proxy)
         {
             return null;
         }
@@ -81,18 +81,18 @@ public static class ProxyChoice
     /// <summary>Returns the proxy from the environment variables, or null if no proxy applies to the URL.</summary>
     private static string? FromEnvironment(Uri url, Func<string, string?> environment)
     {
-        return IsExempt(url, Variable("no_proxy") ?? "") ? null : Variable("https_proxy") ?? Variable("all_proxy");
+        return IsExempt(url, ReadVariable("no_proxy") ?? "") ? null : ReadVariable("https_proxy") ?? ReadVariable("all_proxy");
 
-        string? Variable(string name) =>
+        string? ReadVariable(string name) =>
             (environment(name) ?? environment(name.ToUpperInvariant())) is { Length: > 0 } value ? value : null;
     }
 
-    /// <param name="exempt">
+    /// <param name="noProxy">
     /// The NO_PROXY list of domains, IP addresses and networks. A domain includes its subdomains, with or without a leading dot. Domains
     /// and addresses can have a port. The entry <c>*</c> matches every host.
     /// </param>
-    private static bool IsExempt(Uri url, string exempt) =>
-        exempt.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Any(entry => IsMatch(url, entry));
+    private static bool IsExempt(Uri url, string noProxy) =>
+        noProxy.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Any(entry => IsMatch(url, entry));
 
     private static bool IsMatch(Uri url, string entry)
     {
@@ -109,8 +109,8 @@ public static class ProxyChoice
                 return network.Contains(address);
             }
 
-            return IPAddress.TryParse(entry, out var one)
-                ? one.Equals(address)
+            return IPAddress.TryParse(entry, out var exemptAddress)
+                ? exemptAddress.Equals(address)
                 : IPEndPoint.TryParse(entry, out var endpoint) && endpoint.Address.Equals(address) && endpoint.Port == url.Port;
         }
 

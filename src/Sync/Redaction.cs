@@ -22,7 +22,7 @@ internal sealed partial class Redaction
         // A token of one or two characters is not a real secret, and redacting it would make the text unreadable.
         _secrets = token is not { Length: > 2 }
             ? []
-            : [.. Forms(username, token).Distinct(StringComparer.Ordinal).OrderByDescending(form => form.Length)];
+            : [.. ListEncodings(username, token).Distinct(StringComparer.Ordinal).OrderByDescending(form => form.Length)];
     }
 
     public static Redaction WithoutSecret { get; } = new("", null);
@@ -34,11 +34,11 @@ internal sealed partial class Redaction
             text = text.Replace(secret, Mark, StringComparison.OrdinalIgnoreCase);
         }
 
-        return Printable(UserInfo().Replace(text, $"${{scheme}}{Mark}@"));
+        return Sanitize(UserInfoPattern().Replace(text, $"${{scheme}}{Mark}@"));
     }
 
     /// <summary>Converts text to a single line without control characters, truncated to the maximum message length.</summary>
-    public static string Printable(string text)
+    public static string Sanitize(string text)
     {
         var line = new StringBuilder(Math.Min(text.Length, MaxMessageLength));
         foreach (var rune in text.EnumerateRunes())
@@ -62,18 +62,18 @@ internal sealed partial class Redaction
                 or System.Globalization.UnicodeCategory.LineSeparator
                 or System.Globalization.UnicodeCategory.ParagraphSeparator;
 
-    private static IEnumerable<string> Forms(string username, string token)
+    private static IEnumerable<string> ListEncodings(string username, string token)
     {
         yield return token;
         yield return Uri.EscapeDataString(token);
         yield return JsonEncodedText.Encode(token).Value;
-        foreach (var word in (string[])[$"{username}:{token}", token])
+        foreach (var secret in (string[])[$"{username}:{token}", token])
         {
             // Omit the Base64 padding, so that the encoded secret is found regardless of how it is padded in the text.
-            yield return Convert.ToBase64String(Encoding.UTF8.GetBytes(word)).TrimEnd('=');
+            yield return Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)).TrimEnd('=');
         }
     }
 
     [GeneratedRegex(@"(?<scheme>[A-Za-z][A-Za-z0-9+.-]*://)[^/@\s]+@", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex UserInfo();
+    private static partial Regex UserInfoPattern();
 }

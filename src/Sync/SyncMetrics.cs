@@ -28,8 +28,8 @@ public static class SyncMetrics
         "Number of times that a corrupt local Git mirror was rebuilt"
     );
 
-    internal static void Rebuilt() => Interlocked.Increment(ref _rebuilds);
+    internal static void RecordRebuild() => Interlocked.Increment(ref _rebuilds);
 
-    internal static void Called(string operation, string outcome, TimeSpan duration) =>
+    internal static void RecordCall(string operation, string outcome, TimeSpan duration) =>
         Calls.Record(duration.TotalSeconds, new("operation", operation), new("outcome", outcome));
 }

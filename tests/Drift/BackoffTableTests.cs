@@ -15,9 +15,9 @@ public sealed class BackoffTableTests
     [Fact]
     public void Delay_doubles_for_the_failing_key_only()
     {
-        _table.Record("a", "first");
-        _table.Record("a", "second");
-        _table.Record("b", "other");
+        _table.RecordFailure("a", "first");
+        _table.RecordFailure("a", "second");
+        _table.RecordFailure("b", "other");
 
         _time.Advance(Second);
         Assert.Equal(("second", null), (_table.FindActive("a")?.Reason, _table.FindActive("b")?.Reason));
@@ -30,12 +30,12 @@ public sealed class BackoffTableTests
     [Fact]
     public void Discarded_key_starts_again_with_the_shortest_delay()
     {
-        _table.Record("a", "first");
-        _table.Record("b", "first");
+        _table.RecordFailure("a", "first");
+        _table.RecordFailure("b", "first");
 
         _table.KeepOnly(key => key == "b");
-        _table.Record("a", "second");
-        _table.Record("b", "second");
+        _table.RecordFailure("a", "second");
+        _table.RecordFailure("b", "second");
 
         Assert.Equal((Second, 2 * Second), (_table.FindActive("a")!.Delay, _table.FindActive("b")!.Delay));
     }

@@ -64,7 +64,7 @@ public sealed partial class AfterTheMergeTests
         await repository.PassAsync();
         Follow(repository, await repository.MergeAsync(7));
 
-        using (var others = account.Claim())
+        using (var others = account.CreateClaim())
         {
             others.GrowUpTo(long.MaxValue);
             repository.Forget();
@@ -149,7 +149,7 @@ public sealed partial class AfterTheMergeTests
     {
         await using var repository = await ReviewedAsync();
         var merged = Follow(repository, await repository.MergeAsync(7));
-        repository.Clusters.Followed = repository.Git.Commit("A slip", (File, ReviewedRepository.Document(0)));
+        repository.Clusters.AppliedRevision = repository.Git.Commit("A slip", (File, ReviewedRepository.Document(0)));
         await repository.FollowAsync();
         Report(repository, merged, ClusterPhase.Progressing, "4/5 healthy");
 
@@ -241,7 +241,7 @@ public sealed partial class AfterTheMergeTests
         await repository.FollowAsync();
         repository.Propose(7, fork: true, files: ("rule.yaml", Rule));
         await repository.PassAsync();
-        repository.Clusters.Followed = await repository.MergeAsync(7);
+        repository.Clusters.AppliedRevision = await repository.MergeAsync(7);
         var converged = new ClusterReport
         {
             Cluster = new("prometheus", "default", "main"),
@@ -253,7 +253,7 @@ public sealed partial class AfterTheMergeTests
 
         repository.Clusters.Reports[converged.Cluster] = converged with
         {
-            LeftOut = [SkippedResource.Create("rule.yaml:1", "PrometheusRule default/added", "refused")],
+            Skipped = [SkippedResource.Create("rule.yaml:1", "PrometheusRule default/added", "refused")],
         };
         await repository.PassAsync();
         Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
@@ -400,8 +400,8 @@ public sealed partial class AfterTheMergeTests
     /// <returns>The commit that last changed the manifest.</returns>
     private static string Follow(ReviewedRepository repository, string revision)
     {
-        repository.Clusters.Followed = revision;
-        return repository.Mirror.LastCommitsThatChanged(revision, [new(File)])[new(File)];
+        repository.Clusters.AppliedRevision = revision;
+        return repository.Mirror.FindLastChanges(revision, [new(File)])[new(File)];
     }
 
     private static void Report(

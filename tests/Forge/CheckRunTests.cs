@@ -26,7 +26,7 @@ public sealed class CheckRunTests : IDisposable
     [InlineData(0, 0, "completed", "failure")]
     [InlineData(1, 0, "completed", "neutral")]
     [InlineData(5, 2, "in_progress", null)]
-    public async Task Pull_request_gets_one_check_run_and_no_commit_status(int size, int silent, string status, string? conclusion)
+    public async Task Pull_request_gets_one_check_run_and_no_commit_status(int size, int unresponsive, string status, string? conclusion)
     {
         await using var repository = await StartAsync();
         if (size == 1)
@@ -35,9 +35,9 @@ public sealed class CheckRunTests : IDisposable
             repository.Clusters.Live[Scene.Orders] = Scene.Running(1, version: "3.5.15");
         }
 
-        for (var member = 1; member <= silent; member++)
+        for (var member = 1; member <= unresponsive; member++)
         {
-            repository.Clusters.Live[Scene.Orders] = repository.Clusters.Live[Scene.Orders].With(member, live => live.Silent(true));
+            repository.Clusters.Live[Scene.Orders] = repository.Clusters.Live[Scene.Orders].With(member, live => live.AsUnresponsive(true));
         }
 
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(size)));
@@ -77,7 +77,7 @@ public sealed class CheckRunTests : IDisposable
             files: [.. Enumerable.Range(0, 230).Select(i => ($"clusters/{i}.yaml", (string?)ReviewedRepository.Document(0, $"c{i}")))]
         );
         var written = 0;
-        repository.Forge.LosesAnswer = request =>
+        repository.Forge.LosesResponse = request =>
             request.Path.Value!.Contains("check-runs", StringComparison.Ordinal) && request.Method != "GET" && ++written is 1 or 3;
 
         await repository.PassAsync();
@@ -109,12 +109,12 @@ public sealed class CheckRunTests : IDisposable
     {
         await using var repository = await StartAsync();
         var forge = repository.NewForge();
-        var pull = Assert.Single((await forge.ListOpenAsync("main", TestContext.Current.CancellationToken)).Into("main"));
+        var pull = Assert.Single((await forge.ListOpenAsync("main", TestContext.Current.CancellationToken)).ListByTarget("main"));
         var status = new CommitStatus(Name, CommitState.Success, "Safe", null);
         ImmutableArray<Finding> findings = [new(FindingSeverity.Warning, new(File, 3, 1), "", "Careful", "a-rule")];
 
         foreach (
-            var said in (CommitStatus[])
+            var reported in (CommitStatus[])
                 [
                     status with
                     {
@@ -137,7 +137,7 @@ public sealed class CheckRunTests : IDisposable
                 ]
         )
         {
-            Assert.True(await forge.SetStatusAsync(pull, said, TestContext.Current.CancellationToken));
+            Assert.True(await forge.SetStatusAsync(pull, reported, TestContext.Current.CancellationToken));
         }
 
         Assert.Equal(

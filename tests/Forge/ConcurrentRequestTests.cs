@@ -43,15 +43,15 @@ public sealed class ConcurrentRequestTests : IDisposable
         var limit = new HttpResponseMessage(HttpStatusCode.TooManyRequests) { Headers = { RetryAfter = new(TimeSpan.FromMinutes(2)) } };
         foreach (var (path, response) in Ordered(limitedFirst, ("/a", limit), ("/b", new(HttpStatusCode.Unauthorized))))
         {
-            _forge.Answer(path, response);
+            _forge.Respond(path, response);
             await Task.WhenAny(path == "/a" ? limited : refused);
         }
 
-        var asked = await Assert.ThrowsAsync<ForgeException>(() => limited);
+        var exception = await Assert.ThrowsAsync<ForgeException>(() => limited);
         var denied = await Assert.ThrowsAsync<ForgeException>(() => refused);
-        Assert.Equal((ForgeErrorKind.RateLimited, Now.AddMinutes(2)), (asked.Kind, asked.RetryAt));
+        Assert.Equal((ForgeErrorKind.RateLimited, Now.AddMinutes(2)), (exception.Kind, exception.RetryAt));
         Assert.Equal((ForgeErrorKind.Auth, Now.AddMinutes(1)), (denied.Kind, denied.RetryAt));
-        Assert.Contains("rate limit", asked.Message, StringComparison.Ordinal);
+        Assert.Contains("rate limit", exception.Message, StringComparison.Ordinal);
         Assert.Contains("rejected the token", denied.Message, StringComparison.Ordinal);
 
         // The next request must wait for the longer delay, regardless of the order of the two responses.
@@ -65,7 +65,7 @@ public sealed class ConcurrentRequestTests : IDisposable
         Task<string>[] both = [SendAsync("a"), SendAsync("b")];
         foreach (var path in (string[])["/a", "/b"])
         {
-            _forge.Answer(path, new(HttpStatusCode.BadGateway));
+            _forge.Respond(path, new(HttpStatusCode.BadGateway));
         }
 
         foreach (var failed in both)
@@ -76,7 +76,7 @@ public sealed class ConcurrentRequestTests : IDisposable
         // The next failure counts as the second one, so its delay is longer.
         _time.Advance(TimeSpan.FromSeconds(5));
         var later = SendAsync("c");
-        _forge.Answer("/c", new(HttpStatusCode.BadGateway));
+        _forge.Respond("/c", new(HttpStatusCode.BadGateway));
         Assert.Equal(Now.AddSeconds(15), (await Assert.ThrowsAsync<ForgeException>(() => later)).RetryAt);
     }
 
@@ -84,27 +84,27 @@ public sealed class ConcurrentRequestTests : IDisposable
     public async Task Not_modified_response_returns_the_body_for_the_ETag_that_was_sent()
     {
         var first = SendAsync("pulls");
-        _forge.Answer("/pulls", Tagged("one", "\"1\""));
+        _forge.Respond("/pulls", Tagged("one", "\"1\""));
         Assert.Equal("one", await first);
 
         var confirmed = SendAsync("pulls");
         var confirmation = _forge.Take("/pulls");
         var replaced = SendAsync("pulls");
-        _forge.Answer("/pulls", Tagged("two", "\"2\""));
+        _forge.Respond("/pulls", Tagged("two", "\"2\""));
         Assert.Equal("two", await replaced);
         confirmation.SetResult(new(HttpStatusCode.NotModified));
 
         Assert.Equal("one", await confirmed);
         var last = SendAsync("pulls");
         Assert.Equal("\"2\"", _forge.Sent("/pulls")[^1]?.Tag);
-        _forge.Answer("/pulls", new(HttpStatusCode.NotModified));
+        _forge.Respond("/pulls", new(HttpStatusCode.NotModified));
         Assert.Equal("two", await last);
     }
 
     private static HttpResponseMessage Tagged(string content, string tag) =>
         new(HttpStatusCode.OK) { Content = new StringContent(content), Headers = { ETag = new(tag) } };
 
-    private static IEnumerable<T> Ordered<T>(bool asGiven, params T[] values) => asGiven ? values : values.Reverse();
+    private static IEnumerable<T> Ordered<T>(bool inOrder, params T[] values) => inOrder ? values : values.Reverse();
 
     private async Task<string> SendAsync(string path)
     {
@@ -120,7 +120,7 @@ public sealed class ConcurrentRequestTests : IDisposable
         private readonly List<(string Path, TaskCompletionSource<HttpResponseMessage> Response)> _waiting = [];
         private readonly List<(string Path, EntityTagHeaderValue? Tag)> _sent = [];
 
-        public void Answer(string path, HttpResponseMessage response) => Take(path).SetResult(response);
+        public void Respond(string path, HttpResponseMessage response) => Take(path).SetResult(response);
 
         public TaskCompletionSource<HttpResponseMessage> Take(string path)
         {

@@ -16,13 +16,13 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("https://github.example:8443/acme/clusters.git", "https://github.example:8443/api/v3/", "acme/clusters")]
     [InlineData("https://acme.ghe.com/acme/clusters.git", "https://api.acme.ghe.com/", "acme/clusters")]
     public void GitHub_API_and_repository_are_derived_from_the_URL(string url, string api, string repository) =>
-        Assert.Equal((new Uri(api), repository), GitHub.Implied(new(url)));
+        Assert.Equal((new Uri(api), repository), GitHub.InferEndpoint(new(url)));
 
     [Theory]
     [InlineData("http://github.com/acme/clusters.git")]
     [InlineData("https://git.example/group/sub/clusters.git")]
     [InlineData("/srv/git/clusters.git")]
-    public void GitHub_API_is_not_derived_from_an_unsupported_URL(string url) => Assert.Null(GitHub.Implied(new(url)));
+    public void GitHub_API_is_not_derived_from_an_unsupported_URL(string url) => Assert.Null(GitHub.InferEndpoint(new(url)));
 
     [Theory]
     [InlineData("gitlab", "https://gitlab.com/acme/infra/clusters.git", "https://gitlab.com/api/v4/", "acme/infra/clusters")]
@@ -34,7 +34,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("gitea", "http://gitea.example/acme/clusters", null, null)]
     public void API_URL_and_repository_are_derived_for_each_Git_provider(string kind, string url, string? api, string? repository)
     {
-        var implied = ForgeFactory.Kinds.Single(known => known.Name == kind).Implied(new(url));
+        var implied = ForgeFactory.Kinds.Single(known => known.Name == kind).InferEndpoint(new(url));
 
         Assert.Equal((api, repository), (implied?.Api.AbsoluteUri, implied?.Repository));
     }
@@ -42,7 +42,7 @@ public sealed class ConfigurationTests : IDisposable
     [Fact]
     public void All_configuration_errors_are_reported_together()
     {
-        var fault = Assert.Throws<ConfigurationException>(() =>
+        var error = Assert.Throws<ConfigurationException>(() =>
             Read(
                 """
                 repositories:
@@ -54,7 +54,7 @@ public sealed class ConfigurationTests : IDisposable
             )
         );
 
-        Assert.Equal(6, fault.Errors.Count);
+        Assert.Equal(6, error.Errors.Count);
         Assert.All(
             (string[])
                 [
@@ -65,7 +65,7 @@ public sealed class ConfigurationTests : IDisposable
                     "tokenFile: missing",
                     "interval",
                 ],
-            part => Assert.Contains(fault.Errors, line => line.Contains(part, StringComparison.Ordinal))
+            part => Assert.Contains(error.Errors, line => line.Contains(part, StringComparison.Ordinal))
         );
     }
 
@@ -86,8 +86,8 @@ public sealed class ConfigurationTests : IDisposable
         );
 
         var repository = Assert.Single(configuration.Repositories);
-        Assert.Equal(token, PullRequestValidation.Options(repository, repository.PullRequests!)!.TokenFile);
-        Assert.Equal("main", PullRequestValidation.BranchOf(repository));
+        Assert.Equal(token, PullRequestValidation.CreateOptions(repository, repository.PullRequests!)!.TokenFile);
+        Assert.Equal("main", PullRequestValidation.FindBranch(repository));
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -31,8 +31,8 @@ public sealed class EveryForgeTests
         var second = repository.Propose(7, files: (File, ReviewedRepository.Document(7)));
         await repository.PassAsync();
         Assert.Contains("3 → 7", repository.Comment(7), StringComparison.Ordinal);
-        Assert.Equal([first, second], repository.StandIn.StatusesMade.Select(status => status.Commit).Distinct());
-        Assert.All(repository.StandIn.StatusesMade, status => Assert.Equal("success", status.State));
+        Assert.Equal([first, second], repository.StandIn.CreatedStatuses.Select(status => status.Commit).Distinct());
+        Assert.All(repository.StandIn.CreatedStatuses, status => Assert.Equal("success", status.State));
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class EveryForgeTests
         await repository.PassAsync();
         await repository.PassAsync();
         Assert.Empty(repository.StandIn.OwnComments(7));
-        Assert.Single(repository.StandIn.StatusesMade);
+        Assert.Single(repository.StandIn.CreatedStatuses);
         Assert.Single(
             Writes(repository),
             write => write.StartsWith("POST", StringComparison.Ordinal) && write.EndsWith("403", StringComparison.Ordinal)
@@ -113,7 +113,7 @@ public sealed class EveryForgeTests
         SetRows(repository, 7);
         var open = await repository.NewForge().ListOpenAsync("main", TestContext.Current.CancellationToken);
 
-        Assert.Equal(Enumerable.Range(1, 23), open.Into("main").Select(pull => pull.Number));
+        Assert.Equal(Enumerable.Range(1, 23), open.ListByTarget("main").Select(pull => pull.Number));
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ public sealed class ForgeLinksTests
     public void Commit_and_file_links_use_the_URL_format_of_the_Git_provider(string url, string? kind, string commit, string file)
     {
         var links = ForgeLinks.FromUrl(url, kind)!;
-        Assert.Equal((commit, file), (links.Commit("c"), links.File("c", "a/b c.yaml")));
+        Assert.Equal((commit, file), (links.GetCommitUrl("c"), links.GetFileUrl("c", "a/b c.yaml")));
     }
 
     [Theory]

@@ -59,7 +59,7 @@ public sealed partial class ForgeSeamTests : IDisposable
         var pulls = new PullRequestConfiguration { Forge = "nesting" };
 
         Assert.Empty(Errors());
-        var options = PullRequestValidation.Options(repository, pulls, kinds[^1])!;
+        var options = PullRequestValidation.CreateOptions(repository, pulls, kinds[^1])!;
         Assert.Equal(
             ("nesting", new Uri("https://forge.example/api/v4/"), "group/sub/clusters", TokenFile),
             (options.Kind, options.Api, options.Repository, options.TokenFile)
@@ -77,7 +77,7 @@ public sealed partial class ForgeSeamTests : IDisposable
         (pulls.Repository, pulls.Api, pulls.App) = ("group/clusters", "https://forge.example/api/v4/", new() { Id = "1" });
         Assert.StartsWith("at.app.id: app authentication is not supported for nesting", Assert.Single(Errors()), StringComparison.Ordinal);
 
-        IEnumerable<string> Errors() => PullRequestValidation.Errors(repository, pulls, "at", kinds);
+        IEnumerable<string> Errors() => PullRequestValidation.Validate(repository, pulls, "at", kinds);
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed partial class ForgeSeamTests : IDisposable
 
         public ForgePages Pages => new("commit", "file", "change");
 
-        public (Uri Api, string Repository)? Implied(Uri repositoryUrl)
+        public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl)
         {
             if (repositoryUrl.Scheme != Uri.UriSchemeHttps)
             {

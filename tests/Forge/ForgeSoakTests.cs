@@ -40,7 +40,7 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
                 _ => new(503, "<html>maintenance</html>", []),
             };
         };
-        repository.Forge.LosesAnswer = request =>
+        repository.Forge.LosesResponse = request =>
         {
             var loses = failing && request.Method != "GET" && random.Next(3) == 0;
             lost += loses ? 1 : 0;

@@ -34,8 +34,8 @@ public sealed class ForgeTrafficTests
         await using var repository = await GrownAsync();
         repository.Clusters.Live[Scene.Orders] = Scene
             .Running(3)
-            .With(1, member => member.Silent(true))
-            .With(2, member => member.Silent(true));
+            .With(1, member => member.AsUnresponsive(true))
+            .With(2, member => member.AsUnresponsive(true));
 
         await repository.PassAsync();
 
@@ -174,7 +174,7 @@ public sealed class ForgeTrafficTests
                 new() { ["x-ratelimit-remaining"] = "0", ["x-ratelimit-reset"] = $"{reset}" }
             );
 
-        await SilentAsync(repository, time, TimeSpan.FromMinutes(9));
+        await AssertNoRequestsAsync(repository, time, TimeSpan.FromMinutes(9));
         Assert.Contains("exceeded the API rate limit", repository.Log, StringComparison.Ordinal);
         await SpeaksAsync(repository, time, TimeSpan.FromMinutes(2));
     }
@@ -188,7 +188,7 @@ public sealed class ForgeTrafficTests
         repository.Forge.Before = _ =>
             new(429, """{"message":"You have exceeded a secondary rate limit"}""", new() { ["Retry-After"] = "120" });
 
-        await SilentAsync(repository, time, TimeSpan.FromSeconds(119));
+        await AssertNoRequestsAsync(repository, time, TimeSpan.FromSeconds(119));
         await SpeaksAsync(repository, time, TimeSpan.FromSeconds(2));
     }
 
@@ -219,7 +219,7 @@ public sealed class ForgeTrafficTests
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
         System.IO.File.WriteAllText(repository.TokenFile, "ghp_revoked");
 
-        await SilentAsync(repository, time, TimeSpan.FromSeconds(30));
+        await AssertNoRequestsAsync(repository, time, TimeSpan.FromSeconds(30));
         Assert.Contains("expired or revoked", repository.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("ghp_revoked", repository.Log, StringComparison.Ordinal);
 
@@ -316,14 +316,14 @@ public sealed class ForgeTrafficTests
     }
 
     /// <summary>Runs one pass, and asserts that the operator sends no further requests for the given time.</summary>
-    private static async Task SilentAsync(ReviewedRepository repository, FakeTimeProvider time, TimeSpan span)
+    private static async Task AssertNoRequestsAsync(ReviewedRepository repository, FakeTimeProvider time, TimeSpan span)
     {
         await repository.PassAsync();
-        var asked = repository.Forge.Requests.Count;
+        var requestCount = repository.Forge.Requests.Count;
         await repository.PassAsync();
         time.Advance(span);
         await repository.PassAsync();
-        Assert.Equal(asked, repository.Forge.Requests.Count);
+        Assert.Equal(requestCount, repository.Forge.Requests.Count);
         Assert.Empty(repository.Forge.Comments);
     }
 

@@ -39,8 +39,8 @@ public sealed class GitHubLimitsTests : IDisposable
 
         var open = await forge.ListOpenAsync("main", Token);
 
-        Assert.Equal(Enumerable.Range(1, 2050), open.Into("main").Select(pull => pull.Number));
-        Assert.False(open.IsCut);
+        Assert.Equal(Enumerable.Range(1, 2050), open.ListByTarget("main").Select(pull => pull.Number));
+        Assert.False(open.IsTruncated);
         Assert.Equal((21, 21), (counted, _server.Counted));
         Assert.Equal(("main", "2022-11-28"), _server.Last);
     }
@@ -52,7 +52,7 @@ public sealed class GitHubLimitsTests : IDisposable
 
         var open = await Open("clusters", "one").ListOpenAsync("main", Token);
 
-        Assert.Equal((OpenPulls.MaxRows, true), (open.Into("main").Count, open.IsCut));
+        Assert.Equal((OpenPulls.MaxRows, true), (open.ListByTarget("main").Count, open.IsTruncated));
     }
 
     [Theory]
@@ -98,10 +98,10 @@ public sealed class GitHubLimitsTests : IDisposable
     [Fact]
     public async Task Writes_with_the_same_token_are_throttled_across_repositories()
     {
-        await Open("first", "one").CommentAsync(1, "a", Token);
+        await Open("first", "one").PostCommentAsync(1, "a", Token);
 
-        var waiting = Open("second", "one").CommentAsync(1, "b", Token);
-        await Open("third", "another").CommentAsync(1, "c", Token);
+        var waiting = Open("second", "one").PostCommentAsync(1, "b", Token);
+        await Open("third", "another").PostCommentAsync(1, "c", Token);
 
         Assert.Equal(2, _server.Counted);
         while (!waiting.IsCompleted)
@@ -118,7 +118,7 @@ public sealed class GitHubLimitsTests : IDisposable
     {
         _server.Refusal = (HttpStatusCode.Forbidden, "Repository was archived so is read-only.");
 
-        var error = await Assert.ThrowsAsync<ForgeException>(() => Open("clusters", "one").CommentAsync(1, "a", Token));
+        var error = await Assert.ThrowsAsync<ForgeException>(() => Open("clusters", "one").PostCommentAsync(1, "a", Token));
 
         Assert.Contains("Unarchive", error.Message, StringComparison.Ordinal);
     }
@@ -155,13 +155,13 @@ public sealed class GitHubLimitsTests : IDisposable
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            var response = Answer(request);
+            var response = Respond(request);
             response.RequestMessage = request;
             Interlocked.Add(ref _counted, response.StatusCode == HttpStatusCode.NotModified ? 0 : 1);
             return Task.FromResult(response);
         }
 
-        private HttpResponseMessage Answer(HttpRequestMessage request)
+        private HttpResponseMessage Respond(HttpRequestMessage request)
         {
             var query = HttpUtility.ParseQueryString(request.RequestUri!.Query);
             Last = (query["base"], request.Headers.GetValues("X-GitHub-Api-Version").Single());

@@ -24,7 +24,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     private GitLabJobs Jobs => _gitLab.Jobs;
 
     /// <summary>The state of the operator's job in the head pipeline, or null if that pipeline has no such job.</summary>
-    private string? GatingState => Jobs.All.LastOrDefault(job => job.Pipeline == Jobs.HeadOf(7, _head)?.Id)?.State;
+    private string? GatingState => Jobs.All.LastOrDefault(job => job.Pipeline == Jobs.FindHeadPipeline(7, _head)?.Id)?.State;
 
     public async ValueTask InitializeAsync()
     {
@@ -56,7 +56,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
 
             await _repository.PassAsync();
             await _repository.PassAsync();
-            Assert.Equal((pipeline, "failed"), (Jobs.HeadOf(7, _head), GatingState));
+            Assert.Equal((pipeline, "failed"), (Jobs.FindHeadPipeline(7, _head), GatingState));
         }
 
         Assert.Equal((3, 3), (Jobs.Pipelines.Count, Jobs.All.Count));
@@ -71,7 +71,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
 
         await _repository.PassAsync();
 
-        Assert.Equal((failing, "success"), (Jobs.HeadOf(7, _head), GatingState));
+        Assert.Equal((failing, "success"), (Jobs.FindHeadPipeline(7, _head), GatingState));
     }
 
     [Theory, InlineData(Branch), InlineData(MergedResults)]
@@ -132,7 +132,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
         };
         await _repository.PassAsync();
         await _repository.PassAsync();
-        Assert.Equal(("external", "pending"), (Jobs.HeadOf(7, _head)!.Source, GatingState));
+        Assert.Equal(("external", "pending"), (Jobs.FindHeadPipeline(7, _head)!.Source, GatingState));
 
         Jobs.Pipelines[0].Status = "success";
         await _repository.PassAsync();

@@ -70,7 +70,7 @@ public sealed class GitLabTests
         var adapter = Open(forge, forge.Api);
         const string text = "<!-- mark -->\n/merge\n  /close\n/shrug a/b\n- /label ~x\n";
 
-        var comment = await adapter.CommentAsync(7, text, Token);
+        var comment = await adapter.PostCommentAsync(7, text, Token);
         await adapter.EditCommentAsync(7, comment.Id, text + "/approve", Token);
 
         Assert.Equal(text + "/approve", (await adapter.ReadCommentAsync(7, comment.Id, Token))!.Body);
@@ -91,11 +91,11 @@ public sealed class GitLabTests
         }
 
         forge.AddNote(7, "mallory", "<!-- mark --> of another");
-        var ours = forge.AddNote(7, GitLabStandIn.Login, "<!-- mark --> ours");
+        var operatorNote = forge.AddNote(7, GitLabStandIn.Login, "<!-- mark --> ours");
 
         var found = await Open(forge, forge.Api).FindCommentAsync(7, "<!-- mark", Token);
 
-        Assert.Equal($"{ours["id"]}", $"{found?.Id}");
+        Assert.Equal($"{operatorNote["id"]}", $"{found?.Id}");
         Assert.Equal(2, forge.Requests.Count(request => request.Contains("/notes?", StringComparison.Ordinal)));
     }
 
@@ -120,7 +120,7 @@ public sealed class GitLabTests
             await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenAsync("main", Token));
 
             await File.WriteAllTextAsync(file, certificate.ExportCertificatePem(), Token);
-            Assert.Single((await Open(forge, forge.Api, file).ListOpenAsync("main", Token)).Into("main"));
+            Assert.Single((await Open(forge, forge.Api, file).ListOpenAsync("main", Token)).ListByTarget("main"));
 
             // Use a host name that the certificate does not cover.
             var named = new UriBuilder(forge.Api) { Host = "localhost" }.Uri;

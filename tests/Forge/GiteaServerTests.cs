@@ -30,8 +30,8 @@ public sealed class GiteaServerTests
         var second = repository.Propose(1, files: (File, ReviewedRepository.Document(7)));
         await repository.PassAsync();
         Assert.Contains("3 → 7", repository.Comment(1), StringComparison.Ordinal);
-        Assert.Equal([first, second], gitea.StatusesMade.Select(status => status.Commit).Distinct());
-        Assert.All(gitea.StatusesMade, status => Assert.Equal("success", status.State));
+        Assert.Equal([first, second], gitea.CreatedStatuses.Select(status => status.Commit).Distinct());
+        Assert.All(gitea.CreatedStatuses, status => Assert.Equal("success", status.State));
 
         var commit = await repository.MergeAsync(1);
         await repository.PassAsync();
@@ -114,7 +114,7 @@ public sealed class GiteaServerTests
 
     private static async Task<(GiteaServer Gitea, ReviewedRepository Repository)> StartAsync()
     {
-        Assert.SkipUnless(GiteaServer.IsThere, GiteaServer.Skipped);
+        Assert.SkipUnless(GiteaServer.IsInstalled, GiteaServer.Skipped);
         var gitea = await GiteaServer.StartAsync(Token);
         return (gitea, await ReviewedRepository.StartAsync(gitea));
     }

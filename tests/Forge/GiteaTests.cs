@@ -21,7 +21,7 @@ public sealed class GiteaTests
         await repository.PassAsync();
 
         Assert.Contains(forge.Requests, request => request.StartsWith("PATCH", StringComparison.Ordinal));
-        Assert.Equal(2, forge.StatusesMade.Count);
+        Assert.Equal(2, forge.CreatedStatuses.Count);
     }
 
     [Fact]

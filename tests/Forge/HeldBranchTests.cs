@@ -35,7 +35,7 @@ public sealed partial class HeldBranchTests
         var approving = await ReviewAsync(repository, 4, (path, document!.Replace("name: a", approval, StringComparison.Ordinal)));
         Assert.Matches("^Safe: .+ for 2 of 4 clusters$", approving);
 
-        repository.Clusters.Followed = await repository.MergeAsync(4);
+        repository.Clusters.AppliedRevision = await repository.MergeAsync(4);
         repository.Clusters.HeldAt = null;
         await repository.PassAsync();
         var progress = repository.Comment(4).Split("<details")[0];

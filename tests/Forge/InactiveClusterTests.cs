@@ -132,8 +132,8 @@ public sealed class InactiveClusterTests
         ReviewedPlan? reviewed = null
     )
     {
-        var merge = repository.Clusters.Followed = await repository.MergeAsync(7);
-        var desired = RunPlanner(repository, manifest, repository.Mirror.LastCommitsThatChanged(merge, [new(File)])[new(File)], reviewed);
+        var merge = repository.Clusters.AppliedRevision = await repository.MergeAsync(7);
+        var desired = RunPlanner(repository, manifest, repository.Mirror.FindLastChanges(merge, [new(File)])[new(File)], reviewed);
         afterwards?.Invoke(repository);
         repository.Clusters.Desired[Scene.Orders] = desired;
         var live = repository.Clusters.Live[Scene.Orders];
@@ -158,7 +158,7 @@ public sealed class InactiveClusterTests
     private static EtcdDesired RunPlanner(ReviewedRepository repository, string manifest, string commit, ReviewedPlan? reviewed = null)
     {
         var read = new DocumentReader(new EtcdModule().Kinds).Read([new(File, commit, System.Text.Encoding.UTF8.GetBytes(manifest))]);
-        var desired = EtcdDomain.DesiredOf(
+        var desired = EtcdDomain.CreateDesired(
             new OwnerId("default"),
             (EtcdClusterDocument)Assert.Single(read.Documents),
             new("", commit) { Reviewed = reviewed }

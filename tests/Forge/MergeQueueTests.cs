@@ -44,7 +44,7 @@ public sealed class MergeQueueTests
 
         await repository.PassAsync();
 
-        Assert.Equal([(first, "success"), (second, "failure")], repository.Forge.StatusesMade);
+        Assert.Equal([(first, "success"), (second, "failure")], repository.Forge.CreatedStatuses);
     }
 
     [GitHubFact]
@@ -105,7 +105,7 @@ public sealed class MergeQueueTests
         await repository.PassAsync();
         var queued = Queue(repository, 8, (File, ReviewedRepository.Document(7)));
 
-        using (var others = account.Claim())
+        using (var others = account.CreateClaim())
         {
             others.GrowUpTo(long.MaxValue);
             await repository.PassAsync();

@@ -36,7 +36,7 @@ public sealed class PullRequestIsolationTests
     [InlineData(403, "Resource not accessible by personal access token", "write permission")]
     [InlineData(422, "Validation failed", "Validation failed")]
     [InlineData(500, "oops", "server error (HTTP 500)")]
-    public async Task Rejected_comment_is_retried_with_backoff_while_other_reviews_continue(int status, string message, string told)
+    public async Task Rejected_comment_is_retried_with_backoff_while_other_reviews_continue(int status, string message, string expected)
     {
         await using var repository = await TwoAsync();
         repository.Forge.Before = request => Refuse(request, status, message);
@@ -46,7 +46,7 @@ public sealed class PullRequestIsolationTests
         // Within an hour, the operator retries after 30 seconds and then after 1, 2, 4, 8 and 16 minutes.
         Assert.InRange(Attempts(repository), 5, 8);
         Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 8));
-        Assert.Contains(told, repository.Log, StringComparison.Ordinal);
+        Assert.Contains(expected, repository.Log, StringComparison.Ordinal);
 
         // A new push is reviewed without waiting for the backoff.
         repository.Forge.Before = _ => null;
@@ -78,12 +78,12 @@ public sealed class PullRequestIsolationTests
         await using var repository = await TwoAsync();
         repository.Forge.Before = request => Refuse(request, 403, "You have exceeded a secondary rate limit.");
         await repository.PassAsync();
-        var asked = repository.Forge.Requests.Count;
+        var requestCount = repository.Forge.Requests.Count;
 
         _time.Advance(TimeSpan.FromSeconds(59));
         await repository.PassAsync();
 
-        Assert.Equal(asked, repository.Forge.Requests.Count);
+        Assert.Equal(requestCount, repository.Forge.Requests.Count);
         Assert.Contains("exceeded the API rate limit", repository.Log, StringComparison.Ordinal);
     }
 
@@ -138,7 +138,7 @@ public sealed class PullRequestIsolationTests
         }
     }
 
-    private static StandInAnswer? Refuse(HttpRequest request, int status, string message) =>
+    private static StandInResponse? Refuse(HttpRequest request, int status, string message) =>
         request.Method == "POST" && request.Path.Value!.EndsWith("/issues/7/comments", StringComparison.Ordinal)
             ? new(status, $$"""{"message":"{{message}}"}""", [])
             : null;

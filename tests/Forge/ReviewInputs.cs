@@ -47,7 +47,7 @@ internal static class ReviewInputs
     private static readonly Func<Review, Review>[] Overall =
     [
         review => review,
-        review => review with { Held = "too many clusters change" },
+        review => review with { HoldReason = "too many clusters change" },
         review => review with { Findings = [new(FindingSeverity.Warning, new("a.yaml", 1, 1), "", "odd", "odd")] },
         review => review with { Findings = [new(FindingSeverity.Error, new("a.yaml", 1, 1), "", "wrong", "wrong")] },
         review => review with { Blocker = new(ProposalBlockers.MergeConflict, "a conflict", "Resolve it", ["a.yaml"]) },
@@ -62,7 +62,7 @@ internal static class ReviewInputs
             new()
             {
                 Head = "c0ffee",
-                ClustersInAll = 9,
+                TotalClusters = 9,
                 Clusters = clusters,
                 WithoutLiveState = isLive ? null : "the pull request is from a fork",
             }
@@ -97,8 +97,8 @@ internal static class ReviewInputs
             from skipped in ((bool InPlan, bool IsNew)[])[(false, false), (true, false), (true, true)]
             select changed with
             {
-                Plan = plan with { LeftOut = skipped.InPlan ? [Skipped] : [] },
-                LeftOut = skipped.IsNew ? [Skipped] : [],
+                Plan = plan with { Skipped = skipped.InPlan ? [Skipped] : [] },
+                Skipped = skipped.IsNew ? [Skipped] : [],
             };
         return [removed, changed with { Error = "the cache is stale" }, .. planned];
     }
@@ -112,6 +112,6 @@ internal static class ReviewInputs
             Noun = "member",
         };
 
-    private static PlannedStep Step(RiskClass risk, string? wayBack) =>
-        new('~', "Step", "member", "do it", [], "some", risk, wayBack, false);
+    private static PlannedStep Step(RiskClass risk, string? rollback) =>
+        new('~', "Step", "member", "do it", [], "some", risk, rollback, false);
 }

@@ -133,7 +133,7 @@ public sealed partial class ReviewTests
     public async Task Resource_already_skipped_on_the_target_branch_does_not_fail_the_review()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        repository.Clusters.LeftOut = document =>
+        repository.Clusters.Skipped = document =>
             document.Fields["spec.size"] switch
             {
                 "3" => [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/old", "bad expression")],
@@ -189,8 +189,8 @@ public sealed partial class ReviewTests
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Live[Scene.Orders] = Scene
             .Running(3)
-            .With(1, member => member.Silent(true))
-            .With(2, member => member.Silent(true));
+            .With(1, member => member.AsUnresponsive(true))
+            .With(2, member => member.AsUnresponsive(true));
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
 
         await repository.PassAsync();

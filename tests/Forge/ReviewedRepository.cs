@@ -175,7 +175,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         Assert.IsNotType<PollResult.Failed>(await _mirror.PollAsync(TestContext.Current.CancellationToken));
     }
 
-    public Task PassAsync() => Pass.PassAsync(TestContext.Current.CancellationToken);
+    public Task PassAsync() => Pass.RunPassAsync(TestContext.Current.CancellationToken);
 
     /// <summary>Commits the files to a new branch, and opens or updates a pull request with that commit.</summary>
     public string Propose(int number, string author = "alice", bool fork = false, params (string Path, string? Content)[] files)
@@ -253,7 +253,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
                 Mode,
                 new([], Time),
                 new(Limit),
-                new(Waves, new Proposals(_mirror, Modules.AllKinds, DocumentPolicy.Everything).FindAt, null),
+                new(Waves, new Proposals(_mirror, Modules.AllKinds, DocumentPolicy.Everything).FindManifests, null),
                 Clusters,
                 _reviewerLog
             ),

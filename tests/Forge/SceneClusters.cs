@@ -27,11 +27,11 @@ internal sealed class SceneClusters : ILiveClusters
 
     public Dictionary<ClusterKey, ClusterReport> Reports { get; } = [];
 
-    public string? Followed { get; set; }
+    public string? AppliedRevision { get; set; }
 
     public string? HeldAt { get; set; }
 
-    public Task<string?> FindHeldAtAsync(CancellationToken cancellationToken) => Task.FromResult(HeldAt);
+    public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) => Task.FromResult(HeldAt);
 
     /// <summary>Called before each plan.</summary>
     public Action BeforePlan { get; set; } = () => { };
@@ -49,13 +49,13 @@ internal sealed class SceneClusters : ILiveClusters
         Source = source;
         BeforePlan();
         var live = Live.GetValueOrDefault(document.Key, Scene.Nothing with { Cluster = document.Key });
-        var desired = EtcdDomain.DesiredOf(new OwnerId("default"), (EtcdClusterDocument)document, source);
-        var plan = _faults.Check(desired, live, EtcdForecast.Unfold(desired, live, Scene.Hashes), Scene.Hashes);
+        var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterDocument)document, source);
+        var plan = _faults.Check(desired, live, EtcdForecast.ComputePlan(desired, live, Scene.Hashes), Scene.Hashes);
         VerdictAgreement.Check(plan);
-        return Task.FromResult(plan with { LeftOut = LeftOut(document) });
+        return Task.FromResult(plan with { Skipped = Skipped(document) });
     }
 
-    public Task<ImmutableArray<DriftFact>> DriftAsync(
+    public Task<ImmutableArray<DriftFact>> FindDriftAsync(
         ClusterDocument document,
         DocumentSource source,
         CancellationToken cancellationToken
@@ -73,13 +73,13 @@ internal sealed class SceneClusters : ILiveClusters
     public bool BelongsToAnotherShard(ClusterKey cluster) => OfOtherShards.Contains(cluster);
 
     /// <summary>Returns the invalid selected resources that a cluster would skip if the manifest were applied.</summary>
-    public Func<ClusterDocument, ImmutableArray<SkippedResource>> LeftOut { get; set; } = _ => [];
+    public Func<ClusterDocument, ImmutableArray<SkippedResource>> Skipped { get; set; } = _ => [];
 
-    public ClusterReport? Report(ClusterKey cluster) => Reports.GetValueOrDefault(cluster);
+    public ClusterReport? FindReport(ClusterKey cluster) => Reports.GetValueOrDefault(cluster);
 
     /// <summary>The desired state that each cluster currently uses.</summary>
     public Dictionary<ClusterKey, EtcdDesired> Desired { get; } = [];
 
     public PlanForecast? FindCurrentPlan(ClusterKey cluster) =>
-        Desired.TryGetValue(cluster, out var desired) ? EtcdForecast.Unfold(desired, Live[cluster], Scene.Hashes) : null;
+        Desired.TryGetValue(cluster, out var desired) ? EtcdForecast.ComputePlan(desired, Live[cluster], Scene.Hashes) : null;
 }

@@ -32,12 +32,12 @@ public sealed class SupersededMergeTests
         repository.Propose(7, fork: true, files: [Rule("a", "up == 0"), Rule("b", "up == 0")]);
         await repository.PassAsync();
         await repository.MergeAsync(7);
-        repository.Clusters.Followed = repository.Git.Commit("Later", [.. edited.Split(' ').Select(name => Rule(name, "up == 1"))]);
+        repository.Clusters.AppliedRevision = repository.Git.Commit("Later", [.. edited.Split(' ').Select(name => Rule(name, "up == 1"))]);
         await repository.FollowAsync();
-        repository.Clusters.Reports[Main] = ClusterReport.Unseen(Main, own) with
+        repository.Clusters.Reports[Main] = ClusterReport.CreateUnobserved(Main, own) with
         {
             Phase = ClusterPhase.Converged,
-            LeftOut = [SkippedResource.Create("a.yaml:1", "PrometheusRule default/a", "refused")],
+            Skipped = [SkippedResource.Create("a.yaml:1", "PrometheusRule default/a", "refused")],
         };
 
         await repository.PassAsync();
@@ -53,7 +53,7 @@ public sealed class SupersededMergeTests
         await repository.PassAsync();
         await repository.MergeAsync(7);
         var upgraded = ReviewedRepository.Document(5).Replace("3.5.16", "3.5.30", StringComparison.Ordinal);
-        repository.Clusters.Followed = repository.Git.Commit("Later", (ReviewedRepository.File, upgraded));
+        repository.Clusters.AppliedRevision = repository.Git.Commit("Later", (ReviewedRepository.File, upgraded));
         await repository.FollowAsync();
 
         await repository.PassAsync();

@@ -21,18 +21,18 @@ public sealed class UnexpectedResponseTests
     [InlineData(423, """{"message":"archived"}""", "repository is archived")]
     [InlineData(429, "Retry later", "rate limit")]
     [InlineData(502, "<html></html>", "server error (HTTP 502)")]
-    public async Task Unexpected_response_is_logged_with_its_cause_and_causes_no_writes(int status, string body, string told)
+    public async Task Unexpected_response_is_logged_with_its_cause_and_causes_no_writes(int status, string body, string expected)
     {
         foreach (var forge in (IForgeStandIn[])[await GiteaStandIn.StartAsync(), await GitLabStandIn.StartAsync()])
         {
             await using var repository = await ReviewedRepository.StartAsync(forge, _time);
             repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(5)));
             var server = (JsonServer)forge;
-            server.Before = _ => new StandInAnswer(status, body, []);
+            server.Before = _ => new StandInResponse(status, body, []);
 
             await repository.PassAsync();
 
-            Assert.Contains(told, repository.Log, StringComparison.Ordinal);
+            Assert.Contains(expected, repository.Log, StringComparison.Ordinal);
             Assert.All(server.Requests, request => Assert.StartsWith("GET", request, StringComparison.Ordinal));
 
             server.Before = _ => null;

@@ -76,7 +76,7 @@ public sealed class VerdictAgreementTests
     {
         VerdictAgreement.Check(review);
         var verdict = review.Verdict;
-        Assert.Equal(States[verdict.ToAdvice()], PullOutcome.Status("context", review, null).State);
+        Assert.Equal(States[verdict.ToAdvice()], PullOutcome.CreateStatus("context", review, null).State);
         foreach (var cluster in review.Clusters)
         {
             CheckText(cluster, verdict);

@@ -7,8 +7,8 @@ public sealed class ClusterHistoryTests
     [Fact]
     public void History_omits_waiting_bookkeeping_and_redundant_converged_events()
     {
-        var told = new List<string>();
-        var history = new ClusterHistory(news => told.Add(news.Text), TimeProvider.System);
+        var messages = new List<string>();
+        var history = new ClusterHistory(change => messages.Add(change.Text), TimeProvider.System);
         foreach (
             var (kind, text) in new[]
             {
@@ -26,34 +26,35 @@ public sealed class ClusterHistoryTests
             history.Add(new(new("etcd", "default", "a"), kind, $"{kind}", text));
         }
 
-        Assert.Equal(["add a member", "converged at 3"], told);
-        Assert.Equal(told, history.Entries.Select(entry => entry.Text));
+        Assert.Equal(["add a member", "converged at 3"], messages);
+        Assert.Equal(messages, history.Entries.Select(entry => entry.Text));
     }
 
     [Fact]
     public void Repeated_crash_is_reported_once_even_across_an_operator_restart()
     {
-        var told = new List<string>();
-        var history = new ClusterHistory(news => told.Add(news.Text), TimeProvider.System);
-        history.Recall([new(DateTimeOffset.UnixEpoch, true, "UpdateFailed", "a-0 crashed at 10:11:12")]);
-        history.Add(News(ClusterEventKind.Blocked, "UpdateFailed", "a-0 crashed at 10:12:40"));
-        history.Add(News(ClusterEventKind.Waiting, "Waiting", "waiting for a-0"));
-        history.Add(News(ClusterEventKind.Blocked, "UpdateFailed", "a-0 crashed at 10:14:01"));
-        Assert.Empty(told);
+        var messages = new List<string>();
+        var history = new ClusterHistory(change => messages.Add(change.Text), TimeProvider.System);
+        history.Restore([new(DateTimeOffset.UnixEpoch, true, "UpdateFailed", "a-0 crashed at 10:11:12")]);
+        history.Add(CreateEvent(ClusterEventKind.Blocked, "UpdateFailed", "a-0 crashed at 10:12:40"));
+        history.Add(CreateEvent(ClusterEventKind.Waiting, "Waiting", "waiting for a-0"));
+        history.Add(CreateEvent(ClusterEventKind.Blocked, "UpdateFailed", "a-0 crashed at 10:14:01"));
+        Assert.Empty(messages);
 
-        history.Add(News(ClusterEventKind.Blocked, "UpdateFailed", "a-1 crashed at 10:14:01"));
-        history.Add(News(ClusterEventKind.Converged, "Converged", "converged"));
-        history.Add(News(ClusterEventKind.Blocked, "UpdateFailed", "a-1 crashed at 10:20:01"));
-        Assert.Equal(["a-1 crashed at 10:14:01", "converged", "a-1 crashed at 10:20:01"], told);
+        history.Add(CreateEvent(ClusterEventKind.Blocked, "UpdateFailed", "a-1 crashed at 10:14:01"));
+        history.Add(CreateEvent(ClusterEventKind.Converged, "Converged", "converged"));
+        history.Add(CreateEvent(ClusterEventKind.Blocked, "UpdateFailed", "a-1 crashed at 10:20:01"));
+        Assert.Equal(["a-1 crashed at 10:14:01", "converged", "a-1 crashed at 10:20:01"], messages);
 
-        static ClusterEvent News(ClusterEventKind kind, string reason, string text) => new(new("etcd", "default", "a"), kind, reason, text);
+        static ClusterEvent CreateEvent(ClusterEventKind kind, string reason, string text) =>
+            new(new("etcd", "default", "a"), kind, reason, text);
     }
 
     [Fact]
     public void History_keeps_restored_entries_and_evicts_the_oldest_at_its_limit()
     {
         var history = new ClusterHistory(_ => { }, TimeProvider.System);
-        history.Recall([new(DateTimeOffset.UnixEpoch, true, "Step", "before")]);
+        history.Restore([new(DateTimeOffset.UnixEpoch, true, "Step", "before")]);
         for (var number = 0; number < ClusterHistory.MaxEntries; number++)
         {
             Assert.Equal("before", history.Entries[0].Text);

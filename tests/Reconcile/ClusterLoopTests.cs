@@ -30,7 +30,7 @@ public sealed class ClusterLoopTests
     private Action<ClusterReport> _reported = _ => { };
     private static readonly Blocker Unusable = new(new("unusable"), "the newest document has an error", "Correct it");
 
-    private Func<string, string> _read = wanted => wanted;
+    private Func<string, string> _read = desired => desired;
     private string? _recorded;
     private Func<int, int> _mark = number => number;
     private Func<int, Decision<NumberStep>?> _meanwhile = _ => null;
@@ -229,7 +229,7 @@ public sealed class ClusterLoopTests
         _admission.Held = null;
         _admission.Changes.Notify();
         await ExpectAsync("stopped", "0+1", "1+1", "2 ok");
-        Assert.Equal([new(World, true, false), new(World, true, false), new(World, true, false)], _admission.Asked);
+        Assert.Equal([new(World, true, false), new(World, true, false), new(World, true, false)], _admission.Requests);
     }
 
     /// <summary>The maintenance window for the disruptive step might be days away.</summary>
@@ -323,7 +323,7 @@ public sealed class ClusterLoopTests
     public async Task Queued_step_is_decided_again_on_fresh_state_when_it_gets_a_slot()
     {
         var live = 0;
-        var others = await _turns.TakeAsync(Token);
+        var others = await _turns.AcquireAsync(Token);
         await using var loop = Start(
             (_, _) => Task.FromResult(live),
             (want, now) => now == 9 ? new Converged() : new Act(new($"{want}: {now}+1")),
@@ -347,17 +347,17 @@ public sealed class ClusterLoopTests
     {
         var time = new FakeTimeProvider();
         var turns = new StepConcurrencyLimiter(1, time);
-        var slow = await turns.TakeAsync(Token);
-        var next = turns.TakeAsync(Token);
+        var slow = await turns.AcquireAsync(Token);
+        var next = turns.AcquireAsync(Token);
         Assert.False(next.IsCompleted);
 
-        time.Advance(StepConcurrencyLimiter.Longest);
+        time.Advance(StepConcurrencyLimiter.MaxHoldTime);
         (await next).Dispose();
 
         // The slot was already released by the timeout, so disposing it must not release a second slot.
         slow.Dispose();
-        using var third = await turns.TakeAsync(Token);
-        Assert.False(turns.TakeAsync(Token).IsCompleted);
+        using var third = await turns.AcquireAsync(Token);
+        Assert.False(turns.AcquireAsync(Token).IsCompleted);
     }
 
     [Fact]
@@ -498,9 +498,9 @@ public sealed class ClusterLoopTests
         loop.Desire("first");
         await Eventually.TrueAsync(() => !_seen.IsEmpty, "a pass", Token);
 
-        _read = wanted => throw new FormatException(wanted);
+        _read = desired => throw new FormatException(desired);
         Assert.Throws<FormatException>(() => loop.Desire("second"));
-        _read = wanted => wanted;
+        _read = desired => desired;
         Assert.True(loop.Desire("second"));
     }
 
@@ -531,11 +531,11 @@ public sealed class ClusterLoopTests
     [Theory]
     [InlineData("1", PlanVerdict.Waits, "Waiting [not-yet]: its wave has not begun")]
     [InlineData("2", PlanVerdict.Changes, "not been applied yet: its wave has not begun")]
-    public async Task Plan_does_not_report_completion_while_a_newer_manifest_is_waiting(string wanted, PlanVerdict verdict, string text)
+    public async Task Plan_does_not_report_completion_while_a_newer_manifest_is_waiting(string desired, PlanVerdict verdict, string text)
     {
         await using var loop = Start((_, _) => Task.FromResult(1), (_, _) => new Converged(), _ => Done);
         Assert.Null(loop.Plan());
-        loop.Desire(wanted, newer: new(new("not-yet"), "its wave has not begun", "It resumes automatically"));
+        loop.Desire(desired, newer: new(new("not-yet"), "its wave has not begun", "It resumes automatically"));
         await Eventually.TrueAsync(() => loop.Plan() is not null, "the cluster was looked at", Token);
 
         Assert.Equal(verdict, loop.Plan()!.Verdict);
@@ -588,11 +588,11 @@ public sealed class ClusterLoopTests
     [Fact]
     public async Task Comparison_uses_the_last_accepted_manifest_when_the_new_one_is_unreadable()
     {
-        var wanted = new ConcurrentQueue<string>();
+        var desired = new ConcurrentQueue<string>();
         await using var loop = Start(
             (want, _) =>
             {
-                wanted.Enqueue(want);
+                desired.Enqueue(want);
                 return Task.FromResult(1);
             },
             (_, _) => new Converged(),
@@ -602,7 +602,7 @@ public sealed class ClusterLoopTests
         await ExpectAsync("1 ok");
 
         await loop.CompareAsync(NumberDomain.Unreadable);
-        Assert.Equal(["1", "1"], wanted);
+        Assert.Equal(["1", "1"], desired);
     }
 
     [Fact]
@@ -666,7 +666,7 @@ public sealed class ClusterLoopTests
 
     [Theory, InlineData(0, 0), InlineData(1, 1), InlineData(2, 2), InlineData(4, 8), InlineData(7, 60), InlineData(int.MaxValue, 60)]
     public void Backoff_doubles_up_to_its_limit(int attempt, int seconds) =>
-        Assert.Equal(TimeSpan.FromSeconds(seconds), new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60)).After(attempt));
+        Assert.Equal(TimeSpan.FromSeconds(seconds), new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60)).GetDelay(attempt));
 
     private static Task<StepOutcome> Done => Task.FromResult<StepOutcome>(new StepOutcome.Done());
 
@@ -708,20 +708,20 @@ public sealed class ClusterLoopTests
         loop = new(
             timing,
             services =>
-                new(services with { Admission = _admission, Turns = _turns })
+                new(services with { Admission = _admission, StepLimiter = _turns })
                 {
                     Observe = observe,
                     Next = next,
                     Execute = (step, token) => execute(step, loop!, token),
                     Due = dueIn ?? (_ => null),
-                    Read = wanted => _read(wanted),
+                    Read = desired => _read(desired),
                     Recorded = _recorded,
                     Mark = number => _mark(number),
                     Meanwhile = now => _meanwhile(now),
                 },
             report =>
             {
-                _seen.Enqueue(NumberDomain.Told(report));
+                _seen.Enqueue(NumberDomain.Summarize(report));
                 _reported(report);
             }
         );
@@ -730,7 +730,7 @@ public sealed class ClusterLoopTests
 
     private sealed class Brake : IAdmission
     {
-        private readonly ConcurrentQueue<StepRequest> _asked = [];
+        private readonly ConcurrentQueue<StepRequest> _requests = [];
         private int _renewals;
         private int _rests;
 
@@ -741,7 +741,7 @@ public sealed class ClusterLoopTests
         /// <summary>Whether only disruptive steps are held, as they are outside a maintenance window.</summary>
         public bool HoldsDisruptiveAlone { get; set; }
 
-        public IEnumerable<StepRequest> Asked => _asked;
+        public IEnumerable<StepRequest> Requests => _requests;
 
         public int Renewals => _renewals;
 
@@ -749,13 +749,13 @@ public sealed class ClusterLoopTests
 
         public Denied? Admit(StepRequest step)
         {
-            _asked.Enqueue(step);
+            _requests.Enqueue(step);
             return step.Disruptive || !HoldsDisruptiveAlone ? step.Superseded ?? Held : null;
         }
 
-        public void Renew(ClusterKey cluster) => Interlocked.Increment(ref _renewals);
+        public void RenewSlot(ClusterKey cluster) => Interlocked.Increment(ref _renewals);
 
-        public void Release(ClusterKey cluster) => Interlocked.Increment(ref _rests);
+        public void ReleaseSlot(ClusterKey cluster) => Interlocked.Increment(ref _rests);
     }
 
     private sealed class Loop : IAsyncDisposable
@@ -783,28 +783,29 @@ public sealed class ClusterLoopTests
                 )
             );
             IClusterControl? control = null;
-            _control = control = _domain.Control(World, () => reported(control!.Report!));
+            _control = control = _domain.CreateControl(World, () => reported(control!.Report!));
             _running = _control.RunAsync(_stop.Token);
         }
 
         /// <param name="newer">The reason why a newer manifest is not active yet.</param>
         /// <param name="known">The last status that was recorded in Git.</param>
-        public bool Desire(string wanted, Blocker? newer = null, RecordedClusterStatus? known = null) =>
-            _control.Desire(NumberDomain.Document(wanted), new("", "c0ffee") { Held = newer, Known = known });
+        public bool Desire(string desired, Blocker? newer = null, RecordedClusterStatus? known = null) =>
+            _control.SetDesired(NumberDomain.Document(desired), new("", "c0ffee") { HoldReason = newer, RecordedStatus = known });
 
-        /// <param name="why">The reason why the newest manifest cannot be used.</param>
+        /// <param name="reason">The reason why the newest manifest cannot be used.</param>
         /// <param name="known">The last status that was recorded in Git.</param>
-        public bool Keep(Blocker why, RecordedClusterStatus? known = null) =>
-            _control.KeepAccepted(new("", "c0ffee") { Held = why, Known = known });
+        public bool Keep(Blocker reason, RecordedClusterStatus? known = null) =>
+            _control.KeepAccepted(new("", "c0ffee") { HoldReason = reason, RecordedStatus = known });
 
         public Task ReconcileNowAsync() => _control.ReconcileNowAsync();
 
         public PlanView? Plan() => _domain.Plan(World);
 
-        public Task<PlanView> PlanAsync(string wanted) => _domain.PlanAsync(NumberDomain.Document(wanted), new("", "c0ffee"), Token);
+        public Task<PlanView> PlanAsync(string desired) => _domain.PlanAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
 
         /// <summary>Compares a manifest with the cluster, as the <c>diff</c> command does.</summary>
-        public async Task CompareAsync(string wanted) => await _domain.DriftsAsync(NumberDomain.Document(wanted), new("", "c0ffee"), Token);
+        public async Task CompareAsync(string desired) =>
+            await _domain.FindDriftsAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
 
         /// <summary>Simulates a watch event for the cluster.</summary>
         public void Change() => _domain.Change();

@@ -20,13 +20,13 @@ public sealed class ClusterStatusTests
         var time = new FakeTimeProvider();
         List<ClusterEvent> events = [];
         var status = new ClusterStatus(Cluster, events.Add, () => { }, time);
-        status.Resume(Report(before, isHealthy: true));
+        status.Restore(Report(before, isHealthy: true));
 
         status.Publish(Report(ClusterPhase.Progressing, isHealthy: false));
         time.Advance(TimeSpan.FromSeconds(11));
         status.Publish(Report(ClusterPhase.Progressing, isHealthy: false));
 
-        Assert.Equal(isLost, events.Exists(news => news.Kind == ClusterEventKind.MemberLost));
+        Assert.Equal(isLost, events.Exists(change => change.Kind == ClusterEventKind.MemberLost));
     }
 
     [Fact]
@@ -37,10 +37,13 @@ public sealed class ClusterStatusTests
         var second = new ClusterStatus(Cluster, events.Add, () => { }, new FakeTimeProvider());
 
         Publish(first, null, true, false, false);
-        second.Resume(first.Report!);
+        second.Restore(first.Report!);
         Publish(second, null, false, null, true, true);
 
-        Assert.Equal([("NoAlertmanager", true), ("AlertDeliveryRecovered", false)], events.Select(news => (news.Reason, news.IsWarning)));
+        Assert.Equal(
+            [("NoAlertmanager", true), ("AlertDeliveryRecovered", false)],
+            events.Select(change => (change.Reason, change.IsWarning))
+        );
 
         static void Publish(ClusterStatus status, params bool?[] results)
         {
@@ -63,13 +66,13 @@ public sealed class ClusterStatusTests
         };
 
         Assert.True(drifted.IsAtRest);
-        Assert.Equal((wave, false), (drifted.NotNewest(wave).Blocker, drifted.NotNewest(wave).IsAtRest));
+        Assert.Equal((wave, false), (drifted.WithPendingCommit(wave).Blocker, drifted.WithPendingCommit(wave).IsAtRest));
     }
 
     [Fact]
     public void Progressing_cluster_reports_a_postponed_commit_as_a_condition()
     {
-        var report = Report(ClusterPhase.Progressing, isHealthy: true).NotNewest(new(new("wave-not-begun"), "not done", "Wait"));
+        var report = Report(ClusterPhase.Progressing, isHealthy: true).WithPendingCommit(new(new("wave-not-begun"), "not done", "Wait"));
 
         Assert.Contains(report.Conditions, condition => condition is { Type: "UpToDate", Status: false, Reason: "WaveNotBegun" });
     }
@@ -81,6 +84,6 @@ public sealed class ClusterStatusTests
             Desired = "1 member",
             Phase = phase,
             Summary = "1 member",
-            Members = [new("orders-0", "voter", "3.6.1", isHealthy, "") { Answers = isHealthy }],
+            Members = [new("orders-0", "voter", "3.6.1", isHealthy, "") { IsResponsive = isHealthy }],
         };
 }

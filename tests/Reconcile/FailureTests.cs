@@ -47,8 +47,8 @@ public sealed class FailureTests : IAsyncDisposable
         _domain = new(new(_connection.Client, cache, cache.Owner, Leadership.Unconditional, timing, TimeProvider.System, new Loggers(_log)))
         {
             Observe = (_, _) => _passThrows ? throw new IOException("the webhook is down") : Task.FromResult(_live),
-            Next = (wanted, now) =>
-                $"{now}" == wanted ? new Decision<NumberStep>.Converged() : new Decision<NumberStep>.Act(new($"{now}+1")),
+            Next = (desired, now) =>
+                $"{now}" == desired ? new Decision<NumberStep>.Converged() : new Decision<NumberStep>.Act(new($"{now}+1")),
             Execute = (_, _) =>
             {
                 _live++;
@@ -63,7 +63,7 @@ public sealed class FailureTests : IAsyncDisposable
                 }
             },
         };
-        _control = _domain.Control(NumberDomain.Cluster, () => _reports.Enqueue(_control!.Report!));
+        _control = _domain.CreateControl(NumberDomain.Cluster, () => _reports.Enqueue(_control!.Report!));
         _running = _control.RunAsync(_stop.Token);
     }
 
@@ -74,12 +74,15 @@ public sealed class FailureTests : IAsyncDisposable
     {
         _planThrows = true;
 
-        _control.Desire(NumberDomain.Document("3"), Source);
+        _control.SetDesired(NumberDomain.Document("3"), Source);
         await UntilAsync(report => report.Phase != ClusterPhase.Progressing);
 
-        Assert.Equal(["0+1", "1+1", "2+1", "3 ok"], _reports.Select(NumberDomain.Told));
+        Assert.Equal(["0+1", "1+1", "2+1", "3 ok"], _reports.Select(NumberDomain.Summarize));
         Assert.All(_reports, report => Assert.Empty(report.Remaining));
-        Assert.Equal([true, true, true, false], _reports.Select(report => report.Conditions.Any(one => one.Reason == "PlanFailed")));
+        Assert.Equal(
+            [true, true, true, false],
+            _reports.Select(report => report.Conditions.Any(condition => condition.Reason == "PlanFailed"))
+        );
         Assert.Single(_control.Report!.History, entry => entry is { Reason: "PlanFailed", IsWarning: true });
         Assert.Equal(Secret, Assert.Single(_log.Lines, line => line.Level >= LogLevel.Warning).Exception?.Message);
     }
@@ -87,7 +90,7 @@ public sealed class FailureTests : IAsyncDisposable
     [Fact]
     public async Task Plan_that_throws_is_unknown_and_is_logged_once()
     {
-        _control.Desire(NumberDomain.Document("0"), Source);
+        _control.SetDesired(NumberDomain.Document("0"), Source);
         await UntilAsync(report => report.Phase == ClusterPhase.Converged);
         _planThrows = true;
 
@@ -123,21 +126,21 @@ public sealed class FailureTests : IAsyncDisposable
 
         Assert.EndsWith(
             "internal error (InvalidOperationException)",
-            PlanReview.WorseThan(reviewed, () => throw new InvalidOperationException("a secret value")),
+            PlanReview.FindRegression(reviewed, () => throw new InvalidOperationException("a secret value")),
             StringComparison.Ordinal
         );
-        Assert.NotNull(PlanReview.WorseThan(reviewed, PlanGuard.Unknown(new NumberDesired("3", "c0ffee"), "a bug")));
+        Assert.NotNull(PlanReview.FindRegression(reviewed, PlanGuard.CreateUnknownPlan(new NumberDesired("3", "c0ffee"), "a bug")));
     }
 
     [Fact]
     public async Task Report_of_a_failed_pass_is_current_and_drops_the_rejection_of_an_earlier_manifest()
     {
         var rejected = new Blocker(ReconcileBlockers.DocumentUnusable, "a typo", "Correct it") { RefusesDocument = true };
-        _control.Desire(NumberDomain.Document("0"), Source with { Held = rejected });
+        _control.SetDesired(NumberDomain.Document("0"), Source with { HoldReason = rejected });
         await UntilAsync(report => report.Conditions.Any(condition => condition is { Type: "Accepted", Status: false }));
         _passThrows = true;
 
-        _control.Desire(NumberDomain.Document("1"), new("", "decaf"));
+        _control.SetDesired(NumberDomain.Document("1"), new("", "decaf"));
         await UntilAsync(report => report.Blocker?.Kind == ReconcileBlockers.PassFailed);
 
         Assert.True(_control.IsCurrent);
@@ -155,7 +158,7 @@ public sealed class FailureTests : IAsyncDisposable
     }
 
     private Task UntilAsync(Func<ClusterReport, bool> isExpected) =>
-        Eventually.TrueAsync(() => _reports.Any(isExpected), () => string.Join(", ", _reports.Select(NumberDomain.Told)), Token);
+        Eventually.TrueAsync(() => _reports.Any(isExpected), () => string.Join(", ", _reports.Select(NumberDomain.Summarize)), Token);
 
     private sealed class Loggers(ILogger log) : ILoggerFactory
     {

@@ -11,7 +11,7 @@ public sealed class FieldChangeTests
         var none = ImmutableSortedDictionary<string, string>.Empty;
         var tls = none.Add("spec.tls", "{}");
 
-        Assert.Equal("spec.tls.rotate", Assert.Single(FieldChange.Between(tls, none.Add("spec.tls.rotate", "a"))).Path);
-        Assert.Equal("spec.tls", Assert.Single(FieldChange.Between(tls, none)).Path);
+        Assert.Equal("spec.tls.rotate", Assert.Single(FieldChange.Compare(tls, none.Add("spec.tls.rotate", "a"))).Path);
+        Assert.Equal("spec.tls", Assert.Single(FieldChange.Compare(tls, none)).Path);
     }
 }

@@ -40,11 +40,11 @@ public sealed class HostileTextTests
 
     private static readonly Dictionary<string, Action<string>> Readers = new()
     {
-        ["the last words of a process"] = text => Assert.InRange(PodMessages.ErrorIn(text).Length, 0, 400),
+        ["the last words of a process"] = text => Assert.InRange(PodMessages.ExtractError(text).Length, 0, 400),
         ["what a tool says"] = text =>
-            Assert.DoesNotContain("hunter2", SecretMask.Hide(SecretMask.Shorten(text, 1000), ["hunter2"]), StringComparison.Ordinal),
+            Assert.DoesNotContain("hunter2", SecretMask.Redact(SecretMask.Shorten(text, 1000), ["hunter2"]), StringComparison.Ordinal),
         ["a comment"] = text => MarkdownText.Escape(text),
-        ["a line for a terminal"] = text => Assert.DoesNotContain(MarkdownText.Printable(text), char.IsControl),
+        ["a line for a terminal"] = text => Assert.DoesNotContain(MarkdownText.ToPrintable(text), char.IsControl),
         ["two reasons"] = text => VolatileText.EqualIgnoringVolatileParts(text, $"{text}a"),
         ["a path in a container"] = text => MountedEntry.FindCertificateEntry($"/etc/prometheus/{text}"),
         ["metrics"] = text =>

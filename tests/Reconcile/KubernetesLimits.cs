@@ -16,18 +16,18 @@ internal static partial class KubernetesLimits
     private const int MaxSetName = 52;
 
     /// <returns>The first violation, or null if the object is valid.</returns>
-    public static string? FaultOf(V1StatefulSet set) =>
+    public static string? FindError(V1StatefulSet set) =>
         Faults(set).Concat(Faults(set.Metadata)).Concat(Faults(set.Spec.Template.Metadata)).FirstOrDefault();
 
-    /// <inheritdoc cref="FaultOf(V1StatefulSet)"/>
-    public static string? FaultOf(V1Secret secret) =>
-        FaultOf(secret.Metadata, secret.Data.ToDictionary(entry => entry.Key, entry => entry.Value.Length));
+    /// <inheritdoc cref="FindError(V1StatefulSet)"/>
+    public static string? FindError(V1Secret secret) =>
+        FindError(secret.Metadata, secret.Data.ToDictionary(entry => entry.Key, entry => entry.Value.Length));
 
-    /// <inheritdoc cref="FaultOf(V1StatefulSet)"/>
-    public static string? FaultOf(V1ConfigMap map) =>
-        FaultOf(map.Metadata, map.Data.ToDictionary(entry => entry.Key, entry => System.Text.Encoding.UTF8.GetByteCount(entry.Value)));
+    /// <inheritdoc cref="FindError(V1StatefulSet)"/>
+    public static string? FindError(V1ConfigMap map) =>
+        FindError(map.Metadata, map.Data.ToDictionary(entry => entry.Key, entry => System.Text.Encoding.UTF8.GetByteCount(entry.Value)));
 
-    private static string? FaultOf(V1ObjectMeta metadata, Dictionary<string, int> data)
+    private static string? FindError(V1ObjectMeta metadata, Dictionary<string, int> data)
     {
         if (data.Values.Sum() > MaxDataBytes)
         {
@@ -65,9 +65,9 @@ internal static partial class KubernetesLimits
         }
 
         var claims = (set.Spec.VolumeClaimTemplates ?? []).Select(claim => claim.Metadata.Name);
-        foreach (var fault in containers.SelectMany(container => Faults(container, [.. volumes, .. claims])))
+        foreach (var error in containers.SelectMany(container => Faults(container, [.. volumes, .. claims])))
         {
-            yield return fault;
+            yield return error;
         }
     }
 

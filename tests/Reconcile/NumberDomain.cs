@@ -42,7 +42,7 @@ internal sealed class NumberDomain(DomainServices services)
     public Func<int, int> Mark { get; init; } = number => number;
 
     /// <summary>Parses a manifest.</summary>
-    public Func<string, string> Read { get; init; } = wanted => wanted;
+    public Func<string, string> Read { get; init; } = desired => desired;
 
     /// <summary>Called before each plan is computed.</summary>
     public Action BeforePlan { get; init; } = () => { };
@@ -52,43 +52,43 @@ internal sealed class NumberDomain(DomainServices services)
 
     public override string Domain => Cluster.Domain;
 
-    public static ClusterDocument Document(string wanted) => new NumberDocument(wanted);
+    public static ClusterDocument Document(string desired) => new NumberDocument(desired);
 
     /// <summary>Returns the result of the last reconcile pass from a report: the step, the error or the reason for waiting.</summary>
-    public static string Told(ClusterReport report) =>
+    public static string Summarize(ClusterReport report) =>
         report.Blocker?.Kind == ReconcileBlockers.PassFailed ? $"failed: {report.Blocker.Reason}" : report.Summary;
 
-    public void Change() => View.ChangesOf(Cluster.Namespace, Cluster.Name).Notify();
+    public void Change() => View.GetChangeSignal(Cluster.Namespace, Cluster.Name).Notify();
 
     public override bool IsChange(ClusterDocument document) => false;
 
-    protected internal override NumberDesired? Accepted(ClusterKey cluster, DocumentSource source) =>
+    protected internal override NumberDesired? LoadAccepted(ClusterKey cluster, DocumentSource source) =>
         Recorded is null ? null : new(Recorded, "accepted");
 
-    protected internal override NumberDesired DesiredOf(ClusterDocument document, DocumentSource source, NumberDesired? before) =>
+    protected internal override NumberDesired BuildDesired(ClusterDocument document, DocumentSource source, NumberDesired? before) =>
         new(
-            Read(((NumberDocument)document).Wanted) is var wanted && wanted != Unreadable ? wanted : before?.Wanted ?? wanted,
+            Read(((NumberDocument)document).Value) is var desired && desired != Unreadable ? desired : before?.Value ?? desired,
             source.Commit
         );
 
     protected internal override async Task<NumberLive> ObserveAsync(NumberDesired desired, CancellationToken cancellationToken) =>
-        new(await Observe(desired.Wanted, cancellationToken));
+        new(await Observe(desired.Value, cancellationToken));
 
-    protected internal override NumberLive MarkRefused(DocumentPolicy policy, NumberDesired recalled, NumberLive live) =>
+    protected internal override NumberLive WithPolicyViolations(DocumentPolicy policy, NumberDesired accepted, NumberLive live) =>
         new(Mark(live.Number));
 
     protected override async Task<NumberLive> ObserveForPlanAsync(
         NumberDesired desired,
-        NumberLive? seen,
+        NumberLive? lastObserved,
         CancellationToken cancellationToken
-    ) => seen ?? await ObserveAsync(desired, cancellationToken);
+    ) => lastObserved ?? await ObserveAsync(desired, cancellationToken);
 
-    protected internal override ImmutableArray<DriftFact> DriftsOf(NumberLive live) => [];
+    protected internal override ImmutableArray<DriftFact> GetDrifts(NumberLive live) => [];
 
     protected internal override NumberLive WithDrifts(NumberLive live, ImmutableArray<DriftFact> drifts) => live;
 
     protected internal override (Decision<NumberStep> Decision, string Rule) Decide(NumberDesired desired, NumberLive live) =>
-        (_decided = Next(desired.Wanted, live.Number), "next");
+        (_decided = Next(desired.Value, live.Number), "next");
 
     protected internal override (Decision<NumberStep> Decision, string Rule)? DecideWhilePostponed(
         NumberDesired desired,
@@ -107,19 +107,19 @@ internal sealed class NumberDomain(DomainServices services)
         CancellationToken cancellationToken
     ) => Execute(step.Sentence, cancellationToken);
 
-    protected internal override TimeSpan? DueIn(NumberLive live) => Due(live.Number);
+    protected internal override TimeSpan? GetNextTimeout(NumberLive live) => Due(live.Number);
 
     protected internal override ClusterReport Report(NumberDesired desired, NumberLive live, Decision<NumberStep> decision, string? note) =>
         new()
         {
             Cluster = Cluster,
-            Desired = desired.Wanted,
-            Phase = DecisionReport.Phase(decision, suspended: false),
+            Desired = desired.Value,
+            Phase = DecisionReport.GetPhase(decision, suspended: false),
             Summary = decision switch
             {
                 Decision<NumberStep>.Act(var step) => step.Sentence,
                 Decision<NumberStep>.Converged => $"{live.Number} ok",
-                Decision<NumberStep>.Blocked blocked => blocked.By.Rule,
+                Decision<NumberStep>.Blocked blocked => blocked.Cause.Rule,
                 _ => "waits",
             },
             Blocker = decision.Blocker,
@@ -133,25 +133,25 @@ internal sealed class NumberDomain(DomainServices services)
     {
         BeforePlan();
         ImmutableArray<PlannedStep> steps = _decided is Decision<NumberStep>.Act(var step) ? [PlannedStep.FromStep(step, live, [])] : [];
-        var verdict = $"{live.Number}" == desired.Wanted ? PlanVerdict.NothingToDo : PlanVerdict.Changes;
+        var verdict = $"{live.Number}" == desired.Value ? PlanVerdict.NothingToDo : PlanVerdict.Changes;
         return new(Cluster, "", "", [], steps, default, [], verdict, null) { Noun = "number" };
     }
 
     protected override PlanForecast AnalyzeFaults(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
 
-    protected internal override object Facts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
+    protected internal override object GetDecisionFacts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
 
-    private sealed record NumberDocument(string Wanted)
+    private sealed record NumberDocument(string Value)
         : ClusterDocument(
             Cluster,
             new("world.yaml", 1, 1),
-            Wanted,
+            Value,
             ImmutableSortedDictionary<string, string>.Empty,
             ImmutableSortedDictionary<string, string>.Empty
         );
 }
 
-internal sealed record NumberDesired(string Wanted, string Commit) : IDesired
+internal sealed record NumberDesired(string Value, string Commit) : IDesired
 {
     public ClusterKey Cluster => NumberDomain.Cluster;
 }

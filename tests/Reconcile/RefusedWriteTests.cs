@@ -18,7 +18,7 @@ public sealed class RefusedWriteTests
     [InlineData(400, "webhook denied:\\n\\n- no owner\\n- no team\\n", "write-refused", "400 webhook denied: - no owner - no team")]
     public void Rejected_write_becomes_a_blocker_with_a_reason_and_remediation(int code, string message, string rule, string reason)
     {
-        var blocker = RefusedWrite.By(Refused(code, message), "shop");
+        var blocker = RefusedWrite.FindBlocker(Refused(code, message), "shop");
         Assert.Equal(rule, blocker?.Rule);
         Assert.EndsWith(reason, blocker!.Reason, StringComparison.Ordinal);
         Assert.NotEmpty(blocker.Remediation);
@@ -40,7 +40,7 @@ public sealed class RefusedWriteTests
         "rejected field"
     )]
     public void Remediation_depends_on_the_cause_of_the_rejection(int code, string message, string remediation) =>
-        Assert.Contains(remediation, RefusedWrite.By(Refused(code, message), "shop")!.Remediation, StringComparison.Ordinal);
+        Assert.Contains(remediation, RefusedWrite.FindBlocker(Refused(code, message), "shop")!.Remediation, StringComparison.Ordinal);
 
     [Fact]
     public void Failed_pass_reports_blocked_with_no_current_or_remaining_steps()
@@ -54,10 +54,10 @@ public sealed class RefusedWriteTests
             CurrentStep = "add orders-2",
             Remaining = ["add orders-2"],
             Conditions = [new("Ready", true, "Quorum", "yes"), new("Progressing", true, "Progressing", "A step is being taken")],
-        }.AfterFailure(Refused(500, "etcdserver: request timed out"));
+        }.WithFailure(Refused(500, "etcdserver: request timed out"));
         Assert.Equal((ClusterPhase.Blocked, null, 0), (report.Phase, report.CurrentStep, report.Remaining.Length));
         Assert.Equal([true, false], report.Conditions.Select(condition => condition.Status));
-        Assert.Equal("pass-failed: Kubernetes refused to write: 500 etcdserver: request timed out", report.Doing);
+        Assert.Equal("pass-failed: Kubernetes refused to write: 500 etcdserver: request timed out", report.Activity);
     }
 
     internal static KubernetesCallException Refused(int code, string message) =>

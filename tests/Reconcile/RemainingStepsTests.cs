@@ -14,7 +14,7 @@ public sealed class RemainingStepsTests
 {
     private static readonly NumberLive Live = new(0);
 
-    private readonly PassTarget<NumberDesired> _target = new(new("3", "commit"), newer: null);
+    private readonly PassTarget<NumberDesired> _target = new(new("3", "commit"), holdReason: null);
     private readonly RemainingSteps<NumberDesired, NumberLive, NumberStep> _remaining = new();
 
     [Fact]
@@ -45,11 +45,11 @@ public sealed class RemainingStepsTests
             Waiting("a pod"),
             Done("b") with
             {
-                Target = new(new("5", "newer commit"), newer: null),
+                Target = new(new("5", "newer commit"), holdReason: null),
             },
             Done("b") with
             {
-                Postponed = new("restart"),
+                PostponedStep = new("restart"),
             },
         ];
         foreach (var deviation in deviations)
@@ -62,9 +62,9 @@ public sealed class RemainingStepsTests
     }
 
     private void Begin(NumberPass pass, params string[] steps) =>
-        _remaining.Begin(pass, [.. steps.Select(step => PlannedStep.FromStep(new NumberStep(step), Live, []))]);
+        _remaining.TrackPlan(pass, [.. steps.Select(step => PlannedStep.FromStep(new NumberStep(step), Live, []))]);
 
-    private string? Continue(NumberPass pass) => _remaining.Continue(pass) is { } steps ? string.Join(' ', steps) : null;
+    private string? Continue(NumberPass pass) => _remaining.AdvancePlan(pass) is { } steps ? string.Join(' ', steps) : null;
 
     private NumberPass Done(string step) =>
         new(_target, 0, Live, new Decision<NumberStep>.Act(new(step))) { Observed = Live, Outcome = new StepOutcome.Done() };

@@ -58,7 +58,7 @@ public sealed class ReportEqualityTests
             },
             report with
             {
-                Parts = [],
+                SelectedResources = [],
             },
             report with
             {
@@ -74,7 +74,7 @@ public sealed class ReportEqualityTests
             },
             report with
             {
-                Drifts = [report.Drifts[0] with { CuredAt = Start }],
+                Drifts = [report.Drifts[0] with { ResolvedAt = Start }],
             },
             report with
             {
@@ -106,7 +106,7 @@ public sealed class ReportEqualityTests
             ],
             Health = [new(HealthCheck.Rules, [])],
             Members = [new("orders-0", "leader", "3.5.16", true, "healthy") { Figures = [new("index", 1, null, "1")] }],
-            Parts = [new("part", "part.yaml:1", true, "at work")],
+            SelectedResources = [new("part", "part.yaml:1", true, "at work")],
             Certificates = [new("orders-tls-0", Start.AddDays(9), Start.AddDays(6))],
             Remaining = ["a step", "then another"],
             Blocker = new(ReconcileBlockers.PassFailed, "an error", "wait"),
@@ -121,7 +121,7 @@ public sealed class ReportEqualityTests
                     "now"
                 ),
             ],
-            LeftOut = [new("orders.yaml:9: a rule is skipped")],
+            Skipped = [new("orders.yaml:9: a rule is skipped")],
             Findings = ["orders.yaml:1:1: a finding"],
         };
 }

@@ -54,10 +54,10 @@ public sealed class ReportTimesTests
     public void Incident_of_a_lost_and_replaced_member_stays_in_the_status()
     {
         var well = At(0, Report());
-        var silent = At(100, Report(Member("a-0", false)), well);
-        Assert.Null(silent.LastIncident);
+        var unresponsive = At(100, Report(Member("a-0", false)), well);
+        Assert.Null(unresponsive.LastIncident);
 
-        var lost = At(110, Report(Member("a-0", false)), silent);
+        var lost = At(110, Report(Member("a-0", false)), unresponsive);
         Assert.Equal(
             ("a-0", Start.AddSeconds(100), "does not answer"),
             (lost.LastIncident!.Member, lost.LastIncident.Lost, lost.LastIncident.Because)
@@ -75,10 +75,10 @@ public sealed class ReportTimesTests
         var well = At(0, Report(Member("a-0", true), Member("a-1", true)));
         var down = Report(Member("a-0", false), Member("a-1", true));
         var lost = At(110, down, At(100, down, well));
-        var left = At(120, Doing("add a-3") with { Members = [Member("a-1", true)] }, lost);
+        var left = At(120, ReportWithSteps("add a-3") with { Members = [Member("a-1", true)] }, lost);
         Assert.Null(left.LastIncident!.Ended);
 
-        var joining = At(130, Doing("promote a-3") with { Members = [Member("a-1", true), Member("a-3", false)] }, left);
+        var joining = At(130, ReportWithSteps("promote a-3") with { Members = [Member("a-1", true), Member("a-3", false)] }, left);
         Assert.Null(joining.LastIncident!.Ended);
         Assert.Equal("replaced by a-3", At(140, Report(Member("a-1", true), Member("a-3", true)), joining).LastIncident!.Outcome);
         Assert.Equal("removed", At(140, Report(Member("a-1", true)), left).LastIncident!.Outcome);
@@ -88,7 +88,7 @@ public sealed class ReportTimesTests
     public void Quorum_loss_incident_names_the_unresponsive_member()
     {
         var well = At(0, Report(Member("a-0", true), Member("a-1", true)));
-        var down = Report(Member("a-0", false) with { Answers = true }, Member("a-1", false));
+        var down = Report(Member("a-0", false) with { IsResponsive = true }, Member("a-1", false));
         Assert.Equal("a-1", At(110, down, At(100, down, well)).LastIncident!.Member);
     }
 
@@ -96,18 +96,18 @@ public sealed class ReportTimesTests
     [Fact]
     public void Incident_starts_when_an_unhealthy_member_becomes_unresponsive()
     {
-        var unwell = At(100, Report(Member("a-0", false) with { Answers = true }), At(0, Report()));
-        Assert.Null(At(200, Report(Member("a-0", false) with { Answers = true }), unwell).LastIncident);
+        var unwell = At(100, Report(Member("a-0", false) with { IsResponsive = true }), At(0, Report()));
+        Assert.Null(At(200, Report(Member("a-0", false) with { IsResponsive = true }), unwell).LastIncident);
 
-        var silent = At(300, Report(Member("a-0", false)), unwell);
-        Assert.Equal(Start.AddSeconds(300), At(310, Report(Member("a-0", false)), silent).LastIncident!.Lost);
+        var unresponsive = At(300, Report(Member("a-0", false)), unwell);
+        Assert.Equal(Start.AddSeconds(300), At(310, Report(Member("a-0", false)), unresponsive).LastIncident!.Lost);
     }
 
     [Fact]
     public void Restart_by_the_operator_is_not_an_incident()
     {
         var well = At(0, Report());
-        var restarted = ReportTimes.Continue(Report(Member("a-0", false)), well, new HashSet<string> { "a-0" }, Start.AddSeconds(100));
+        var restarted = ReportTimes.CarryOver(Report(Member("a-0", false)), well, new HashSet<string> { "a-0" }, Start.AddSeconds(100));
 
         Assert.Null(At(200, Report(Member("a-0", false)), restarted).LastIncident);
     }
@@ -115,18 +115,18 @@ public sealed class ReportTimesTests
     [Fact]
     public void Progress_shows_the_current_step_and_the_total()
     {
-        var begun = At(0, Doing("add", "promote", "settle"), Report());
-        var next = At(10, Doing("promote", "settle"), begun);
-        var more = At(20, Doing("promote", "settle", "replace"), next);
+        var started = At(0, ReportWithSteps("add", "promote", "settle"), Report());
+        var next = At(10, ReportWithSteps("promote", "settle"), started);
+        var more = At(20, ReportWithSteps("promote", "settle", "replace"), next);
 
-        Assert.Equal(["step 1 of 3", "step 2 of 3", "step 2 of 4"], [$"{begun.Progress}", $"{next.Progress}", $"{more.Progress}"]);
+        Assert.Equal(["step 1 of 3", "step 2 of 3", "step 2 of 4"], [$"{started.Progress}", $"{next.Progress}", $"{more.Progress}"]);
         Assert.Null(At(30, Report(), more).Progress);
     }
 
     private static ClusterReport At(int seconds, ClusterReport report, ClusterReport? before = null) =>
-        ReportTimes.Continue(report, before, ImmutableHashSet<string>.Empty, Start.AddSeconds(seconds));
+        ReportTimes.CarryOver(report, before, ImmutableHashSet<string>.Empty, Start.AddSeconds(seconds));
 
-    private static ClusterReport Doing(params string[] remaining) =>
+    private static ClusterReport ReportWithSteps(params string[] remaining) =>
         Report() with
         {
             Phase = ClusterPhase.Progressing,

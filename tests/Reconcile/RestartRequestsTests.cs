@@ -38,11 +38,11 @@ public sealed class RestartRequestsTests
     [Fact]
     public void Manual_restart_requests_are_per_cluster_and_expire()
     {
-        var asked = RestartRequests.Add(null, Orders, Noon.AddDays(-8));
-        asked = RestartRequests.Add(asked, Main, Noon);
-        var requests = new RestartRequests(() => asked, _time);
+        var requested = RestartRequests.Add(null, Orders, Noon.AddDays(-8));
+        requested = RestartRequests.Add(requested, Main, Noon);
+        var requests = new RestartRequests(() => requested, _time);
 
-        Assert.Equal("prometheus/monitoring/main=2026-12-24T12:00:00Z", asked);
+        Assert.Equal("prometheus/monitoring/main=2026-12-24T12:00:00Z", requested);
         Assert.True(requests.IsDue(Main, null, Noon.UtcDateTime.AddMinutes(-1)));
         Assert.False(requests.IsDue(Orders, null, Noon.UtcDateTime.AddDays(-9)));
     }
@@ -51,6 +51,6 @@ public sealed class RestartRequestsTests
     [InlineData("orders")]
     [InlineData("etcd/orders=soon")]
     [InlineData("= = etcd/orders")]
-    public void Malformed_request_triggers_no_restart(string asked) =>
-        Assert.False(new RestartRequests(() => asked, _time).IsDue(Orders, null, Noon.UtcDateTime.AddDays(-1)));
+    public void Malformed_request_triggers_no_restart(string requested) =>
+        Assert.False(new RestartRequests(() => requested, _time).IsDue(Orders, null, Noon.UtcDateTime.AddDays(-1)));
 }

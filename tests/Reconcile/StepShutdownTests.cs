@@ -43,9 +43,9 @@ public sealed class StepShutdownTests
             },
         };
         using var shutdown = new CancellationTokenSource();
-        var control = domain.Control(NumberDomain.Cluster, () => { });
+        var control = domain.CreateControl(NumberDomain.Cluster, () => { });
         var running = control.RunAsync(shutdown.Token);
-        control.Desire(NumberDomain.Document("x"), new("", "c0ffee"));
+        control.SetDesired(NumberDomain.Document("x"), new("", "c0ffee"));
         var stepToken = await entered.Task.WaitAsync(Token);
 
         // The cancellation has reached all linked tokens when this call completes.

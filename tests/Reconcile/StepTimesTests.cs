@@ -22,7 +22,7 @@ public sealed class StepTimesTests
 
         Restart(times, "orders-0", TimeSpan.FromSeconds(50));
         Restart(times, "orders-1", TimeSpan.FromSeconds(70));
-        times.End(Orders);
+        times.EndMeasurement(Orders);
 
         Assert.Contains("tolerates no failures for about 2 min", Comment(times), StringComparison.Ordinal);
         Assert.Contains("duration: about 2 min", Comment(times), StringComparison.Ordinal);
@@ -33,12 +33,12 @@ public sealed class StepTimesTests
     {
         var times = new StepTimes(_time);
         Restart(times, "orders-0", TimeSpan.FromHours(5));
-        times.Forget(Orders);
+        times.DiscardMeasurement(Orders);
         Restart(times, "orders-1", TimeSpan.FromMinutes(1));
         Restart(times, "orders-1", TimeSpan.FromMinutes(1));
-        times.End(Orders);
+        times.EndMeasurement(Orders);
 
-        Assert.Equal(TimeSpan.FromMinutes(2), times.Estimate(Plan).Steps[0].Takes);
+        Assert.Equal(TimeSpan.FromMinutes(2), times.WithEstimates(Plan).Steps[0].Duration);
     }
 
     private static PlanForecast Plan { get; } =
@@ -55,15 +55,15 @@ public sealed class StepTimesTests
             new()
             {
                 Head = "c0ffee",
-                ClustersInAll = 1,
-                Clusters = [new(Orders, DocumentChange.Changed, [], times.Estimate(Plan))],
+                TotalClusters = 1,
+                Clusters = [new(Orders, DocumentChange.Changed, [], times.WithEstimates(Plan))],
             },
             10_000
         );
 
     private void Restart(StepTimes times, string member, TimeSpan takes)
     {
-        times.Begin(Orders, "Restart", member);
+        times.StartMeasurement(Orders, "Restart", member);
         _time.Advance(takes);
     }
 }

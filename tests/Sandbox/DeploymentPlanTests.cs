@@ -29,19 +29,19 @@ public sealed class DeploymentPlanTests
         Assert.Equal(delete, string.Join(' ', actions.Delete.Select(pod => pod.Metadata.Annotations["is"])));
     }
 
-    private static V1Pod Pod(string name, string[] what) =>
+    private static V1Pod Pod(string name, string[] description) =>
         new()
         {
             Metadata = new()
             {
                 Name = name,
-                Labels = new Dictionary<string, string> { [DeploymentPlan.HashLabel] = what[0] },
-                Annotations = new Dictionary<string, string> { ["is"] = string.Join('-', what) },
+                Labels = new Dictionary<string, string> { [DeploymentPlan.HashLabel] = description[0] },
+                Annotations = new Dictionary<string, string> { ["is"] = string.Join('-', description) },
             },
             Status = new()
             {
-                Phase = what[1] == "failed" ? "Failed" : "Running",
-                Conditions = [new() { Type = "Ready", Status = what[1] == "ready" ? "True" : "False" }],
+                Phase = description[1] == "failed" ? "Failed" : "Running",
+                Conditions = [new() { Type = "Ready", Status = description[1] == "ready" ? "True" : "False" }],
             },
         };
 }

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Servers.Tests;
 /// An API server without controllers, for tests of the observer and the drift detection. Each write returns after the watch cache has
 /// received it. Pods have no address, so no server is queried.
 /// </summary>
-internal sealed class ObservedCluster(HandEdits api, string space, CancellationToken cancellationToken) : IAsyncDisposable
+internal sealed class ObservedCluster(HandEdits api, string namespaceName, CancellationToken cancellationToken) : IAsyncDisposable
 {
     public static ServerCertificates NoCertificates { get; } = new((_, _, _) => Task.FromResult<string?>(null));
 
@@ -22,16 +22,19 @@ internal sealed class ObservedCluster(HandEdits api, string space, CancellationT
 
     public IKubernetes Client => api.Client;
 
-    public RawObjects Raw => new(Client, space);
+    public RawObjects Raw => new(Client, namespaceName);
 
     private WritableKinds Kinds => api.Objects.Kinds;
 
     public static async Task<ObservedCluster> StartAsync(ServersDesired desired, CancellationToken cancellationToken)
     {
         var api = await HandEdits.StartAsync(desired.Owner, cancellationToken);
-        var space = desired.Cluster.Namespace;
-        await api.Client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = space } }, cancellationToken: cancellationToken);
-        return new(api, space, cancellationToken);
+        var namespaceName = desired.Cluster.Namespace;
+        await api.Client.CoreV1.CreateNamespaceAsync(
+            new() { Metadata = new() { Name = namespaceName } },
+            cancellationToken: cancellationToken
+        );
+        return new(api, namespaceName, cancellationToken);
     }
 
     public ValueTask DisposeAsync() => api.DisposeAsync();
@@ -44,17 +47,17 @@ internal sealed class ObservedCluster(HandEdits api, string space, CancellationT
     public async Task CreateAsync(ServerRendering rendering, ServersLive converged)
     {
         await api.Objects.ApplyAsync(Kinds.Services, rendering.GoverningService, cancellationToken);
-        foreach (var secret in rendering.Remembered(converged, _ => null))
+        foreach (var secret in rendering.RenderStateSecrets(converged, _ => null))
         {
             await ApplyAsync(secret);
         }
 
         foreach (var shard in converged.Shards)
         {
-            var set = rendering.StatefulSet(shard.Index, shard.Replicas.Length);
+            var set = rendering.RenderStatefulSet(shard.Index, shard.Replicas.Length);
             await api.Objects.ApplyAsync(Kinds.StatefulSets, set, cancellationToken);
-            await api.Objects.ApplyAsync(Kinds.DisruptionBudgets, rendering.DisruptionBudget(shard.Index), cancellationToken);
-            set = View.StatefulSets.Find(space, set.Name())!;
+            await api.Objects.ApplyAsync(Kinds.DisruptionBudgets, rendering.RenderBudget(shard.Index), cancellationToken);
+            set = View.StatefulSets.Find(namespaceName, set.Name())!;
             foreach (var replica in shard.Replicas)
             {
                 await CreatePodAsync(set, $"{set.Name()}-{replica.Ordinal}");
@@ -68,8 +71,8 @@ internal sealed class ObservedCluster(HandEdits api, string space, CancellationT
         var pod = SetPod.Render(set, 0, TemplateRevision.Of(set));
         pod.Metadata.Name = pod.Metadata.Labels[SetPod.NameLabel] = name;
         pod.Metadata.OwnerReferences = null;
-        await Client.CoreV1.CreateNamespacedPodAsync(pod, space, fieldManager: "controller", cancellationToken: cancellationToken);
-        await View.Pods.WaitAsync(new(space, name), found => found is not null, cancellationToken);
+        await Client.CoreV1.CreateNamespacedPodAsync(pod, namespaceName, fieldManager: "controller", cancellationToken: cancellationToken);
+        await View.Pods.WaitAsync(new(namespaceName, name), found => found is not null, cancellationToken);
     }
 
     /// <summary>Replaces all pods with pods from the current templates.</summary>
@@ -79,20 +82,20 @@ internal sealed class ObservedCluster(HandEdits api, string space, CancellationT
         foreach (var name in View.Pods.Objects.Values.Select(pod => pod.Name()).ToArray())
         {
             await Raw.DeleteAsync($"Pod/{name}");
-            await CreatePodAsync(View.StatefulSets.Find(space, name[..name.LastIndexOf('-')])!, name);
+            await CreatePodAsync(View.StatefulSets.Find(namespaceName, name[..name.LastIndexOf('-')])!, name);
         }
     }
 
     /// <summary>Reports the revision of each StatefulSet as its controller does, and waits until the watch cache is current.</summary>
     public async Task SettleAsync()
     {
-        foreach (var set in (await Client.AppsV1.ListNamespacedStatefulSetAsync(space, cancellationToken: cancellationToken)).Items)
+        foreach (var set in (await Client.AppsV1.ListNamespacedStatefulSetAsync(namespaceName, cancellationToken: cancellationToken)).Items)
         {
             set.Status = new() { ObservedGeneration = set.Metadata.Generation, UpdateRevision = TemplateRevision.Of(set) };
             await Client.AppsV1.ReplaceNamespacedStatefulSetStatusAsync(
                 set.Initialize(),
                 set.Name(),
-                space,
+                namespaceName,
                 cancellationToken: cancellationToken
             );
         }
@@ -133,8 +136,8 @@ internal sealed class ObservedCluster(HandEdits api, string space, CancellationT
                 Selector = new() { MatchLabels = new Dictionary<string, string> { [label] = value } },
             },
         };
-        await Client.PolicyV1.CreateNamespacedPodDisruptionBudgetAsync(budget, space, cancellationToken: cancellationToken);
-        await View.DisruptionBudgets.WaitAsync(new(space, "other"), found => found is not null, cancellationToken);
+        await Client.PolicyV1.CreateNamespacedPodDisruptionBudgetAsync(budget, namespaceName, cancellationToken: cancellationToken);
+        await View.DisruptionBudgets.WaitAsync(new(namespaceName, "other"), found => found is not null, cancellationToken);
     }
 
     /// <summary>Applies a JSON merge patch as a user would.</summary>
@@ -143,17 +146,24 @@ internal sealed class ObservedCluster(HandEdits api, string space, CancellationT
         var edited = await Client.CoreV1.PatchNamespacedSecretAsync(
             new(KubernetesJson.Serialize(patch), V1Patch.PatchType.MergePatch),
             name,
-            space,
+            namespaceName,
             fieldManager: "kubectl-edit",
             cancellationToken: cancellationToken
         );
-        await View.Secrets!.WaitAsync(new(space, name), found => found?.ResourceVersion() == edited.ResourceVersion(), cancellationToken);
+        await View.Secrets!.WaitAsync(
+            new(namespaceName, name),
+            found => found?.ResourceVersion() == edited.ResourceVersion(),
+            cancellationToken
+        );
     }
 
     /// <summary>Deletes a shard's StatefulSet and configuration Secret, but not its pods.</summary>
     public async Task OrphanPodsAsync(ServerNames names, int shard)
     {
-        var (set, secret) = (new ObjectKey(space, names.Shard(shard)), new ObjectKey(space, names.Configuration(shard)));
+        var (set, secret) = (
+            new ObjectKey(namespaceName, names.GetShardName(shard)),
+            new ObjectKey(namespaceName, names.GetSecretName(shard))
+        );
         await Kinds.StatefulSets.DeleteAsync(set, new(), cancellationToken);
         await Kinds.Secrets.DeleteAsync(secret, new(), cancellationToken);
         await View.StatefulSets.WaitAsync(set, found => found is null, cancellationToken);
@@ -162,7 +172,7 @@ internal sealed class ObservedCluster(HandEdits api, string space, CancellationT
 
     public Task RevertAsync(ServerComparison context, ServerRendering rendering, string target) =>
         api.Objects.RevertAsync(
-            rendering.Reverted(context, target, generation: null)!,
+            rendering.RenderRevertTarget(context, target, generation: null)!,
             context.Live.Drifts,
             context.Desired.Owner,
             cancellationToken

@@ -39,7 +39,7 @@ internal sealed class ServerDriftMatrix(ObservedCluster cluster, Func<Task<(Serv
     /// <summary>The stored last known good state is the operator's record, which is not derived from Git.</summary>
     private async Task<List<JsonNode>> ListEditableAsync()
     {
-        var record = $"Secret/{(await observe()).Context.Names.Confirmed}";
+        var record = $"Secret/{(await observe()).Context.Names.ConfirmedSecret}";
         return (await cluster.Raw.ListOwnedAsync()).FindAll(item =>
             !RawObjects.FormatTarget(item).StartsWith(record, StringComparison.Ordinal)
         );

@@ -13,7 +13,7 @@ internal static class DocumentKinds
     public static readonly ImmutableArray<DocumentKind> All = [.. Etcd, .. MonitoringKind.All];
 
     /// <summary>All kinds, including the kinds of other operators that a repository's configuration can enable.</summary>
-    public static readonly ImmutableArray<DocumentKind> AllAndOthers = [.. All, .. new EtcdModule().KindsOfOthers];
+    public static readonly ImmutableArray<DocumentKind> AllAndOthers = [.. All, .. new EtcdModule().ForeignKinds];
 
     /// <summary>All validation rules for manifests.</summary>
     public static IEnumerable<Rule> Rules => DocumentRules.All.Concat(All.SelectMany(kind => kind.Rules));

@@ -64,20 +64,20 @@ public sealed class DocumentReaderTests
     {
         var orders = Documents.Etcd("orders");
         var stock = Documents.Etcd("stock");
-        Assert.True(Documents.Read(Documents.Minimal("stock")).IsWithdrawn(orders));
-        Assert.False(Documents.Read(Documents.Minimal("stock")).IsWithdrawn(stock));
-        Assert.True(new DesiredState([], []).IsWithdrawn(orders));
+        Assert.True(Documents.Read(Documents.Minimal("stock")).IsRemovedFromGit(orders));
+        Assert.False(Documents.Read(Documents.Minimal("stock")).IsRemovedFromGit(stock));
+        Assert.True(new DesiredState([], []).IsRemovedFromGit(orders));
 
         var broken = Documents.Minimal("stock").Replace("size: 3", "size: 0", StringComparison.Ordinal);
-        Assert.True(Documents.Read(broken).IsWithdrawn(orders));
-        Assert.False(Documents.Read(broken).IsWithdrawn(stock));
+        Assert.True(Documents.Read(broken).IsRemovedFromGit(orders));
+        Assert.False(Documents.Read(broken).IsRemovedFromGit(stock));
 
         // The invalid manifest cannot be identified, so it might belong to the missing cluster.
-        Assert.False(Documents.Read(Documents.Minimal("stock") + "---\n}").IsWithdrawn(orders));
-        Assert.False(Documents.Read(Documents.Minimal("Stock")).IsWithdrawn(orders));
+        Assert.False(Documents.Read(Documents.Minimal("stock") + "---\n}").IsRemovedFromGit(orders));
+        Assert.False(Documents.Read(Documents.Minimal("Stock")).IsRemovedFromGit(orders));
 
         // A warning does not prevent the cluster from being treated as removed.
-        Assert.True(Documents.Read("a: 1").IsWithdrawn(orders));
+        Assert.True(Documents.Read("a: 1").IsRemovedFromGit(orders));
     }
 
     [Fact]
@@ -182,8 +182,8 @@ public sealed class DocumentReaderTests
                 throw new FormatException("no\nnumber");
             }
 
-            spec.Integer("shards", "give a number");
-            spec.Close();
+            spec.ReadInteger("shards", "give a number");
+            spec.ReportUnknownFields();
             return metadata is null
                 ? null
                 : new RedisDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations);

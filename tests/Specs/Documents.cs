@@ -65,12 +65,12 @@ internal static class Documents
     public static DesiredState Read(params SourceFile[] files) => new DocumentReader(DocumentKinds.All).Read(files);
 
     /// <summary>Returns the spec of a manifest, and asserts that the manifest is valid.</summary>
-    public static EtcdSpec SpecOf(string text)
+    public static EtcdSpec ParseSpec(string text)
     {
         var state = Read(text);
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
         return Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents)).Spec;
     }
 
-    public static ClusterKey Etcd(string name, string space = "default") => new("etcd", space, name);
+    public static ClusterKey Etcd(string name, string namespaceName = "default") => new("etcd", namespaceName, name);
 }

@@ -30,8 +30,8 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
         type switch
         {
             FieldType.Structure structure => structure.Name,
-            FieldType.ListOf list => Inner(list.Item),
-            FieldType.MapOf map => Inner(map.Value),
+            FieldType.ListType list => Inner(list.Item),
+            FieldType.MapType map => Inner(map.Value),
             _ => null,
         };
 
@@ -41,7 +41,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
     /// Returns whether the field belongs to a Kubernetes type and was rejected because it needs other fields of that type.
     /// </summary>
     public bool IsRefusedAlone(IEnumerable<Finding> findings) =>
-        Steps.Any(step => Inner(step.Type) is { } structure && FieldTable.Kubernetes.Has(structure))
+        Steps.Any(step => Inner(step.Type) is { } structure && FieldTable.Kubernetes.HasType(structure))
         && findings.Any(finding =>
             finding.Severity == FindingSeverity.Error
             && (finding.Rule == DocumentRules.FieldValue.Id || finding.Rule == DocumentRules.MissingField.Id)
@@ -84,8 +84,8 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
             FieldType.Formatted { Format.Name: "range" } => [JsonValue.Create("10.0.0.0/7"), JsonValue.Create("10.0.0.0/8")],
             FieldType.Formatted => [JsonValue.Create("one"), JsonValue.Create("another")],
             FieldType.Simple => [new JsonObject { ["one"] = 1 }, new JsonObject { ["another"] = 2 }],
-            FieldType.ListOf list => Several(list.Item).Select(item => new JsonArray(item?.DeepClone())),
-            FieldType.MapOf map => Several(map.Value).Select(item => new JsonObject { ["key"] = item?.DeepClone() }),
+            FieldType.ListType list => Several(list.Item).Select(item => new JsonArray(item?.DeepClone())),
+            FieldType.MapType map => Several(map.Value).Select(item => new JsonObject { ["key"] = item?.DeepClone() }),
             FieldType.Structure structure => [Minimal(structure.Name)],
             _ => throw new InvalidOperationException(type.ToString()),
         };
@@ -139,7 +139,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
         at[name] ??= type switch
         {
             FieldType.Structure structure => Minimal(structure.Name),
-            FieldType.ListOf => new JsonArray(),
+            FieldType.ListType => new JsonArray(),
             _ => new JsonObject(),
         };
         return Enter(at[name]!, type);
@@ -149,7 +149,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
     {
         switch (type)
         {
-            case FieldType.ListOf list:
+            case FieldType.ListType list:
                 var array = node.AsArray();
                 if (array.Count == 0)
                 {
@@ -157,7 +157,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
                 }
 
                 return Enter(array[0]!, list.Item);
-            case FieldType.MapOf map:
+            case FieldType.MapType map:
                 var entries = node.AsObject();
                 if (entries.Count == 0)
                 {
@@ -174,7 +174,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
         type switch
         {
             FieldType.Structure structure => Minimal(structure.Name),
-            FieldType.ListOf => new JsonArray(),
+            FieldType.ListType => new JsonArray(),
             _ => new JsonObject(),
         };
 

@@ -57,15 +57,15 @@ public sealed class GoldenTests
             "import-not-allowed",
             "service-not-allowed",
         ];
-        var shown = new StringBuilder();
+        var output = new StringBuilder();
         foreach (var file in Directory.GetFiles(SourceTree.Golden, "expected.txt", SearchOption.AllDirectories))
         {
-            shown.Append(await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken));
+            output.Append(await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken));
         }
 
         Assert.DoesNotContain(
             DocumentKinds.Rules,
-            rule => !elsewhere.Contains(rule.Id) && !shown.ToString().Contains($"[{rule.Id}]", StringComparison.Ordinal)
+            rule => !elsewhere.Contains(rule.Id) && !output.ToString().Contains($"[{rule.Id}]", StringComparison.Ordinal)
         );
     }
 

@@ -58,7 +58,7 @@ public sealed class HostileTextTests
         {
             Template.Explain(text);
             Template.ExplainAt(text, 0);
-            Template.Before(text, 3);
+            Template.FindBefore(text, 3);
         },
     };
 
@@ -68,7 +68,7 @@ public sealed class HostileTextTests
         ["a duration"] = text => Duration.TryParse(text, out _),
         ["a quantity"] = text => Quantity.TryParse(text, out _),
         ["a host"] = text => HostName.Normalize(text),
-        ["a name"] = text => MetadataStyle.Object.IsName(text),
+        ["a name"] = text => MetadataStyle.Object.IsValidName(text),
         ["a label"] = text => KubernetesText.IsLabelValue(text),
         ["a message"] = text => Assert.InRange(DisplayText.Shorten(text).Length, 0, 100),
     };

@@ -63,11 +63,11 @@ public sealed class PodPrivilegeTests
             Assert.Single(Read(text, new() { Privileges = [privilege] }).Documents);
             Assert.Single(Read(text, new() { Privileges = ["*"] }).Documents);
 
-            var told = Read(text, DocumentPolicy.Everything);
-            Assert.Single(told.Documents);
+            var permitted = Read(text, DocumentPolicy.Everything);
+            Assert.Single(permitted.Documents);
             Assert.Equal(
                 FindingSeverity.Warning,
-                Assert.Single(told.Findings, finding => finding.Rule == "privilege-not-allowed").Severity
+                Assert.Single(permitted.Findings, finding => finding.Rule == "privilege-not-allowed").Severity
             );
         }
     }

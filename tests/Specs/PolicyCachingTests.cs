@@ -14,10 +14,10 @@ public sealed class PolicyCachingTests
         var reader = new DocumentReader([kind], policy: new() { Images = ["registry.example.com"] });
 
         Assert.Single(reader.Read([File("a", "1"), File("b", "1")]).Findings, finding => finding.Location.Path == "a.yaml");
-        Assert.Equal(2, kind.Judged);
+        Assert.Equal(2, kind.Evaluations);
         var again = reader.Read([File("a", "1"), File("b", "2")]);
 
-        Assert.Equal(3, kind.Judged);
+        Assert.Equal(3, kind.Evaluations);
         Assert.Equal(["a.yaml", "b.yaml"], again.Findings.Select(finding => finding.Location.Path));
         Assert.All(again.Findings, finding => Assert.Equal(DocumentRules.ImageNotAllowed.Id, finding.Rule));
     }
@@ -31,7 +31,7 @@ public sealed class PolicyCachingTests
 
     private sealed class CountedKind : DocumentKind
     {
-        public int Judged { get; set; }
+        public int Evaluations { get; set; }
 
         public override string Domain => "counted";
 
@@ -41,7 +41,7 @@ public sealed class PolicyCachingTests
 
         public override ClusterDocument? Read(Metadata? metadata, Fields spec)
         {
-            spec.Close();
+            spec.ReportUnknownFields();
             return metadata is null
                 ? null
                 : new Counted(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations) { Kind = this };
@@ -62,7 +62,7 @@ public sealed class PolicyCachingTests
         {
             get
             {
-                Kind.Judged++;
+                Kind.Evaluations++;
                 return [("spec.image", "docker.io/other")];
             }
         }

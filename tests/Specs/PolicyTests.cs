@@ -168,6 +168,6 @@ public sealed class PolicyTests
         Assert.Contains(names, finding.Message, StringComparison.Ordinal);
         Assert.Contains("repositories.allow", finding.Message, StringComparison.Ordinal);
         Assert.Empty(state.Documents);
-        Assert.False(state.IsWithdrawn(finding.Subject!.Value));
+        Assert.False(state.IsRemovedFromGit(finding.Subject!.Value));
     }
 }

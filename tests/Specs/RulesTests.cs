@@ -19,7 +19,13 @@ public sealed partial class RulesTests
     [Fact]
     public void Every_declared_rule_is_registered()
     {
-        var declared = new[] { typeof(DocumentRules), typeof(EtcdRules), typeof(PrometheusRules), typeof(ServerRules) }
+        var declared = new[]
+        {
+            typeof(DocumentRules),
+            typeof(EtcdValidationRules),
+            typeof(PrometheusValidationRules),
+            typeof(ServerValidationRules),
+        }
             .SelectMany(table => table.GetFields())
             .Where(field => field.FieldType == typeof(Rule))
             .Select(field => (Rule)field.GetValue(null)!);

@@ -45,15 +45,20 @@ public sealed class TierTests
     [Fact]
     public void Sample_covers_every_value_and_different_seeds_reach_every_combination()
     {
-        var matrix = (from fault in Enumerable.Range(0, 3) from change in Enumerable.Range(0, 5) select (fault, change)).ToArray();
+        var matrix = (
+            from injectedFault in Enumerable.Range(0, 3)
+            from change in Enumerable.Range(0, 5)
+            select (injectedFault, change)
+        ).ToArray();
         var samples = Enumerable.Range(0, 50).Select(DrawSample).ToArray();
 
         Assert.All(samples, sample => Assert.Equal([0, 1, 2, 3, 4], sample.Select(row => row.change).Order()));
-        Assert.All(samples, sample => Assert.Equal(3, sample.DistinctBy(row => row.fault).Count()));
+        Assert.All(samples, sample => Assert.Equal(3, sample.DistinctBy(row => row.injectedFault).Count()));
         Assert.Equal(matrix, samples.SelectMany(sample => sample).Distinct().Order());
         Assert.Equal(samples[7], DrawSample(7));
 
-        (int fault, int change)[] DrawSample(int seed) => [.. matrix.SampleCovering(seed, row => row.fault, row => row.change)];
+        (int injectedFault, int change)[] DrawSample(int seed) =>
+            [.. matrix.SampleCovering(seed, row => row.injectedFault, row => row.change)];
     }
 
     private static string Resolve(string method, Dictionary<string, HashSet<string>> traits) =>

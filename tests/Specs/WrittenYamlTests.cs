@@ -55,7 +55,7 @@ public sealed class WrittenYamlTests
         );
 
         Assert.Empty(state.Findings);
-        Assert.Equal("it's down", Assert.Single(state.Parts).Fields["spec.groups[0].rules[4999].annotations.summary"]);
+        Assert.Equal("it's down", Assert.Single(state.Resources).Fields["spec.groups[0].rules[4999].annotations.summary"]);
     }
 
     [Theory]

@@ -77,7 +77,7 @@ public sealed class CorruptMirrorTests : IDisposable
                 ["a.yaml", "b/c.yaml"],
                 Expect.Is<RevisionFiles.Read>(mirror.ReadFiles(second)).Files.Select(file => file.Path).Order(StringComparer.Ordinal)
             );
-            Assert.Equal(first, mirror.LastCommitsThatChanged(second, [new("b/c.yaml")])[new("b/c.yaml")]);
+            Assert.Equal(first, mirror.FindLastChanges(second, [new("b/c.yaml")])[new("b/c.yaml")]);
             Assert.False(Directory.Exists(_repository.Folder("running.new")));
         }
 
@@ -168,11 +168,11 @@ public sealed class CorruptMirrorTests : IDisposable
     [InlineData("cannot extend packfile '/state/mirror/objects/pack/pack_git2_1': No space left on device")]
     [InlineData("failed to initialize repository with template 'description': No space left on device")]
     [InlineData("no error")]
-    public void Full_disk_is_not_treated_as_corruption(string said)
+    public void Full_disk_is_not_treated_as_corruption(string message)
     {
-        Assert.IsType<IOException>(CorruptMirrorException.FromError("/state/mirror", new(said)));
-        Assert.Equal(SyncErrorKind.Local, GitNetworkErrors.From(said, isSsh: false, new()).Error);
-        Assert.False(GitNetworkErrors.MayBeDamage(said));
+        Assert.IsType<IOException>(CorruptMirrorException.FromError("/state/mirror", new(message)));
+        Assert.Equal(SyncErrorKind.Local, GitNetworkErrors.ToReply(message, isSsh: false, new()).Error);
+        Assert.False(GitNetworkErrors.MayBeCorruption(message));
     }
 
     [Fact]
@@ -185,14 +185,14 @@ public sealed class CorruptMirrorTests : IDisposable
             Assert.True(pause.IsOver);
             pause.Begin();
             Assert.False(pause.IsOver);
-            waits.Add(pause.Left.TotalMinutes);
-            _time.Advance(pause.Left);
+            waits.Add(pause.Remaining.TotalMinutes);
+            _time.Advance(pause.Remaining);
         }
 
         Assert.Equal([2, 4, 8, 16, 32, 64, 120, 120, 120], waits);
         _time.Advance(TimeSpan.FromHours(9));
         pause.Begin();
-        Assert.Equal(TimeSpan.FromMinutes(2), pause.Left);
+        Assert.Equal(TimeSpan.FromMinutes(2), pause.Remaining);
     }
 
     /// <summary>
@@ -204,7 +204,7 @@ public sealed class CorruptMirrorTests : IDisposable
         try
         {
             mirror.ReadFiles(revision);
-            mirror.LastCommitsThatChanged(revision, [new("a.yaml"), new("b/c.yaml")]);
+            mirror.FindLastChanges(revision, [new("a.yaml"), new("b/c.yaml")]);
         }
         catch (IOException)
         {

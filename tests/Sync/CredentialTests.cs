@@ -137,14 +137,14 @@ public sealed class CredentialTests : IDisposable
 
         // This server echoes the token in the reason phrase, a header and the body.
         await using var echo = new StubServer(
-            StubServer.Answer(
+            StubServer.RespondWith(
                 $"HTTP/1.1 400 {Canary} {basic}\r\nX: {Canary}\r\nContent-Type: text/plain\r\nContent-Length: "
                     + $"{Canary.Length}\r\n\r\n{Canary}"
             )
         );
         // This server redirects to a URL that contains the token.
         await using var redirecting = new StubServer(
-            StubServer.Answer(
+            StubServer.RespondWith(
                 "HTTP/1.1 302 Found\r\nLocation: "
                     + $"http://git:{Uri.EscapeDataString(Canary)}"
                     + $"@{new Uri(LoopbackPorts.RefusingUrl).Authority}/repo.git/info/refs?service=git-upload-pack\r\n"
@@ -154,16 +154,16 @@ public sealed class CredentialTests : IDisposable
         await using var refusing = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Token = () => "other" }, Token);
         _repository.Commit("one", ("a.yaml", Convert.ToBase64String(RandomNumberGenerator.GetBytes(100_000))));
         await using var good = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
-        await using var silent = new StubServer(new PoorLine(good.Address) { Length = 20_000, StaysOpen = true }.CarryAsync);
-        foreach (var url in (string[])[echo.Url, redirecting.Url, Url(refusing), silent.Url, $"{LoopbackPorts.RefusingUrl}/x.git"])
+        await using var unresponsive = new StubServer(new PoorLine(good.Address) { Length = 20_000, StaysOpen = true }.CarryAsync);
+        foreach (var url in (string[])[echo.Url, redirecting.Url, Url(refusing), unresponsive.Url, $"{LoopbackPorts.RefusingUrl}/x.git"])
         {
             using var mirror = Open(url, TokenFile, TimeSpan.FromSeconds(2));
             var poll = mirror.PollAsync(Token);
-            if (url == silent.Url)
+            if (url == unresponsive.Url)
             {
-                await Until(() => _network.LastChild > 0);
-                messages.Add(await File.ReadAllTextAsync($"/proc/{_network.LastChild}/cmdline", Token));
-                messages.Add(await File.ReadAllTextAsync($"/proc/{_network.LastChild}/environ", Token));
+                await Until(() => _network.LastProcessId > 0);
+                messages.Add(await File.ReadAllTextAsync($"/proc/{_network.LastProcessId}/cmdline", Token));
+                messages.Add(await File.ReadAllTextAsync($"/proc/{_network.LastProcessId}/environ", Token));
             }
 
             messages.Add(Error(await poll).ToString());
@@ -295,7 +295,7 @@ public sealed class CredentialTests : IDisposable
             Token
         );
         var heads = new ConcurrentQueue<string>();
-        var answer = $"HTTP/1.1 301 Moved\r\nLocation: {Url(encrypted)}/info/refs?service=git-upload-pack\r\nContent-Length: 0\r\n\r\n";
+        var response = $"HTTP/1.1 301 Moved\r\nLocation: {Url(encrypted)}/info/refs?service=git-upload-pack\r\nContent-Length: 0\r\n\r\n";
         await using var plain = new StubServer(
             async (stream, cancellationToken) =>
             {
@@ -303,7 +303,7 @@ public sealed class CredentialTests : IDisposable
                 while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var length)
                 {
                     heads.Enqueue(Encoding.ASCII.GetString(buffer, 0, length));
-                    await stream.WriteAsync(Encoding.ASCII.GetBytes(answer), cancellationToken);
+                    await stream.WriteAsync(Encoding.ASCII.GetBytes(response), cancellationToken);
                 }
             }
         );
@@ -327,7 +327,9 @@ public sealed class CredentialTests : IDisposable
         using var network = new GitNetwork(time);
         await File.WriteAllTextAsync(TokenFile, "one", Token);
         await File.WriteAllTextAsync(_repository.Folder("other"), "another", Token);
-        await using var server = new StubServer(StubServer.Answer("HTTP/1.1 429 No\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"));
+        await using var server = new StubServer(
+            StubServer.RespondWith("HTTP/1.1 429 No\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
+        );
         foreach (var (name, token, calls) in ((string, string, int)[])[("a", "token", 1), ("b", "token", 1), ("c", "other", 2)])
         {
             var url = server.Url.Replace("repo", name, StringComparison.Ordinal);

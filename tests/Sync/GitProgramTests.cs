@@ -59,7 +59,7 @@ public sealed class GitProgramTests : IDisposable
         using var process = Process.Start(shell)!;
         Assert.Equal("ready", await process.StandardOutput.ReadLineAsync(Token));
 
-        ProcessLimits.Set(process.Id, memory: 2_000_000_000, file: 5_000);
+        ProcessLimits.Set(process.Id, maxMemoryBytes: 2_000_000_000, maxFileBytes: 5_000);
 
         await process.StandardInput.WriteLineAsync("go");
         var limits = await process.StandardOutput.ReadToEndAsync(Token);
@@ -77,10 +77,10 @@ public sealed class GitProgramTests : IDisposable
     [InlineData("fatal: https://h/quota/info/refs not valid: is this a git repository?", SyncErrorKind.Unreachable)]
     [InlineData("remote: Repository not found.\nfatal: repository 'https://h/a/' not found", SyncErrorKind.NotFound)]
     [InlineData("git: 'remote-http' is not a git command. See 'git --help'.", SyncErrorKind.Local)]
-    public void Error_classification_is_not_misled_by_remote_messages_or_URLs(string said, SyncErrorKind kind)
+    public void Error_classification_is_not_misled_by_remote_messages_or_URLs(string output, SyncErrorKind kind)
     {
-        var reply = GitNetworkErrors.From(said, isSsh: false, new());
-        Assert.Equal((kind, false), (reply.Error, reply.MayBeDamage));
+        var reply = GitNetworkErrors.ToReply(output, isSsh: false, new());
+        Assert.Equal((kind, false), (reply.Error, reply.MayBeCorruption));
     }
 
     [Theory]
@@ -101,9 +101,9 @@ public sealed class GitProgramTests : IDisposable
     [InlineData("Unable to negotiate with h port 22: no matching host key type found.", SyncErrorKind.Unreachable, "negotiate")]
     [InlineData("Welcome\nConnection to h closed by remote host.", SyncErrorKind.Unreachable, "closed")]
     [InlineData("", SyncErrorKind.Unreachable, "")]
-    public void SSH_refusal_is_distinguished_from_a_connection_failure(string said, SyncErrorKind kind, string reason)
+    public void SSH_refusal_is_distinguished_from_a_connection_failure(string output, SyncErrorKind kind, string reason)
     {
-        var reply = GitNetworkErrors.From($"{said}\nfatal: Could not read from remote repository.\n", isSsh: true, new());
+        var reply = GitNetworkErrors.ToReply($"{output}\nfatal: Could not read from remote repository.\n", isSsh: true, new());
 
         Assert.Equal(kind, reply.Error);
         Assert.Contains(reason, reply.Message, StringComparison.Ordinal);

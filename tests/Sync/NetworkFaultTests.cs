@@ -26,7 +26,7 @@ public sealed class NetworkFaultTests : IDisposable
     [InlineData(true)]
     public async Task Unresponsive_server_times_out_and_the_Git_process_is_terminated(bool trickles)
     {
-        await using var server = new StubServer(trickles ? StubServer.TrickleAsync : StubServer.StaySilentAsync);
+        await using var server = new StubServer(trickles ? StubServer.TrickleAsync : StubServer.NeverRespondAsync);
         using var mirror = Open(server.Url, timeout: TimeSpan.FromSeconds(1.5));
         var clock = Stopwatch.StartNew();
 
@@ -34,7 +34,7 @@ public sealed class NetworkFaultTests : IDisposable
 
         Assert.Equal(SyncErrorKind.TimedOut, error.Kind);
         Assert.True(clock.Elapsed >= TimeSpan.FromSeconds(1.4), $"{clock.Elapsed}");
-        Assert.False(Directory.Exists($"/proc/{_network.LastChild}"), "the child is still there");
+        Assert.False(Directory.Exists($"/proc/{_network.LastProcessId}"), "the child is still there");
         TestContext.Current.SendDiagnosticMessage("deadline 1500 ms, ended after {0} ms: {1}", clock.ElapsedMilliseconds, error.Message);
     }
 
@@ -42,7 +42,7 @@ public sealed class NetworkFaultTests : IDisposable
     [Tier(Tier.Test)]
     public async Task Canceled_poll_terminates_the_Git_process()
     {
-        await using var server = new StubServer(StubServer.StaySilentAsync);
+        await using var server = new StubServer(StubServer.NeverRespondAsync);
         using var mirror = Open(server.Url, timeout: TimeSpan.FromMinutes(1));
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var poll = mirror.PollAsync(cancel.Token);
@@ -51,7 +51,7 @@ public sealed class NetworkFaultTests : IDisposable
         await cancel.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => poll);
-        Assert.False(Directory.Exists($"/proc/{_network.LastChild}"), "the child is still there");
+        Assert.False(Directory.Exists($"/proc/{_network.LastProcessId}"), "the child is still there");
     }
 
     [Fact]
@@ -133,9 +133,9 @@ public sealed class NetworkFaultTests : IDisposable
     [InlineData("HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n", SyncErrorKind.Auth)]
     [InlineData("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n", SyncErrorKind.NotFound)]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Type: text/html\r\n\r\nhello", SyncErrorKind.Unreachable)]
-    public async Task Invalid_ref_listing_responses_are_classified_by_error_kind(string answer, SyncErrorKind kind)
+    public async Task Invalid_ref_listing_responses_are_classified_by_error_kind(string response, SyncErrorKind kind)
     {
-        await using var server = new StubServer(StubServer.Answer(answer));
+        await using var server = new StubServer(StubServer.RespondWith(response));
         using var mirror = Open(server.Url);
         var error = Error(await mirror.PollAsync(Token));
         Assert.True(error.Kind == kind, error.ToString());
@@ -148,7 +148,7 @@ public sealed class NetworkFaultTests : IDisposable
     [InlineData("Content-Type: text/plain\r\n")]
     public async Task Unauthorized_response_without_a_content_type_is_an_authentication_error(string more)
     {
-        var answer = System.Text.Encoding.ASCII.GetBytes(
+        var response = System.Text.Encoding.ASCII.GetBytes(
             $"HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: Basic realm=\"git\"\r\n{more}Content-Length: 12\r\n\r\nUnauthorized"
         );
         await using var server = new StubServer(
@@ -157,7 +157,7 @@ public sealed class NetworkFaultTests : IDisposable
                 var buffer = new byte[4096];
                 while (await stream.ReadAsync(buffer, cancellationToken) > 0)
                 {
-                    await stream.WriteAsync(answer, cancellationToken);
+                    await stream.WriteAsync(response, cancellationToken);
                 }
             }
         );
@@ -180,7 +180,7 @@ public sealed class NetworkFaultTests : IDisposable
     {
         var time = new FakeTimeProvider();
         await using var server = new StubServer(
-            StubServer.Answer("HTTP/1.1 503 Later\r\nRetry-After: 60\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
+            StubServer.RespondWith("HTTP/1.1 503 Later\r\nRetry-After: 60\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
         );
         using var network = new GitNetwork(time);
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = server.Url }, network);
@@ -200,9 +200,9 @@ public sealed class NetworkFaultTests : IDisposable
     [Tier(Tier.Test)]
     public async Task Redirect_to_another_host_is_not_followed()
     {
-        await using var elsewhere = new StubServer(StubServer.Answer("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n"));
+        await using var elsewhere = new StubServer(StubServer.RespondWith("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n"));
         await using var server = new StubServer(
-            StubServer.Answer(
+            StubServer.RespondWith(
                 "HTTP/1.1 302 Found\r\nLocation: "
                     + $"{elsewhere.Url.Replace("127.0.0.1", "localhost", StringComparison.Ordinal)}"
                     + "/info/refs?service=git-upload-pack\r\nContent-Length: 0\r\n\r\n"

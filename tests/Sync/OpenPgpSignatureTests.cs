@@ -56,19 +56,19 @@ public sealed class OpenPgpSignatureTests : IDisposable
     public async Task Commit_is_accepted_only_if_signed_by_a_trusted_key_or_its_subkey(string algorithm)
     {
         var other = Generate("other", algorithm);
-        var ours = Generate("ours", algorithm);
-        var subkey = AddSubkey(ours, algorithm, "never");
+        var trustedKey = Generate("ours", algorithm);
+        var subkey = AddSubkey(trustedKey, algorithm, "never");
 
         // The key file contains two consecutive armored blocks.
         await File.WriteAllTextAsync(
             Keys,
-            Gpg("--export", "--armor", Generate("third", algorithm)) + Gpg("--export", "--armor", ours),
+            Gpg("--export", "--armor", Generate("third", algorithm)) + Gpg("--export", "--armor", trustedKey),
             Token
         );
         using var mirror = Open();
 
-        var one = Signed("one", $"{ours}!");
-        Assert.Equal(one, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
+        var firstCommit = Signed("one", $"{trustedKey}!");
+        Assert.Equal(firstCommit, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
         var two = Signed("two", $"{subkey}!");
         Assert.Equal(two, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
 
@@ -77,28 +77,28 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
         Config("commit.gpgsign", "false");
         await RefusedAsync(mirror, _repository.Commit("four", ("a.yaml", "a: 4\n")), "signature is missing");
-        var five = Signed("five", ours);
+        var five = Signed("five", trustedKey);
         await RefusedAsync(mirror, Push(Raw(five) + " and more\n"), "does not match the signed content");
         var lines = Raw(five).Split('\n').ToList();
         lines.RemoveAt(lines.FindIndex(line => line.Contains("BEGIN PGP", StringComparison.Ordinal)) + 3);
         await RefusedAsync(mirror, Push(string.Join('\n', lines) + "\n"), "does not match the signed content");
 
         await File.AppendAllTextAsync(Path.Combine(Home, "gpg.conf"), "digest-algo SHA1\nweak-digest MD5\n", Token);
-        await RefusedAsync(mirror, Signed("six", ours), "weak hash algorithm (Sha1)");
+        await RefusedAsync(mirror, Signed("six", trustedKey), "weak hash algorithm (Sha1)");
     }
 
     [Fact]
     public async Task Signature_by_a_revoked_key_is_rejected()
     {
-        var ours = Generate("ours", "ed25519");
-        Signed("one", ours);
-        var revocation = await File.ReadAllTextAsync(Path.Combine(Home, "openpgp-revocs.d", $"{ours}.rev"), Token);
+        var trustedKey = Generate("ours", "ed25519");
+        Signed("one", trustedKey);
+        var revocation = await File.ReadAllTextAsync(Path.Combine(Home, "openpgp-revocs.d", $"{trustedKey}.rev"), Token);
 
         // GnuPG prefixes the revocation certificate with a colon to prevent an accidental import.
         var file = _repository.Folder("revocation");
         await File.WriteAllTextAsync(file, revocation.Replace(":-----BEGIN", "-----BEGIN", StringComparison.Ordinal), Token);
         Gpg("--import", file);
-        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
+        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", trustedKey), Token);
         using var mirror = Open();
 
         await RefusedAsync(mirror, _repository.Git(_repository.Work, "rev-parse", "HEAD"), "has been revoked");
@@ -110,9 +110,9 @@ public sealed class OpenPgpSignatureTests : IDisposable
     [Fact]
     public async Task Signature_by_an_expired_key_is_rejected_until_the_key_is_extended()
     {
-        var ours = Generate("ours", "ed25519", "2d");
-        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
-        var commit = Signed("one", ours);
+        var trustedKey = Generate("ours", "ed25519", "2d");
+        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", trustedKey), Token);
+        var commit = Signed("one", trustedKey);
         using (var mirror = Open())
         {
             Assert.Equal(commit, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
@@ -120,11 +120,11 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
         _time.Advance(TimeSpan.FromDays(3));
         using var later = Open();
-        await RefusedAsync(later, commit, $"{ours[^16..]} expired on ");
+        await RefusedAsync(later, commit, $"{trustedKey[^16..]} expired on ");
 
         // Append the extended key to the file, which still contains the expired version.
-        Gpg("--quick-set-expire", ours, "30d");
-        await File.AppendAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
+        Gpg("--quick-set-expire", trustedKey, "30d");
+        await File.AppendAllTextAsync(Keys, Gpg("--export", "--armor", trustedKey), Token);
         Expect.Is<PollResult.Unchanged>(await later.PollAsync(Token));
         Assert.Equal(commit, later.Revision);
     }
@@ -132,14 +132,14 @@ public sealed class OpenPgpSignatureTests : IDisposable
     [Fact]
     public async Task Expiry_on_a_revoked_user_ID_is_ignored()
     {
-        var ours = Generate("ours", "ed25519", "2d");
-        var commit = Signed("one", ours);
-        Gpg("--quick-add-uid", ours, "new@example.org");
-        Gpg("--quick-revoke-uid", ours, "ours@example.org");
-        Gpg("--quick-set-expire", ours, "never");
+        var trustedKey = Generate("ours", "ed25519", "2d");
+        var commit = Signed("one", trustedKey);
+        Gpg("--quick-add-uid", trustedKey, "new@example.org");
+        Gpg("--quick-revoke-uid", trustedKey, "ours@example.org");
+        Gpg("--quick-set-expire", trustedKey, "never");
 
         // The export still contains the self-signature of the revoked user ID.
-        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
+        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", trustedKey), Token);
         _time.Advance(TimeSpan.FromDays(3));
         using var mirror = Open();
 
@@ -149,14 +149,14 @@ public sealed class OpenPgpSignatureTests : IDisposable
     [Fact]
     public async Task Subkey_expires_and_is_revoked_independently_of_its_primary_key()
     {
-        var ours = Generate("ours", "ed25519");
-        var ending = AddSubkey(ours, "ed25519", "2d");
-        var revoked = AddSubkey(ours, "ed25519", "never");
-        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
-        var one = Signed("one", $"{ending}!");
+        var trustedKey = Generate("ours", "ed25519");
+        var ending = AddSubkey(trustedKey, "ed25519", "2d");
+        var revoked = AddSubkey(trustedKey, "ed25519", "never");
+        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", trustedKey), Token);
+        var firstCommit = Signed("one", $"{ending}!");
         var two = Signed("two", $"{revoked}!");
-        var three = Signed("three", $"{ours}!");
-        foreach (var commit in (string[])[one, two, three])
+        var three = Signed("three", $"{trustedKey}!");
+        foreach (var commit in (string[])[firstCommit, two, three])
         {
             Point(commit);
             using var mirror = Open();
@@ -164,11 +164,11 @@ public sealed class OpenPgpSignatureTests : IDisposable
         }
 
         _time.Advance(TimeSpan.FromDays(3));
-        RevokeSecondSubkey(ours);
-        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
-        Point(one);
+        RevokeSecondSubkey(trustedKey);
+        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", trustedKey), Token);
+        Point(firstCommit);
         using var later = Open();
-        await RefusedAsync(later, one, $"{ending[^16..]} expired on ");
+        await RefusedAsync(later, firstCommit, $"{ending[^16..]} expired on ");
         Point(two);
         await RefusedAsync(later, two, $"{revoked[^16..]} has been revoked");
         Point(three);
@@ -179,11 +179,11 @@ public sealed class OpenPgpSignatureTests : IDisposable
     [Fact]
     public async Task Subkey_without_the_signing_capability_is_rejected()
     {
-        var ours = Generate("ours", "ed25519");
-        var subkey = AddSubkey(ours, "ed25519", "never", "auth");
-        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
+        var trustedKey = Generate("ours", "ed25519");
+        var subkey = AddSubkey(trustedKey, "ed25519", "never", "auth");
+        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", trustedKey), Token);
         var unsigned = Raw(_repository.Commit("one", ("a.yaml", "a: 1\n"))) + "\n";
-        var secret = new PgpSecretKeyRing(PgpUtilities.GetDecoderStream(AsStream(Gpg("--export-secret-keys", "--armor", ours))))
+        var secret = new PgpSecretKeyRing(PgpUtilities.GetDecoderStream(AsStream(Gpg("--export-secret-keys", "--armor", trustedKey))))
             .GetSecretKeys()
             .Last();
         var signing = new PgpSignatureGenerator(secret.PublicKey.Algorithm, HashAlgorithmTag.Sha256);
@@ -210,18 +210,18 @@ public sealed class OpenPgpSignatureTests : IDisposable
     [Fact]
     public async Task Subkey_not_signed_by_its_primary_key_is_rejected()
     {
-        var ours = Generate("ours", "ed25519");
-        var theirs = Generate("theirs", "ed25519");
-        Gpg("--quick-add-key", theirs, "ed25519", "sign", "never");
-        var foreign = Ring(theirs).GetPublicKeys().Last();
+        var trustedKey = Generate("ours", "ed25519");
+        var foreignKey = Generate("theirs", "ed25519");
+        Gpg("--quick-add-key", foreignKey, "ed25519", "sign", "never");
+        var foreign = Ring(foreignKey).GetPublicKeys().Last();
         using (var file = File.Create(Keys))
         using (var armor = new ArmoredOutputStream(file))
         {
-            PgpPublicKeyRing.InsertPublicKey(Ring(ours), foreign).Encode(armor);
+            PgpPublicKeyRing.InsertPublicKey(Ring(trustedKey), foreign).Encode(armor);
         }
 
         using var mirror = Open();
-        Signed("one", $"{ours}!");
+        Signed("one", $"{trustedKey}!");
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
 
         await RefusedAsync(mirror, Signed("two", $"{foreign.KeyId:X16}!"), "not signed by its primary key");
@@ -310,12 +310,12 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
     private void RevokeSecondSubkey(string key)
     {
-        var answers = _repository.Folder("answers");
-        File.WriteAllText(answers, "key 2\nrevkey\ny\n0\n\ny\nsave\n");
+        var responses = _repository.Folder("answers");
+        File.WriteAllText(responses, "key 2\nrevkey\ny\n0\n\ny\nsave\n");
         Run(
             "sh",
             "-c",
-            $"gpg --homedir '{Home}' --no-tty --pinentry-mode loopback --passphrase '' --command-fd 0 --edit-key {key} <'{answers}'"
+            $"gpg --homedir '{Home}' --no-tty --pinentry-mode loopback --passphrase '' --command-fd 0 --edit-key {key} <'{responses}'"
         );
     }
 

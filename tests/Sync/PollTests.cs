@@ -55,13 +55,13 @@ public sealed class PollTests : IDisposable
         _repository.Git(_repository.Bare, "tag", "--annotate", "-m", "first", "v1", revision);
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl, Ref = name }, _network);
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
-        var last = _network.LastChild;
+        var last = _network.LastProcessId;
 
         Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
         _repository.Git(_repository.Bare, "pack-refs", "--all");
         Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
 
-        Assert.Equal(last, _network.LastChild);
+        Assert.Equal(last, _network.LastProcessId);
         Directory.Delete(_repository.Bare, recursive: true);
         Assert.Equal(SyncErrorKind.NotFound, Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token)).Error.Kind);
     }
@@ -87,7 +87,7 @@ public sealed class PollTests : IDisposable
     [Theory]
     [InlineData("exec git \"$@\"", 2)]
     [InlineData("unset GIT_PROTOCOL; exec git \"$@\"", 2000)]
-    public async Task Poll_transfers_a_bounded_amount_of_data_despite_many_refs(string program, int most)
+    public async Task Poll_transfers_a_bounded_amount_of_data_despite_many_refs(string program, int maxBytes)
     {
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var refs = Enumerable.Range(0, 1000).Select(number => $"create refs/pull/{number}/head {revision}\n");
@@ -99,11 +99,11 @@ public sealed class PollTests : IDisposable
         var url = new Uri(server.Address, "repo.git").ToString();
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = url }, _network);
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
-        var before = _network.LastArrived;
+        var before = _network.ProgressCount;
 
         Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
 
-        Assert.InRange(_network.LastArrived - before, 1, most);
+        Assert.InRange(_network.ProgressCount - before, 1, maxBytes);
     }
 
     [Fact]
@@ -123,11 +123,11 @@ public sealed class PollTests : IDisposable
         Assert.Equal(revision, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
     }
 
-    private static async Task<PollResult> Timed(string what, GitMirror mirror)
+    private static async Task<PollResult> Timed(string description, GitMirror mirror)
     {
         var clock = Stopwatch.StartNew();
         var result = await mirror.PollAsync(Token);
-        TestContext.Current.SendDiagnosticMessage("{0} of {1}: {2} ms", what, mirror.Options.Url, clock.ElapsedMilliseconds);
+        TestContext.Current.SendDiagnosticMessage("{0} of {1}: {2} ms", description, mirror.Options.Url, clock.ElapsedMilliseconds);
         return result;
     }
 }

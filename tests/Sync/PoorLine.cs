@@ -20,7 +20,7 @@ internal sealed class PoorLine(Uri server)
         using var onward = new TcpClient();
         await onward.ConnectAsync(IPAddress.Loopback, server.Port, cancellationToken);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var questions = client.CopyToAsync(onward.GetStream(), end.Token);
+        var requests = client.CopyToAsync(onward.GetStream(), end.Token);
         var buffer = new byte[4096];
         var carried = 0L;
         int read;
@@ -39,6 +39,6 @@ internal sealed class PoorLine(Uri server)
         }
 
         await end.CancelAsync();
-        await Task.WhenAny(questions);
+        await Task.WhenAny(requests);
     }
 }

@@ -61,7 +61,7 @@ public sealed class PrivateAuthorityTests : IDisposable
         File.WriteAllText(_file, anchor.ExportCertificatePem());
         using var presented = new X509Chain();
         presented.ChainPolicy.ExtraStore.AddRange(sent);
-        return new PrivateAuthority(_file, isBesideOthers: false).Accepts(
+        return new PrivateAuthority(_file, trustsSystemCas: false).Accepts(
             this,
             server,
             presented,

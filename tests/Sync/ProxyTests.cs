@@ -40,7 +40,7 @@ public sealed class ProxyTests
     public void Proxy_is_selected_from_the_configuration_and_environment(string url, string configured, string environment, string? proxy)
     {
         var variables = environment.Split(';').Select(entry => entry.Split('=', 2)).ToDictionary(entry => entry[0], entry => entry[1]);
-        Assert.Equal(proxy, ProxyChoice.For(new(url), configured, variables.GetValueOrDefault)?.AbsoluteUri);
+        Assert.Equal(proxy, ProxyChoice.FindProxy(new(url), configured, variables.GetValueOrDefault)?.AbsoluteUri);
     }
 
     [Theory]
@@ -49,13 +49,13 @@ public sealed class ProxyTests
     [InlineData("", "ALL_PROXY=socks5://p:1;HTTPS_PROXY=http://p:1", false)]
     [InlineData("", "ALL_PROXY=socks5://p:1;NO_PROXY=example", false)]
     [InlineData("none", "ALL_PROXY=socks5://p:1", false)]
-    public void Non_HTTP_proxy_is_reported_as_ignored(string configured, string environment, bool isSaid)
+    public void Non_HTTP_proxy_is_reported_as_ignored(string configured, string environment, bool isReported)
     {
         var variables = environment.Split(';').Select(entry => entry.Split('=', 2)).ToDictionary(entry => entry[0], entry => entry[1]);
 
-        var note = ProxyChoice.NoteOnIgnored(new("https://git.example/a"), configured, variables.GetValueOrDefault);
+        var note = ProxyChoice.DescribeIgnored(new("https://git.example/a"), configured, variables.GetValueOrDefault);
 
-        Assert.Equal(isSaid, note.Contains("was ignored", StringComparison.Ordinal));
+        Assert.Equal(isReported, note.Contains("was ignored", StringComparison.Ordinal));
         Assert.DoesNotContain("hush", note, StringComparison.Ordinal);
     }
 
@@ -82,10 +82,10 @@ public sealed class ProxyTests
         );
 
         Assert.Equal(revision, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
-        Assert.Contains("git.example", proxy.Asked, StringComparison.Ordinal);
+        Assert.Contains("git.example", proxy.Requests, StringComparison.Ordinal);
 
         var handler = Assert.IsType<SocketsHttpHandler>(
-            ForgeHttp.Network(
+            ForgeHttp.CreateNetworkHandler(
                 new()
                 {
                     Kind = "github",
@@ -99,7 +99,7 @@ public sealed class ProxyTests
 
         // The request reaches the proxy and then fails, because the certificate is for the Git host.
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(new Uri("https://forge.example/"), Token));
-        Assert.Contains("forge.example", proxy.Asked, StringComparison.Ordinal);
+        Assert.Contains("forge.example", proxy.Requests, StringComparison.Ordinal);
 
         using var direct = GitMirror.Open(
             repository.Folder("direct"),
@@ -107,7 +107,7 @@ public sealed class ProxyTests
             network
         );
         Assert.Equal(SyncErrorKind.Unreachable, Expect.Is<PollResult.Failed>(await direct.PollAsync(Token)).Error.Kind);
-        Assert.DoesNotContain(new Uri(LoopbackPorts.RefusingUrl).Authority, proxy.Asked, StringComparison.Ordinal);
+        Assert.DoesNotContain(new Uri(LoopbackPorts.RefusingUrl).Authority, proxy.Requests, StringComparison.Ordinal);
     }
 
     private static X509Certificate2 Certificate(string host)
@@ -127,7 +127,7 @@ public sealed class ProxyTests
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
         private readonly CancellationTokenSource _stop = new();
-        private readonly StringBuilder _asked = new();
+        private readonly StringBuilder _requests = new();
         private readonly int _port;
         private readonly Task _serving;
 
@@ -141,13 +141,13 @@ public sealed class ProxyTests
         public string Url => $"http://{_listener.LocalEndpoint}";
 
         /// <summary>The request line of each connection.</summary>
-        public string Asked
+        public string Requests
         {
             get
             {
-                lock (_asked)
+                lock (_requests)
                 {
-                    return _asked.ToString();
+                    return _requests.ToString();
                 }
             }
         }
@@ -187,9 +187,9 @@ public sealed class ProxyTests
                     var buffer = new byte[64 * 1024];
                     var length = await client.GetStream().ReadAsync(buffer, _stop.Token);
                     var head = Encoding.ASCII.GetString(buffer, 0, length).Split("\r\n")[0];
-                    lock (_asked)
+                    lock (_requests)
                     {
-                        _asked.AppendLine(head);
+                        _requests.AppendLine(head);
                     }
 
                     await client.GetStream().WriteAsync("HTTP/1.1 200 OK\r\n\r\n"u8.ToArray(), _stop.Token);

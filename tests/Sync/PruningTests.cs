@@ -44,7 +44,7 @@ public sealed class PruningTests : IDisposable
         Assert.InRange(before, 30 * Megabyte, 40 * Megabyte);
         Assert.InRange(after, 10 * Megabyte, 15 * Megabyte);
         Assert.Equal(after, mirror.Size);
-        Assert.False(mirror.Has(heads[0]));
+        Assert.False(mirror.HasCommit(heads[0]));
         Expect.Is<MergeOutcome.Merged>(mirror.Merge(main, heads[2]));
         Assert.Null(await mirror.PruneAsync(Token));
         Expect.Is<RevisionFiles.Read>(mirror.ReadFiles(main));

@@ -223,7 +223,7 @@ public sealed class ReadTests : IDisposable
 
             var revision = Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision;
             var found = mirror
-                .LastCommitsThatChanged(revision, paths.Append("no/such.yaml").Select(path => new ManifestFiles(path)))
+                .FindLastChanges(revision, paths.Append("no/such.yaml").Select(path => new ManifestFiles(path)))
                 .ToDictionary(entry => entry.Key.Path, entry => entry.Value);
             Assert.Equal(paths.Length, found.Count);
             foreach (var path in paths)
@@ -245,7 +245,7 @@ public sealed class ReadTests : IDisposable
 
         using var mirror = Open("", new() { MaxHistoryCommits = 3 });
         var revision = Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision;
-        Assert.Equal(["b.yaml"], mirror.LastCommitsThatChanged(revision, [new("a.yaml"), new("b.yaml")]).Keys.Select(files => files.Path));
+        Assert.Equal(["b.yaml"], mirror.FindLastChanges(revision, [new("a.yaml"), new("b.yaml")]).Keys.Select(files => files.Path));
     }
 
     [Fact]

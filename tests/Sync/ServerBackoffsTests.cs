@@ -54,12 +54,12 @@ public sealed class ServerBackoffsTests
     [Fact]
     public void Concurrent_result_does_not_shorten_a_backoff()
     {
-        var longest = _backoffs.RecordFailure(Fetch, new(BackoffCause.RateLimited, "first", TimeSpan.FromMinutes(30)));
+        var longBackoff = _backoffs.RecordFailure(Fetch, new(BackoffCause.RateLimited, "first", TimeSpan.FromMinutes(30)));
 
         _backoffs.RecordFailure(Fetch, new(BackoffCause.RateLimited, "second"));
         _backoffs.RecordSuccess(Fetch);
 
-        Assert.Equal(longest, _backoffs.Find(Fetch));
+        Assert.Equal(longBackoff, _backoffs.Find(Fetch));
     }
 
     /// <returns>The number of seconds for which the failure suspended the call.</returns>

@@ -144,18 +144,18 @@ public sealed class SignatureTests : IDisposable
     {
         var commit = Commit("one");
         using var repository = new Repository(_repository.Work);
-        var made = new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Parse(zone, CultureInfo.InvariantCulture));
+        var createdAt = new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Parse(zone, CultureInfo.InvariantCulture));
         var tag = repository.Tags.Add(
             "v1",
             repository.Lookup<Commit>(commit),
-            new("Zoë", "zoe@example.org", made),
+            new("Zoë", "zoe@example.org", createdAt),
             "Two lines\n\nof text\n-----BEGIN SSH SIGNATURE-----\nAAAA\n-----END SSH SIGNATURE-----\n"
         );
 
         var signature = GitSignature.FromTag(tag.Annotation)!;
 
         Assert.StartsWith("-----BEGIN SSH", signature.Text, StringComparison.Ordinal);
-        Assert.Equal(_repository.Git(_repository.Work, "cat-file", "tag", "v1"), (signature.Signed + signature.Text).TrimEnd());
+        Assert.Equal(_repository.Git(_repository.Work, "cat-file", "tag", "v1"), (signature.Payload + signature.Text).TrimEnd());
     }
 
     /// <summary>A revision that was accepted before verification was enabled must not be trusted automatically.</summary>
@@ -197,7 +197,7 @@ public sealed class SignatureTests : IDisposable
         _repository.Git(_repository.Work, "config", "commit.gpgsign", "false");
         var bad = Commit("two");
         using var mirror = Open();
-        mirror.Recall(good);
+        mirror.SetAcceptedRevision(good);
         Assert.Null(mirror.Revision);
 
         await RefusedAsync(mirror, bad, "signature is missing", good);

@@ -75,34 +75,34 @@ public sealed class SlowTransferTests : IDisposable
         var line = lineTo(server.Address);
         await using var way = new StubServer(line.CarryAsync);
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = way.Url }, _network);
-        return await TimeAsync(mirror.PollAsync(Token), _network, step, goesOn: line.StaysOpen);
+        return await TimeAsync(mirror.PollAsync(Token), _network, step, continues: line.StaysOpen);
     }
 
     /// <param name="step">
     /// The amount by which the clock advances whenever data arrives. It must be less than half the 30-second timeout, because data can
     /// arrive while the clock advances.
     /// </param>
-    /// <param name="goesOn">Whether the clock keeps advancing without new data, after the first data has arrived.</param>
+    /// <param name="continues">Whether the clock keeps advancing without new data, after the first data has arrived.</param>
     private async Task<(PollResult Result, TimeSpan Took)> TimeAsync(
         Task<PollResult> poll,
         GitNetwork network,
         TimeSpan step,
-        bool goesOn = false
+        bool continues = false
     )
     {
-        var begun = _time.GetTimestamp();
+        var startedAt = _time.GetTimestamp();
         var arrived = 0L;
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         while (!poll.IsCompleted)
         {
             await timer.WaitForNextTickAsync(Token);
-            if (network.LastArrived != arrived || (goesOn && arrived > 0))
+            if (network.ProgressCount != arrived || (continues && arrived > 0))
             {
                 _time.Advance(step);
-                arrived = network.LastArrived;
+                arrived = network.ProgressCount;
             }
         }
 
-        return (await poll, _time.GetElapsedTime(begun));
+        return (await poll, _time.GetElapsedTime(startedAt));
     }
 }

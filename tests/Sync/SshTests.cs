@@ -48,7 +48,7 @@ public sealed class SshTests : IDisposable
             _repository.Folder("mirror"),
             Options(server) with
             {
-                Url = server.UrlOf(Path.Combine(spaced, "repo.git")),
+                Url = server.GetUrl(Path.Combine(spaced, "repo.git")),
             },
             _network
         );
@@ -131,7 +131,7 @@ public sealed class SshTests : IDisposable
             _repository.Folder("missing"),
             Options(server) with
             {
-                Url = server.UrlOf("/nowhere/x.git"),
+                Url = server.GetUrl("/nowhere/x.git"),
             },
             _network
         );
@@ -141,8 +141,8 @@ public sealed class SshTests : IDisposable
 
         var options = Options(server);
         await server.DisposeAsync();
-        using var gone = GitMirror.Open(_repository.Folder("gone"), options, _network);
-        var error = Error(await gone.PollAsync(Token));
+        using var brokenMirror = GitMirror.Open(_repository.Folder("gone"), options, _network);
+        var error = Error(await brokenMirror.PollAsync(Token));
         Assert.Equal(SyncErrorKind.Unreachable, error.Kind);
         Assert.Contains("Connection refused", error.Message, StringComparison.Ordinal);
     }
@@ -213,7 +213,7 @@ public sealed class SshTests : IDisposable
     [InlineData("ssh://git@host/~ana/x.git", "'~ana/x.git'")]
     [InlineData("git@host:team/x.git", "'/team/x.git'")]
     public void Home_relative_path_is_sent_without_a_leading_slash(string url, string path) =>
-        Assert.Equal(path, SshCommand.Arguments(new() { Url = RepositoryUrl.Normalize(url) })[^1]);
+        Assert.Equal(path, SshCommand.BuildArguments(new() { Url = RepositoryUrl.Normalize(url) })[^1]);
 
     private Task<SshServer> StartAsync() => SshServer.StartAsync(_repository.Folder("sshd"), Token);
 
@@ -222,7 +222,7 @@ public sealed class SshTests : IDisposable
     private RepositoryOptions Options(SshServer server) =>
         new()
         {
-            Url = server.UrlOf(_repository.Bare),
+            Url = server.GetUrl(_repository.Bare),
             SshKeyFile = server.Key,
             KnownHostsFile = server.KnownHosts,
         };
@@ -236,6 +236,6 @@ public sealed class SshTests : IDisposable
             SourceCommit = new string('a', 40),
             Time = DateTimeOffset.UnixEpoch,
             Subject = "status: repository",
-            Owned = ["status"],
+            OwnedFolders = ["status"],
         };
 }

@@ -156,12 +156,12 @@ public sealed class StatusBranchTests : IDisposable
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var other = new TestRepository();
         using var here = Open("here", _repository.FileUrl);
-        using var there = Open("there", other.FileUrl);
+        using var otherBranch = Open("there", other.FileUrl);
         foreach (var content in (string[])["1", "2"])
         {
-            var one = Expect.Is<StatusWriteResult.Written>(await here.WriteAsync(Status(("status/a.yaml", content)), Token));
-            var two = Expect.Is<StatusWriteResult.Written>(await there.WriteAsync(Status(("status/a.yaml", content)), Token));
-            Assert.Equal(one.Commit, two.Commit);
+            var first = Expect.Is<StatusWriteResult.Written>(await here.WriteAsync(Status(("status/a.yaml", content)), Token));
+            var two = Expect.Is<StatusWriteResult.Written>(await otherBranch.WriteAsync(Status(("status/a.yaml", content)), Token));
+            Assert.Equal(first.Commit, two.Commit);
         }
 
         other.Dispose();
@@ -173,15 +173,15 @@ public sealed class StatusBranchTests : IDisposable
         const int Rounds = 8;
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
-        using var one = Open("one", Url(server));
+        using var first = Open("one", Url(server));
         using var two = Open("two", Url(server));
         var written = new List<StatusWriteResult.Written>();
         for (var round = 0; round < Rounds; round++)
         {
             var content = $"round: {round}\n";
             var results = await Task.WhenAll(
-                one.WriteAsync(Status(("one/status.yaml", content)) with { Owned = ["one"] }, Token),
-                two.WriteAsync(Status(("two/status.yaml", content)) with { Owned = ["two"] }, Token)
+                first.WriteAsync(Status(("one/status.yaml", content)) with { OwnedFolders = ["one"] }, Token),
+                two.WriteAsync(Status(("two/status.yaml", content)) with { OwnedFolders = ["two"] }, Token)
             );
             written.AddRange(results.Select(Expect.Is<StatusWriteResult.Written>));
             Assert.Equal(content.Trim(), Bare("show", $"{Branch}:one/status.yaml"));
@@ -332,10 +332,10 @@ public sealed class StatusBranchTests : IDisposable
             some.RemoveAll(file => file.Path == (round % 2 == 0 ? "status/e" : "status/e/f"));
             var status = Status([.. some]);
 
-            var whole = StatusCommitBuilder.Build(repository, tip, status, new());
+            var fullCommit = StatusCommitBuilder.Build(repository, tip, status, new());
             var known = StatusCommitBuilder.Build(repository, tip, status, new(), before);
 
-            Assert.Equal(whole?.Sha, known?.Sha);
+            Assert.Equal(fullCommit?.Sha, known?.Sha);
             tip = known ?? tip;
             before = status;
         }
@@ -353,7 +353,7 @@ public sealed class StatusBranchTests : IDisposable
             tip,
             Status(("status/a", "1"), ("status/b", "2")),
             new(),
-            ofTip: Status(("status/a", "1"), ("status/b", "1"))
+            tipStatus: Status(("status/a", "1"), ("status/b", "1"))
         )!;
 
         Assert.Equal(("as it is there", "2"), (Text("status/a"), Text("status/b")));
@@ -377,6 +377,6 @@ public sealed class StatusBranchTests : IDisposable
             SourceCommit = Source,
             Time = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000),
             Subject = "status(etcd/a): told",
-            Owned = ["status", "drift"],
+            OwnedFolders = ["status", "drift"],
         };
 }

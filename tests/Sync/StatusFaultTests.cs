@@ -114,9 +114,9 @@ public sealed class StatusFaultTests : IDisposable
     [InlineData("one shard 0", "two", false)]
     public async Task Branch_owned_by_another_shard_or_Kubernetes_cluster_is_not_overwritten(string first, string second, bool isWritten)
     {
-        using var one = Open("one");
+        using var firstWriter = Open("one");
         using var other = Open("other");
-        Expect.Is<StatusWriteResult.Written>(await one.WriteAsync(Status("1") with { KubernetesCluster = first }, Token));
+        Expect.Is<StatusWriteResult.Written>(await firstWriter.WriteAsync(Status("1") with { KubernetesCluster = first }, Token));
 
         await other.WriteAsync(Status("2") with { KubernetesCluster = second }, Token);
 
@@ -169,6 +169,6 @@ public sealed class StatusFaultTests : IDisposable
             SourceCommit = new('a', 40),
             Time = DateTimeOffset.UnixEpoch,
             Subject = "status",
-            Owned = ["status", "drift"],
+            OwnedFolders = ["status", "drift"],
         };
 }

@@ -21,7 +21,7 @@ internal sealed class StubServer : IAsyncDisposable
 
     public int Connections => Volatile.Read(ref _connections);
 
-    public static Task StaySilentAsync(NetworkStream stream, CancellationToken cancellationToken) =>
+    public static Task NeverRespondAsync(NetworkStream stream, CancellationToken cancellationToken) =>
         Task.Delay(Timeout.Infinite, cancellationToken);
 
     /// <summary>
@@ -41,7 +41,7 @@ internal sealed class StubServer : IAsyncDisposable
         }
     }
 
-    public static Func<NetworkStream, CancellationToken, Task> Answer(string text) =>
+    public static Func<NetworkStream, CancellationToken, Task> RespondWith(string text) =>
         async (stream, cancellationToken) =>
         {
             var buffer = new byte[4096];

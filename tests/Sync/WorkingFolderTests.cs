@@ -115,9 +115,9 @@ public sealed class WorkingFolderTests : IDisposable
 
     private static void AssertSame(RevisionFiles.Read committed, RevisionFiles.Read local)
     {
-        Assert.Equal(committed.Files.Select(Shown), local.Files.Select(Shown));
+        Assert.Equal(committed.Files.Select(Describe), local.Files.Select(Describe));
         Assert.Equal(committed.Findings, local.Findings);
 
-        static string Shown(SourceFile file) => $"{file.Path} {file.BlobId} {file.Content.Length}";
+        static string Describe(SourceFile file) => $"{file.Path} {file.BlobId} {file.Content.Length}";
     }
 }

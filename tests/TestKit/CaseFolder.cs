@@ -10,9 +10,11 @@ public static class CaseFolder
     /// <exception cref="InvalidOperationException">The environment variable is set to a path that is not a folder.</exception>
     public static string? Find(string name, string variable)
     {
-        if (Environment.GetEnvironmentVariable(variable) is { Length: > 0 } given)
+        if (Environment.GetEnvironmentVariable(variable) is { Length: > 0 } specified)
         {
-            return Directory.Exists(given) ? given : throw new InvalidOperationException($"{variable} names {given}, which is no folder");
+            return Directory.Exists(specified)
+                ? specified
+                : throw new InvalidOperationException($"{variable} names {specified}, which is no folder");
         }
 
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)

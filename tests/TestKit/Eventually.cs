@@ -7,7 +7,7 @@ namespace GitOpsOperator.TestKit;
 public static class Eventually
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
     public static async Task SucceedsAsync(Func<Task> attempt, Func<string> context, CancellationToken cancellationToken)
     {
@@ -32,8 +32,8 @@ public static class Eventually
         }
     }
 
-    public static Task TrueAsync(Func<bool> condition, string what, CancellationToken cancellationToken) =>
-        TrueAsync(condition, () => what, cancellationToken);
+    public static Task TrueAsync(Func<bool> condition, string description, CancellationToken cancellationToken) =>
+        TrueAsync(condition, () => description, cancellationToken);
 
     public static Task TrueAsync(Func<bool> condition, Func<string> context, CancellationToken cancellationToken) =>
         SucceedsAsync(
@@ -42,12 +42,12 @@ public static class Eventually
             cancellationToken
         );
 
-    /// <summary>Polls until the result satisfies a condition. An exception from <paramref name="ask"/> aborts the wait.</summary>
-    /// <param name="shown">Formats a result for the failure message.</param>
-    public static async Task<T> AnswersAsync<T>(
-        Func<Task<T>> ask,
+    /// <summary>Polls until the result satisfies a condition. An exception from <paramref name="query"/> aborts the wait.</summary>
+    /// <param name="describe">Formats a result for the failure message.</param>
+    public static async Task<T> ReturnsAsync<T>(
+        Func<Task<T>> query,
         Func<T, bool> desired,
-        Func<T, string> shown,
+        Func<T, string> describe,
         CancellationToken cancellationToken
     )
     {
@@ -55,13 +55,13 @@ public static class Eventually
         while (true)
         {
             var start = TimeProvider.System.GetTimestamp();
-            var answer = await ask();
-            if (desired(answer))
+            var result = await query();
+            if (desired(result))
             {
-                return answer;
+                return result;
             }
 
-            if (deadline.Check(() => shown(answer)) is { } failure)
+            if (deadline.Check(() => describe(result)) is { } failure)
             {
                 throw new TimeoutException(failure);
             }
@@ -76,7 +76,7 @@ public static class Eventually
     /// </summary>
     /// <param name="start">The timestamp at which the last poll started.</param>
     public static TimeSpan PauseAfter(long start, TimeSpan shortest) =>
-        TimeSpan.FromTicks(Math.Clamp(6 * TimeProvider.System.GetElapsedTime(start).Ticks, shortest.Ticks, LongestPause.Ticks));
+        TimeSpan.FromTicks(Math.Clamp(6 * TimeProvider.System.GetElapsedTime(start).Ticks, shortest.Ticks, MaxPause.Ticks));
 
     private sealed class Deadline
     {

@@ -69,10 +69,10 @@ public sealed class Idle : DelegatingHandler
     {
         // This task completes while the request still counts as in flight, and its continuations run synchronously. The caller has
         // therefore processed the response and reached its next wait before the handler becomes idle.
-        var answer = new TaskCompletionSource<HttpResponseMessage>();
+        var completion = new TaskCompletionSource<HttpResponseMessage>();
         Begin();
-        _ = CarryAsync(request, answer, _run ?? Task.CompletedTask, cancellationToken);
-        return answer.Task;
+        _ = CarryAsync(request, completion, _run ?? Task.CompletedTask, cancellationToken);
+        return completion.Task;
     }
 
     /// <summary>
@@ -98,7 +98,7 @@ public sealed class Idle : DelegatingHandler
     /// <param name="sender">Completes when the caller is waiting for the response.</param>
     private async Task CarryAsync(
         HttpRequestMessage request,
-        TaskCompletionSource<HttpResponseMessage> answer,
+        TaskCompletionSource<HttpResponseMessage> completion,
         Task sender,
         CancellationToken cancellationToken
     )
@@ -112,15 +112,15 @@ public sealed class Idle : DelegatingHandler
                 await received.Content.LoadIntoBufferAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.None);
             }
 
-            tell = () => answer.SetResult(received);
+            tell = () => completion.SetResult(received);
         }
         catch (OperationCanceledException cancelled)
         {
-            tell = () => answer.TrySetCanceled(cancelled.CancellationToken);
+            tell = () => completion.TrySetCanceled(cancelled.CancellationToken);
         }
         catch (Exception error)
         {
-            tell = () => answer.TrySetException(error);
+            tell = () => completion.TrySetException(error);
         }
 
         await sender.ConfigureAwait(ConfigureAwaitOptions.None);

@@ -10,7 +10,7 @@ public sealed class StallTimer(TimeSpan limit, TimeProvider time)
     /// A longer gap between two observations means that the test process was paused or starved of CPU. The programs under test were then
     /// held up too, so the rest of the gap does not count.
     /// </summary>
-    private static readonly TimeSpan LongestCountedGap = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxCountedGap = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<string> _states = [];
     private long _observedAt = time.GetTimestamp();
@@ -44,6 +44,6 @@ public sealed class StallTimer(TimeSpan limit, TimeProvider time)
             return;
         }
 
-        _stalledFor += gap < LongestCountedGap ? gap : LongestCountedGap;
+        _stalledFor += gap < MaxCountedGap ? gap : MaxCountedGap;
     }
 }

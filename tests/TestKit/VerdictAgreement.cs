@@ -18,8 +18,8 @@ public static class VerdictAgreement
             new Review
             {
                 Head = plan.Commit,
-                ClustersInAll = 1,
-                Clusters = [new(plan.Cluster, DocumentChange.Changed, [], plan) { LeftOut = plan.LeftOut }],
+                TotalClusters = 1,
+                Clusters = [new(plan.Cluster, DocumentChange.Changed, [], plan) { Skipped = plan.Skipped }],
             }
         );
 
@@ -42,15 +42,15 @@ public static class VerdictAgreement
         var isRejected =
             review.Blocker is not null
             || review.Findings.Any(finding => finding.Severity == FindingSeverity.Error)
-            || review.Clusters.Any(cluster => !cluster.LeftOut.IsEmpty)
+            || review.Clusters.Any(cluster => !cluster.Skipped.IsEmpty)
             || plans.Exists(plan => plan is { Verdict: PlanVerdict.Refused, Stop.Approval: null });
         var isUnknown = review.Clusters.Any(cluster => cluster.Error is not null) || Ends(PlanVerdict.Unknown);
 
         // A cluster that would skip a resource is refused, even if the rest of its plan is unknown.
         var isUnchecked = review.Clusters.Any(cluster =>
-            cluster.LeftOut.IsEmpty && cluster is { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown }
+            cluster.Skipped.IsEmpty && cluster is { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown }
         );
-        var needsApproval = review.Held is not null || plans.Exists(plan => plan.Stop?.Approval is not null);
+        var needsApproval = review.HoldReason is not null || plans.Exists(plan => plan.Stop?.Approval is not null);
         var isUnplanned = review.Clusters.Any(cluster => cluster is { Plan: null, Error: null, Change: not DocumentChange.Removed });
         var completes = !isRejected && !isUnknown && !needsApproval && !Ends(PlanVerdict.Waits);
         var mayMerge = completes && !isUnplanned;

@@ -13,16 +13,16 @@ internal sealed class AccessReview(Store store, DefinedKinds kinds)
 
     public static bool IsOne(string? path) => path is $"{Path}selfsubjectaccessreviews" or $"{Path}subjectaccessreviews";
 
-    /// <param name="asking">The service account that sent the review, or null for the administrator.</param>
+    /// <param name="requester">The service account that sent the review, or null for the administrator.</param>
     /// <returns>The review with its status filled in.</returns>
     /// <exception cref="ApiException">A service account sent a <c>SubjectAccessReview</c>. It may review only its own access.</exception>
-    public JsonObject Answer(string path, JsonObject review, ServiceAccountName? asking)
+    public JsonObject Evaluate(string path, JsonObject review, ServiceAccountName? requester)
     {
         var spec = review["spec"]?["resourceAttributes"] ?? throw ApiException.BadRequest("spec.resourceAttributes is missing");
-        var subject = asking;
+        var subject = requester;
         if (path == $"{Path}subjectaccessreviews")
         {
-            subject = asking is { } account
+            subject = requester is { } account
                 ? throw ApiException.Forbidden(account.ToString(), "create", "authorization.k8s.io", "subjectaccessreviews", "", "")
                 : ServiceAccountName.OfUser(review["spec"]!["user"]?.ToString() ?? "")
                     ?? throw ApiException.NotImplemented("access reviews for users other than service accounts");
@@ -44,7 +44,7 @@ internal sealed class AccessReview(Store store, DefinedKinds kinds)
         var group = Text("group");
         var plural = Text("resource");
         var kind =
-            kinds.All.FirstOrDefault(one => one.Group == group && one.Plural == plural)
+            kinds.All.FirstOrDefault(candidate => candidate.Group == group && candidate.Plural == plural)
             ?? Kinds.Pod with
             {
                 Group = group,

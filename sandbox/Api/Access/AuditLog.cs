@@ -22,10 +22,10 @@ internal sealed class AuditLog(Store store, string path) : IDisposable
     {
         var arrived = store.Revision;
         await serve();
-        var there = store.Get(request.Kind, request.Namespace, request.Name);
+        var existing = store.Get(request.Kind, request.Namespace, request.Name);
 
         // A request that the client abandoned during a network partition can arrive truncated after the partition heals. It has no effect.
-        var brokenOff = !context.Response.HasStarted && there is { } unchanged && unchanged.Revision <= arrived;
+        var brokenOff = !context.Response.HasStarted && existing is { } unchanged && unchanged.Revision <= arrived;
         var entry = new JsonObject
         {
             ["arrived"] = arrived,
@@ -36,7 +36,7 @@ internal sealed class AuditLog(Store store, string path) : IDisposable
             ["name"] = request.Name,
             ["code"] = brokenOff ? ClientClosedRequest : context.Response.StatusCode,
         };
-        if (request.Resource == "leases" && there is { } lease)
+        if (request.Resource == "leases" && existing is { } lease)
         {
             entry["holder"] = lease.ToNode().Text("spec", "holderIdentity");
             entry["revision"] = lease.Revision;

@@ -24,24 +24,24 @@ internal sealed class Authorizer(Store store, DefinedKinds kinds)
         }
 
         var request = ApiRequest.Parse(http, kinds);
-        var wanted = AccessRequest.Of(request);
-        Demand(account, wanted);
+        var access = AccessRequest.Of(request);
+        Demand(account, access);
         if (
-            wanted.Verb == "patch"
+            access.Verb == "patch"
             && Bodies.MediaType(http) == "application/apply-patch+yaml"
-            && store.Get(request.Kind, request.NamespaceOrNone, wanted.Name) is null
+            && store.Get(request.Kind, request.NamespaceOrNone, access.Name) is null
         )
         {
             // As in Kubernetes, a server-side apply that creates an object also requires the create permission.
-            Demand(account, wanted with { Verb = "create" });
+            Demand(account, access with { Verb = "create" });
         }
-        else if (wanted is { Verb: "get", Resource: "pods/exec" or "pods/portforward" })
+        else if (access is { Verb: "get", Resource: "pods/exec" or "pods/portforward" })
         {
             // A WebSocket starts with a GET request. Since Kubernetes 1.35, these subresources require both get and create.
-            Demand(account, wanted with { Verb = "create" });
+            Demand(account, access with { Verb = "create" });
         }
 
-        return wanted;
+        return access;
     }
 
     /// <summary>Returns the account's permissions that no request has used.</summary>

@@ -18,9 +18,9 @@ internal sealed class DefinedKinds(Store store)
         All.Where(kind => kind.Group.Length > 0).Select(kind => (kind.Group, kind.Version)).Distinct();
 
     private IEnumerable<ResourceKind> Defined =>
-        store.List(Kinds.Definition, null).Objects.Where(definition => !definition.IsDeleting).Select(KindOf);
+        store.List(Kinds.Definition, null).Objects.Where(definition => !definition.IsDeleting).Select(CreateKind);
 
-    private ResourceKind KindOf(StoredObject definition)
+    private ResourceKind CreateKind(StoredObject definition)
     {
         if (!_read.TryGetValue(definition.Uid, out var known) || known.Revision != definition.Revision)
         {

@@ -47,7 +47,7 @@ internal sealed class FieldRules
     private readonly double? _minimum;
     private readonly double? _maximum;
     private readonly long? _shortest;
-    private readonly long? _longest;
+    private readonly long? _maxLength;
     private readonly Regex? _pattern;
     private readonly ListMerge _merge;
 
@@ -72,7 +72,7 @@ internal sealed class FieldRules
         _minimum = schema["minimum"]?.GetValue<double>();
         _maximum = schema["maximum"]?.GetValue<double>();
         _shortest = schema.Number("minLength");
-        _longest = schema.Number("maxLength");
+        _maxLength = schema.Number("maxLength");
         _pattern = schema.Text("pattern") is { } pattern ? Pattern(pattern, path) : null;
         _merge = schema.Text("x-kubernetes-list-type") switch
         {
@@ -135,9 +135,9 @@ internal sealed class FieldRules
 
         return _type switch
         {
-            "object" when _each is not null => new Schema.MapOf(_each.Below()),
+            "object" when _each is not null => new Schema.MapType(_each.Below()),
             "object" => new Schema.Struct(new(() => _properties.ToDictionary(field => field.Key, field => field.Value.Below())), _atomic),
-            "array" => new Schema.ListOf(_each?.Below() ?? new Schema.Any(), _merge),
+            "array" => new Schema.ListType(_each?.Below() ?? new Schema.Any(), _merge),
 
             // Scalars are stored unchanged. Check() validates their types later.
             _ => new Schema.Any(),
@@ -164,8 +164,8 @@ internal sealed class FieldRules
                 new(
                     path,
                     "FieldValueTypeInvalid",
-                    $"Invalid value: \"{TypeOf(node)}\": {path} in body must be of type "
-                        + $"{(_intOrString ? "integer,string" : _type)}: \"{TypeOf(node)}\""
+                    $"Invalid value: \"{GetTypeName(node)}\": {path} in body must be of type "
+                        + $"{(_intOrString ? "integer,string" : _type)}: \"{GetTypeName(node)}\""
                 )
             );
             return;
@@ -234,9 +234,9 @@ internal sealed class FieldRules
         else if (value.GetValueKind() == JsonValueKind.String)
         {
             var text = value.GetValue<string>();
-            if (text.Length > _longest)
+            if (text.Length > _maxLength)
             {
-                faults.Add(new(path, "FieldValueTooLong", $"Too long: may not be more than {_longest} bytes"));
+                faults.Add(new(path, "FieldValueTooLong", $"Too long: may not be more than {_maxLength} bytes"));
             }
             else if (text.Length < _shortest)
             {
@@ -250,7 +250,7 @@ internal sealed class FieldRules
     }
 
     private bool IsOfType(JsonNode node) =>
-        TypeOf(node) switch
+        GetTypeName(node) switch
         {
             "integer" => _intOrString || _type is "integer" or "number" or "",
             "number" => _type is "number" or "",
@@ -258,7 +258,7 @@ internal sealed class FieldRules
             var type => !_intOrString && (_type == type || _type.Length == 0),
         };
 
-    private static string TypeOf(JsonNode node) =>
+    private static string GetTypeName(JsonNode node) =>
         node.GetValueKind() switch
         {
             JsonValueKind.Object => "object",

@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Sandbox.Api.Disruptions;
 
 /// <summary>The pod counts of a PodDisruptionBudget, calculated in the same way as in the Kubernetes disruption controller.</summary>
-/// <param name="Fault">The reason why the calculation failed, or null if it succeeded. A failure blocks all evictions.</param>
-internal sealed record BudgetCount(long Expected, long Healthy, long Desired, string? Fault = null)
+/// <param name="Error">The reason why the calculation failed, or null if it succeeded. A failure blocks all evictions.</param>
+internal sealed record BudgetCount(long Expected, long Healthy, long Desired, string? Error = null)
 {
-    public long Allowed => Fault is null && Expected > 0 ? Math.Max(0, Healthy - Desired) : 0;
+    public long Allowed => Error is null && Expected > 0 ? Math.Max(0, Healthy - Desired) : 0;
 
     public static BudgetCount Of(JsonObject budget, Store store)
     {
@@ -15,9 +15,9 @@ internal sealed record BudgetCount(long Expected, long Healthy, long Desired, st
         var selector = LabelSelector.From(budget.At("spec", "selector"));
         var pods = store.List(Kinds.Pod, @namespace).Objects.Where(pod => selector.Matches(pod.Labels)).ToList();
         var healthy = pods.Count(pod => !pod.IsDeleting && IsReady(pod.ToNode()));
-        var most = budget.At("spec", "maxUnavailable");
+        var maxUnavailable = budget.At("spec", "maxUnavailable");
         var least = budget.At("spec", "minAvailable");
-        if (most is null && Whole(least) is { } number)
+        if (maxUnavailable is null && ParseInteger(least) is { } number)
         {
             return new(pods.Count, healthy, number);
         }
@@ -30,7 +30,11 @@ internal sealed record BudgetCount(long Expected, long Healthy, long Desired, st
         }
 
         var expected = pods.Select(pod => pod.OwnerUids.First(scales.ContainsKey)).Distinct().Sum(uid => scales[uid]);
-        return new(expected, healthy, most is null ? Amount(least, expected) : Math.Max(0, expected - Amount(most, expected)));
+        return new(
+            expected,
+            healthy,
+            maxUnavailable is null ? Amount(least, expected) : Math.Max(0, expected - Amount(maxUnavailable, expected))
+        );
     }
 
     public static bool IsReady(JsonObject pod) =>
@@ -45,12 +49,12 @@ internal sealed record BudgetCount(long Expected, long Healthy, long Desired, st
             .Where(owner => Kinds.Scalable.Contains(owner.Kind))
             .ToDictionary(owner => owner.Uid, owner => owner.ToNode().Number("spec", "replicas") ?? 1);
 
-    private static long? Whole(JsonNode? value) =>
+    private static long? ParseInteger(JsonNode? value) =>
         long.TryParse(value?.ToString(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <summary>Resolves an integer or a percentage to a pod count. Percentages are rounded up.</summary>
     private static long Amount(JsonNode? value, long of) =>
-        Whole(value)
+        ParseInteger(value)
         ?? (
             int.TryParse(value?.ToString().TrimEnd('%'), NumberStyles.None, CultureInfo.InvariantCulture, out var percent)
                 ? ((percent * of) + 99) / 100

@@ -50,7 +50,7 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
             foreach (var stored in store.List(Kinds.PodDisruptionBudget, null).Objects.Where(isConcerned))
             {
                 var node = stored.ToNode();
-                var status = StatusOf(node, BudgetCount.Of(node, store));
+                var status = CreateStatus(node, BudgetCount.Of(node, store));
                 if (!JsonNode.DeepEquals(node["status"], status))
                 {
                     node["status"] = status;
@@ -60,7 +60,7 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
         }
     }
 
-    private JsonObject StatusOf(JsonObject budget, BudgetCount count)
+    private JsonObject CreateStatus(JsonObject budget, BudgetCount count)
     {
         var status = (budget["status"]?.DeepClone() as JsonObject) ?? [];
         status["disruptionsAllowed"] = count.Allowed;
@@ -78,7 +78,7 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
     {
         var (value, reason) = count switch
         {
-            { Fault: not null } => ("False", "SyncFailed"),
+            { Error: not null } => ("False", "SyncFailed"),
             { Allowed: > 0 } => ("True", "SufficientPods"),
             _ => ("False", "InsufficientPods"),
         };
@@ -89,7 +89,7 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
             ["type"] = "DisruptionAllowed",
             ["status"] = value,
             ["reason"] = reason,
-            ["message"] = count.Fault ?? "",
+            ["message"] = count.Error ?? "",
             ["observedGeneration"] = budget.Number("metadata", "generation") ?? 0,
             ["lastTransitionTime"] = since ?? time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
         };

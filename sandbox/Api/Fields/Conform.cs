@@ -29,7 +29,7 @@ internal sealed class Conform
     {
         switch (schema)
         {
-            case Schema.Struct or Schema.MapOf when node is JsonObject fields:
+            case Schema.Struct or Schema.MapType when node is JsonObject fields:
                 var kept = new JsonObject();
                 foreach (var (name, value) in fields)
                 {
@@ -43,8 +43,8 @@ internal sealed class Conform
                     }
                 }
 
-                return schema is Schema.MapOf && kept.Count == 0 && !_defined ? null : kept;
-            case Schema.ListOf list when node is JsonArray items:
+                return schema is Schema.MapType && kept.Count == 0 && !_defined ? null : kept;
+            case Schema.ListType list when node is JsonArray items:
                 var conformed = new JsonArray([
                     .. items.Select(
                         (item, index) =>
@@ -61,13 +61,13 @@ internal sealed class Conform
             case not Schema.Scalar when _defined && path.Length > 0 && !path.StartsWith("metadata", StringComparison.Ordinal):
                 return node.DeepClone();
             default:
-                var wanted = schema switch
+                var expectedType = schema switch
                 {
-                    Schema.Scalar one => one.Type.Name,
-                    Schema.ListOf => "list",
+                    Schema.Scalar scalarSchema => scalarSchema.Type.Name,
+                    Schema.ListType => "list",
                     _ => "object",
                 };
-                throw ApiException.BadRequest($"json: cannot unmarshal {node.GetValueKind()} into field {path} of type {wanted}");
+                throw ApiException.BadRequest($"json: cannot unmarshal {node.GetValueKind()} into field {path} of type {expectedType}");
         }
     }
 

@@ -9,25 +9,27 @@ internal static class FieldMerge
     {
         switch (schema, live, applied)
         {
-            case (Schema.Struct { Atomic: false } or Schema.MapOf, JsonObject there, JsonObject wanted):
-                var merged = there.DeepClone().AsObject();
-                foreach (var (name, value) in wanted)
+            case (Schema.Struct { Atomic: false } or Schema.MapType, JsonObject existing, JsonObject desired):
+                var merged = existing.DeepClone().AsObject();
+                foreach (var (name, value) in desired)
                 {
                     if (value is not null)
                     {
-                        merged[name] = Merge(there[name], value, schema.Field(name) ?? new Schema.Any());
+                        merged[name] = Merge(existing[name], value, schema.Field(name) ?? new Schema.Any());
                     }
                 }
 
                 return merged;
-            case (Schema.ListOf { Merge.Kind: not ListMergeKind.Atomic } list, JsonArray there, JsonArray wanted):
+            case (Schema.ListType { Merge.Kind: not ListMergeKind.Atomic } list, JsonArray existing, JsonArray desired):
                 // Existing items keep their order, and new items are appended.
-                var items = ListItems.ByName(wanted, list.Merge);
+                var items = ListItems.ByName(desired, list.Merge);
                 var result = new JsonArray();
-                foreach (var item in there)
+                foreach (var item in existing)
                 {
                     result.Add(
-                        items.Remove(ListItems.NameOf(item, list.Merge), out var over) ? Merge(item, over, list.Element) : item?.DeepClone()
+                        items.Remove(ListItems.GetName(item, list.Merge), out var over)
+                            ? Merge(item, over, list.Element)
+                            : item?.DeepClone()
                     );
                 }
 
@@ -56,7 +58,7 @@ internal static class FieldMerge
 
         switch (schema, node)
         {
-            case (Schema.Struct or Schema.MapOf, JsonObject fields):
+            case (Schema.Struct or Schema.MapType, JsonObject fields):
                 foreach (var (element, below) in remove.Children)
                 {
                     var name = element[2..];
@@ -67,10 +69,10 @@ internal static class FieldMerge
                 }
 
                 return fields.Count == 0 && !remove.IsEmpty ? null : fields;
-            case (Schema.ListOf list, JsonArray items):
+            case (Schema.ListType list, JsonArray items):
                 for (var i = items.Count - 1; i >= 0; i--)
                 {
-                    var element = ListItems.NameOf(items[i], list.Merge);
+                    var element = ListItems.GetName(items[i], list.Merge);
                     if (items[i] is { } item && remove.Child(element) is { } below)
                     {
                         var left = Remove(item.DeepClone(), list.Element, below, kept?.Child(element));

@@ -24,7 +24,7 @@ internal sealed class FieldSet
         var set = new FieldSet();
         switch (schema, node)
         {
-            case (Schema.Struct { Atomic: false } or Schema.MapOf, JsonObject { Count: > 0 } fields):
+            case (Schema.Struct { Atomic: false } or Schema.MapType, JsonObject { Count: > 0 } fields):
                 foreach (var (name, value) in fields)
                 {
                     if (schema.Field(name) is { } field)
@@ -34,7 +34,7 @@ internal sealed class FieldSet
                 }
 
                 break;
-            case (Schema.ListOf { Merge.Kind: not ListMergeKind.Atomic } list, JsonArray { Count: > 0 } items):
+            case (Schema.ListType { Merge.Kind: not ListMergeKind.Atomic } list, JsonArray { Count: > 0 } items):
                 foreach (var (name, item) in ListItems.ByName(items, list.Merge))
                 {
                     var of = list.Merge.Kind == ListMergeKind.Map ? Of(item, list.Element) : new FieldSet();
@@ -57,7 +57,7 @@ internal sealed class FieldSet
         var set = new FieldSet();
         switch (schema, before, after)
         {
-            case (Schema.Struct { Atomic: false } or Schema.MapOf, JsonObject old, JsonObject now):
+            case (Schema.Struct { Atomic: false } or Schema.MapType, JsonObject old, JsonObject now):
                 foreach (var (name, value) in now)
                 {
                     if (old[name] is { } was && schema.Field(name) is { } field)
@@ -67,7 +67,7 @@ internal sealed class FieldSet
                 }
 
                 break;
-            case (Schema.ListOf { Merge.Kind: not ListMergeKind.Atomic } list, JsonArray old, JsonArray now):
+            case (Schema.ListType { Merge.Kind: not ListMergeKind.Atomic } list, JsonArray old, JsonArray now):
                 var items = ListItems.ByName(old, list.Merge);
                 foreach (var (name, item) in ListItems.ByName(now, list.Merge))
                 {

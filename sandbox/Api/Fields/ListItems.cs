@@ -5,7 +5,7 @@ namespace GitOpsOperator.Sandbox.Api.Fields;
 /// <summary>Builds the keys that identify list items in a field set, such as <c>k:{"name":"etcd"}</c> or <c>v:"a-finalizer"</c>.</summary>
 internal static class ListItems
 {
-    public static string NameOf(JsonNode? item, ListMerge merge)
+    public static string GetName(JsonNode? item, ListMerge merge)
     {
         if (merge.Kind == ListMergeKind.Set)
         {
@@ -27,9 +27,9 @@ internal static class ListItems
         var items = new Dictionary<string, JsonNode>();
         foreach (var item in list)
         {
-            if (item is not null && !items.TryAdd(NameOf(item, merge), item) && merge.Kind == ListMergeKind.Map)
+            if (item is not null && !items.TryAdd(GetName(item, merge), item) && merge.Kind == ListMergeKind.Map)
             {
-                throw ApiException.BadRequest($"a list has two items with the same key {NameOf(item, merge)[2..]}");
+                throw ApiException.BadRequest($"a list has two items with the same key {GetName(item, merge)[2..]}");
             }
         }
 

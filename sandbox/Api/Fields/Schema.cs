@@ -19,9 +19,9 @@ internal abstract record Schema
     /// <summary>An arbitrary value that is stored unchanged, such as an extension object or managed fields.</summary>
     public sealed record Any : Schema;
 
-    public sealed record MapOf(Schema Element) : Schema;
+    public sealed record MapType(Schema Element) : Schema;
 
-    public sealed record ListOf(Schema Element, ListMerge Merge) : Schema;
+    public sealed record ListType(Schema Element, ListMerge Merge) : Schema;
 
     /// <param name="Atomic">Whether the object is owned and replaced as a whole.</param>
     public sealed record Struct(Lazy<IReadOnlyDictionary<string, Schema>> Known, bool Atomic) : Schema
@@ -37,15 +37,15 @@ internal abstract record Schema
         this switch
         {
             Struct @struct => @struct.Fields.GetValueOrDefault(name),
-            MapOf map => map.Element,
+            MapType map => map.Element,
             Any => this,
             _ => null,
         };
 
     private static Struct Of(Type type) =>
-        Structs.GetOrAdd(type, model => new Struct(new(() => FieldsOf(model)), ListKeys.AtomicStructs.Contains(model)));
+        Structs.GetOrAdd(type, model => new Struct(new(() => GetFields(model)), ListKeys.AtomicStructs.Contains(model)));
 
-    private static Dictionary<string, Schema> FieldsOf(Type model)
+    private static Dictionary<string, Schema> GetFields(Type model)
     {
         var fields = new Dictionary<string, Schema>();
         foreach (var property in model.GetProperties())
@@ -64,12 +64,12 @@ internal abstract record Schema
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IList<>))
         {
-            return new ListOf(OfProperty(type.GetGenericArguments()[0], merge), merge);
+            return new ListType(OfProperty(type.GetGenericArguments()[0], merge), merge);
         }
 
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IDictionary<,>))
         {
-            return new MapOf(OfProperty(type.GetGenericArguments()[1], ListMerge.Atomic));
+            return new MapType(OfProperty(type.GetGenericArguments()[1], ListMerge.Atomic));
         }
 
         if (type == typeof(object))

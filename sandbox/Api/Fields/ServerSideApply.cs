@@ -20,9 +20,9 @@ internal static class ServerSideApply
         string now
     )
     {
-        var wanted = ManagedFields.Owned(applied);
-        var desiredSet = FieldSet.Of(wanted, schema);
-        var merged = FieldMerge.Merge(live, wanted, schema).AsObject();
+        var appliedFields = ManagedFields.Owned(applied);
+        var desiredSet = FieldSet.Of(appliedFields, schema);
+        var merged = FieldMerge.Merge(live, appliedFields, schema).AsObject();
 
         var old = ManagedFields.Owned(live);
         var after = ManagedFields.Owned(merged);
@@ -30,7 +30,7 @@ internal static class ServerSideApply
         var conflicts = managed.Conflicts(manager, changed);
         if (conflicts.Count > 0 && !force)
         {
-            throw ConflictOf(conflicts);
+            throw CreateConflict(conflicts);
         }
 
         managed.TakeFromOthers(manager, changed, now);
@@ -40,10 +40,10 @@ internal static class ServerSideApply
         return abandoned.IsEmpty ? merged : FieldMerge.Remove(merged, schema, abandoned, kept)!.AsObject();
     }
 
-    private static ApiException ConflictOf(IReadOnlyList<(FieldManager Manager, FieldSet Fields)> conflicts)
+    private static ApiException CreateConflict(IReadOnlyList<(FieldManager Manager, FieldSet Fields)> conflicts)
     {
         var causes = new JsonArray();
-        var told = new List<string>();
+        var messages = new List<string>();
         foreach (var (manager, fields) in conflicts)
         {
             var by =
@@ -63,11 +63,11 @@ internal static class ServerSideApply
                 );
             }
 
-            told.Add(paths.Count == 1 ? $"conflict with {by}: {paths[0]}" : $"conflicts with {by}:\n- {string.Join("\n- ", paths)}");
+            messages.Add(paths.Count == 1 ? $"conflict with {by}: {paths[0]}" : $"conflicts with {by}:\n- {string.Join("\n- ", paths)}");
         }
 
         return ApiException.ApplyConflict(
-            $"Apply failed with {causes.Count} conflict{(causes.Count == 1 ? "" : "s")}: {string.Join("\n", told)}",
+            $"Apply failed with {causes.Count} conflict{(causes.Count == 1 ? "" : "s")}: {string.Join("\n", messages)}",
             causes
         );
     }

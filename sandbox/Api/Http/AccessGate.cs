@@ -29,7 +29,7 @@ internal sealed class AccessGate(
     private readonly byte[] _administrator = Encoding.UTF8.GetBytes($"Bearer {administratorToken}");
 
     /// <summary>Returns the service account that sent the request, or null for the administrator.</summary>
-    public static ServiceAccountName? AccountOf(HttpContext context) =>
+    public static ServiceAccountName? GetAccount(HttpContext context) =>
         context.Items.TryGetValue(typeof(ServiceAccountName), out var account) ? (ServiceAccountName)account! : null;
 
     public async Task HandleAsync(HttpContext context, Func<HttpContext, Task> next)
@@ -119,7 +119,7 @@ internal sealed class AccessGate(
         try
         {
             var review = await Bodies.ReadObjectAsync(context.Request, MaxReviewBytes, context.RequestAborted);
-            await Bodies.WriteAsync(context.Response, 201, reviews.Answer(context.Request.Path, review, account), context.RequestAborted);
+            await Bodies.WriteAsync(context.Response, 201, reviews.Evaluate(context.Request.Path, review, account), context.RequestAborted);
         }
         catch (ApiException refusal)
         {

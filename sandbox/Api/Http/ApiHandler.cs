@@ -27,12 +27,12 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
         var cancellationToken = context.RequestAborted;
         try
         {
-            if (await _discovery.TryAnswerAsync(request, response, cancellationToken))
+            if (await _discovery.TryRespondAsync(request, response, cancellationToken))
             {
                 return;
             }
 
-            await AnswerAsync(ApiRequest.Parse(request, kinds), response, cancellationToken);
+            await DispatchRequestAsync(ApiRequest.Parse(request, kinds), response, cancellationToken);
         }
         catch (ApiException error) when (!response.HasStarted)
         {
@@ -51,11 +51,11 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
                 throw;
             }
 
-            await Bodies.WriteAsync(response, 500, ApiException.Fault(error).ToStatus(), cancellationToken);
+            await Bodies.WriteAsync(response, 500, ApiException.InternalError(error).ToStatus(), cancellationToken);
         }
     }
 
-    private Task AnswerAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken) =>
+    private Task DispatchRequestAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken) =>
         (request.Http.Method, request.Subresource) switch
         {
             ("GET", "") when request.IsWatch => _watches.ServeAsync(request, response, cancellationToken),
@@ -91,7 +91,12 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
         store.Get(request.Kind, request.NamespaceOrNone, request.Name!) ?? throw ApiException.NotFound(request.Kind, request.Name!);
 
     private Task GetAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken) =>
-        Bodies.WriteAsync(response, 200, Representation.OfOne(request.Http, options.Time).One(Existing(request)), cancellationToken);
+        Bodies.WriteAsync(
+            response,
+            200,
+            Representation.OfOne(request.Http, options.Time).SerializeObject(Existing(request)),
+            cancellationToken
+        );
 
     private Task ListAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken)
     {
@@ -167,12 +172,17 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
             await Bodies.ReadOptionalAsync(request.Http, options.MaxBodyBytes, cancellationToken),
             request.Query
         );
-        var (last, gone) = _deletions.Delete(request.Kind, request.NamespaceOrNone, request.Name!, delete);
+        var (last, isDeleted) = _deletions.Delete(request.Kind, request.NamespaceOrNone, request.Name!, delete);
         var showsObject =
-            !gone || last.Kind.Kind is "Pod" or "PersistentVolumeClaim" or "PersistentVolume" or "Service" or "ServiceAccount";
+            !isDeleted || last.Kind.Kind is "Pod" or "PersistentVolumeClaim" or "PersistentVolume" or "Service" or "ServiceAccount";
         if (showsObject)
         {
-            await Bodies.WriteAsync(response, 200, Representation.OfOne(request.Http, options.Time).One(last), cancellationToken);
+            await Bodies.WriteAsync(
+                response,
+                200,
+                Representation.OfOne(request.Http, options.Time).SerializeObject(last),
+                cancellationToken
+            );
             return;
         }
 
@@ -268,9 +278,9 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
     /// <summary>Issues a service account token, as for <c>kubectl create token</c>. The token grants only the account's roles.</summary>
     private async Task TokenAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken)
     {
-        var answer = await Bodies.ReadObjectAsync(request.Http, options.MaxBodyBytes, cancellationToken);
+        var body = await Bodies.ReadObjectAsync(request.Http, options.MaxBodyBytes, cancellationToken);
         var account = Existing(request);
-        answer["status"] = new JsonObject
+        body["status"] = new JsonObject
         {
             ["token"] = tokens.Issue(new(account.Namespace, account.Name)),
             ["expirationTimestamp"] = options
@@ -278,7 +288,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
                 .AddYears(1)
                 .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
         };
-        await Bodies.WriteAsync(response, 201, answer, cancellationToken);
+        await Bodies.WriteAsync(response, 201, body, cancellationToken);
     }
 
     private async Task RespondAsync(ApiRequest request, HttpResponse response, WriteResult result, CancellationToken cancellationToken)
@@ -294,7 +304,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
         await Bodies.WriteAsync(
             response,
             result.Created ? 201 : 200,
-            Representation.OfOne(request.Http, options.Time).One(result.Object),
+            Representation.OfOne(request.Http, options.Time).SerializeObject(result.Object),
             cancellationToken
         );
     }

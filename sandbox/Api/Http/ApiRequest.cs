@@ -101,10 +101,10 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
         }
 
         // "kubectl describe namespace" lists quotas and limit ranges, and skips them if the server returns 404.
-        var what = $"kind {plural} of {(group.Length == 0 ? version : $"{group}/{version}")}";
+        var description = $"kind {plural} of {(group.Length == 0 ? version : $"{group}/{version}")}";
         return method == "GET" && plural is ("resourcequotas" or "limitranges")
-            ? ApiException.NotServed(what)
-            : ApiException.NotImplemented(what);
+            ? ApiException.NotServed(description)
+            : ApiException.NotImplemented(description);
     }
 
     private string UserAgentName()

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Api.Http;
 /// <summary>Serves the discovery, version, OpenAPI and health endpoints.</summary>
 internal sealed class Discovery(DefinedKinds kinds)
 {
-    public async Task<bool> TryAnswerAsync(HttpRequest request, HttpResponse response, CancellationToken cancellationToken)
+    public async Task<bool> TryRespondAsync(HttpRequest request, HttpResponse response, CancellationToken cancellationToken)
     {
         var parts = (request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (parts is ["healthz" or "readyz" or "livez"])
@@ -17,7 +17,7 @@ internal sealed class Discovery(DefinedKinds kinds)
             return true;
         }
 
-        JsonNode? answer = parts switch
+        JsonNode? body = parts switch
         {
             [] => new JsonObject
             {
@@ -34,15 +34,15 @@ internal sealed class Discovery(DefinedKinds kinds)
             },
             ["apis", var group] => kinds
                 .Groups()
-                .Where(one => one.Group == group)
-                .Select(one => Group(one.Group, one.Version))
+                .Where(entry => entry.Group == group)
+                .Select(entry => Group(entry.Group, entry.Version))
                 .FirstOrDefault(),
             ["apis", var group, var version] when kinds.Groups().Contains((group, version)) => Resources(group, version),
             ["openapi", "v3", ..] => OpenApi.V3(parts[2..], kinds),
             ["openapi", "v2"] => OpenApi.V2(),
             _ => null,
         };
-        if (answer is null)
+        if (body is null)
         {
             return false;
         }
@@ -52,7 +52,7 @@ internal sealed class Discovery(DefinedKinds kinds)
             throw ApiException.MethodNotAllowed();
         }
 
-        await Bodies.WriteAsync(response, 200, answer, cancellationToken);
+        await Bodies.WriteAsync(response, 200, body, cancellationToken);
         return true;
     }
 

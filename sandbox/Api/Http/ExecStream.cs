@@ -80,7 +80,7 @@ internal sealed class ExecStream : IDisposable
                 new(input.Reader.AsStream(), new Channel(this, Output), new Channel(this, Error)),
                 running.Token
             );
-            await SendAsync(Result, Encoding.UTF8.GetBytes(StatusOf(exitCode).ToJsonString()), cancellationToken);
+            await SendAsync(Result, Encoding.UTF8.GetBytes(CreateStatus(exitCode).ToJsonString()), cancellationToken);
             await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, cancellationToken);
             await receiving;
         }
@@ -148,7 +148,7 @@ internal sealed class ExecStream : IDisposable
         }
     }
 
-    private static JsonObject StatusOf(int exitCode)
+    private static JsonObject CreateStatus(int exitCode)
     {
         if (exitCode == 0)
         {

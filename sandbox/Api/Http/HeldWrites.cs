@@ -28,7 +28,7 @@ internal static class HeldWrites
                 point,
                 context.Request.Method,
                 context.Request.Path.Value ?? "",
-                AccessGate.AccountOf(context)?.ToString()
+                AccessGate.GetAccount(context)?.ToString()
             );
             if (hold is not null)
             {
@@ -61,14 +61,14 @@ internal static class HeldWrites
     private static async Task HandleThenStandAsync(Holds.Hold hold, HttpContext context, Func<HttpContext, Task> handle)
     {
         var body = context.Response.Body;
-        using var answer = new MemoryStream();
-        context.Response.Body = answer;
+        using var responseBody = new MemoryStream();
+        context.Response.Body = responseBody;
         await handle(context);
         context.Response.Body = body;
         if (await StandAsync(hold, context))
         {
-            answer.Position = 0;
-            await answer.CopyToAsync(body, context.RequestAborted);
+            responseBody.Position = 0;
+            await responseBody.CopyToAsync(body, context.RequestAborted);
         }
     }
 
@@ -77,7 +77,7 @@ internal static class HeldWrites
     {
         try
         {
-            await hold.StandAsync(await NameOfAsync(context), context.RequestAborted);
+            await hold.StandAsync(await ReadNameAsync(context), context.RequestAborted);
             return true;
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
@@ -87,7 +87,7 @@ internal static class HeldWrites
     }
 
     /// <summary>Returns the method, path and body digest of a write. A test uses this text to recognize a repeated write.</summary>
-    private static async Task<string> NameOfAsync(HttpContext context)
+    private static async Task<string> ReadNameAsync(HttpContext context)
     {
         context.Request.Body.Position = 0;
         var digest = await SHA256.HashDataAsync(context.Request.Body, context.RequestAborted);

@@ -46,7 +46,7 @@ internal sealed class PortChannels : IDisposable
             throw ApiException.NotImplemented("kubectl port-forward (reach a pod's address with `gitops-sandbox exec`)");
         }
 
-        int[] ports = [.. request.Http.Query["ports"].SelectMany(value => (value ?? "").Split(',')).Select(PortOf)];
+        int[] ports = [.. request.Http.Query["ports"].SelectMany(value => (value ?? "").Split(',')).Select(ParsePort)];
         if (ports.Length == 0)
         {
             throw ApiException.BadRequest("query parameter \"ports\" is required");
@@ -57,7 +57,7 @@ internal sealed class PortChannels : IDisposable
         await channels.RunAsync(cancellationToken);
     }
 
-    private static int PortOf(string text) =>
+    private static int ParsePort(string text) =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
             ? port
             : throw ApiException.BadRequest($"unable to parse \"{text}\" as a port");
@@ -72,8 +72,8 @@ internal sealed class PortChannels : IDisposable
             for (var index = 0; index < _ports.Length; index++)
             {
                 BinaryPrimitives.WriteUInt16LittleEndian(port, (ushort)_ports[index]);
-                await SendAsync(DataOf(index), port, over.Token);
-                await SendAsync(ErrorOf(index), port, over.Token);
+                await SendAsync(GetDataChannel(index), port, over.Token);
+                await SendAsync(GetErrorChannel(index), port, over.Token);
             }
 
             await Task.WhenAll(_ports.Select((_, index) => ForwardAsync(index, over.Token)));
@@ -100,7 +100,7 @@ internal sealed class PortChannels : IDisposable
         catch (Exception e) when (e is SocketException or ApiException)
         {
             var text = $"error forwarding port {_ports[index]} to pod {_request.Name}: {e.Message}";
-            await SendAsync(ErrorOf(index), Encoding.UTF8.GetBytes(text), cancellationToken);
+            await SendAsync(GetErrorChannel(index), Encoding.UTF8.GetBytes(text), cancellationToken);
             return;
         }
 
@@ -110,7 +110,7 @@ internal sealed class PortChannels : IDisposable
         var buffer = new byte[BufferSize];
         while (await connection.ReadAsync(buffer, cancellationToken) is > 0 and var length)
         {
-            await SendAsync(DataOf(index), buffer.AsMemory(0, length), cancellationToken);
+            await SendAsync(GetDataChannel(index), buffer.AsMemory(0, length), cancellationToken);
         }
 
         await ended.CancelAsync();
@@ -124,17 +124,17 @@ internal sealed class PortChannels : IDisposable
         try
         {
             var channel = 0;
-            var isBegun = false;
+            var hasStarted = false;
             while (await _socket.ReceiveAsync(buffer.AsMemory(), over.Token) is { MessageType: not WebSocketMessageType.Close } message)
             {
                 var content = buffer.AsMemory(0, message.Count);
-                if (!isBegun && !content.IsEmpty)
+                if (!hasStarted && !content.IsEmpty)
                 {
                     channel = content.Span[0];
                     content = content[1..];
                 }
 
-                isBegun = !message.EndOfMessage;
+                hasStarted = !message.EndOfMessage;
                 if (channel % 2 == 0 && channel / 2 < _inputs.Length)
                 {
                     await _inputs[channel / 2].Writer.WriteAsync(content, over.Token);
@@ -165,7 +165,7 @@ internal sealed class PortChannels : IDisposable
         }
     }
 
-    private static int DataOf(int index) => 2 * index;
+    private static int GetDataChannel(int index) => 2 * index;
 
-    private static int ErrorOf(int index) => (2 * index) + 1;
+    private static int GetErrorChannel(int index) => (2 * index) + 1;
 }

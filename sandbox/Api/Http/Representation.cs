@@ -9,7 +9,7 @@ namespace GitOpsOperator.Sandbox.Api.Http;
 /// <summary>Serializes objects in the format that the client requested: full objects, metadata only, or a table.</summary>
 internal sealed class Representation
 {
-    private const string Whole = "";
+    private const string FullObject = "";
     private const string Table = "Table";
     private const string Metadata = "PartialObjectMetadata";
     private const string MetadataList = "PartialObjectMetadataList";
@@ -19,25 +19,25 @@ internal sealed class Representation
     private readonly Tables _tables;
 
     private Representation(string form, HttpRequest request, TimeProvider time) =>
-        (_form, _tables) = (form, new(form == Table ? Tables.RowObjectOf(request.Query["includeObject"]) : RowObject.None, time));
+        (_form, _tables) = (form, new(form == Table ? Tables.ParseRowObject(request.Query["includeObject"]) : RowObject.None, time));
 
     /// <summary>Selects the format for a single object or for watch events.</summary>
     /// <exception cref="ApiException">406 if the client requested a list format.</exception>
     public static Representation OfOne(HttpRequest request, TimeProvider time) =>
-        FormOf(request) is MetadataList
+        GetForm(request) is MetadataList
             ? throw ApiException.NotAcceptable($"you requested {MetadataList}, but the requested object is not a list")
-            : new(FormOf(request), request, time);
+            : new(GetForm(request), request, time);
 
     /// <exception cref="ApiException">406 if the client requested a single-object format.</exception>
     public static Representation OfList(HttpRequest request, TimeProvider time) =>
-        FormOf(request) is Metadata
+        GetForm(request) is Metadata
             ? throw ApiException.NotAcceptable($"you requested {Metadata}, but the requested object is a list")
-            : new(FormOf(request), request, time);
+            : new(GetForm(request), request, time);
 
-    public byte[] One(StoredObject stored) =>
+    public byte[] SerializeObject(StoredObject stored) =>
         _form switch
         {
-            Whole => stored.Json,
+            FullObject => stored.Json,
             Table => _tables.Of(stored.Kind, new([stored], stored.Revision), withColumns: true),
             _ => Partial(stored),
         };
@@ -47,13 +47,13 @@ internal sealed class Representation
         _form switch
         {
             Table => _tables.Of(stored.Kind, new([stored], stored.Revision), withColumns: first),
-            _ => One(stored),
+            _ => SerializeObject(stored),
         };
 
     /// <summary>Serializes the object of a bookmark event, which contains only metadata.</summary>
     public byte[] Bookmark(ResourceKind kind, JsonObject metadata)
     {
-        var (named, apiVersion) = _form == Whole ? (kind.Kind, kind.ApiVersion) : (_form, MetaVersion);
+        var (named, apiVersion) = _form == FullObject ? (kind.Kind, kind.ApiVersion) : (_form, MetaVersion);
         return Json.Bytes(
             new JsonObject
             {
@@ -72,7 +72,7 @@ internal sealed class Representation
         }
 
         // Objects are stored as serialized JSON. Copy those bytes to avoid parsing and serializing every object in a large list.
-        var (named, apiVersion) = _form == Whole ? (kind.Kind + "List", kind.ApiVersion) : (MetadataList, MetaVersion);
+        var (named, apiVersion) = _form == FullObject ? (kind.Kind + "List", kind.ApiVersion) : (MetadataList, MetaVersion);
         var head = Json.Bytes(
             new JsonObject
             {
@@ -81,14 +81,16 @@ internal sealed class Representation
                 ["metadata"] = page.Metadata(),
             }
         );
-        var size = page.Objects.Sum(stored => _form == Whole ? stored.Content.Length + 2 : stored.Metadata.Length + PartialHead.Length + 2);
+        var size = page.Objects.Sum(stored =>
+            _form == FullObject ? stored.Content.Length + 2 : stored.Metadata.Length + PartialHead.Length + 2
+        );
         var list = new ArrayBufferWriter<byte>(head.Length + size + 16);
         list.Write(head.AsSpan(..^1));
         list.Write(""","items":["""u8);
         for (var i = 0; i < page.Objects.Count; i++)
         {
             list.Write(i > 0 ? ","u8 : []);
-            if (_form == Whole)
+            if (_form == FullObject)
             {
                 list.Write("{"u8);
                 list.Write(page.Objects[i].Content.Span);
@@ -110,7 +112,7 @@ internal sealed class Representation
     /// <summary>
     /// Returns the first supported format in the Accept header. The fallback is full objects as JSON, which every client can read.
     /// </summary>
-    private static string FormOf(HttpRequest request)
+    private static string GetForm(HttpRequest request)
     {
         foreach (var choice in request.Headers.Accept.ToString().Split(',', StringSplitOptions.TrimEntries))
         {
@@ -120,16 +122,16 @@ internal sealed class Representation
                 continue;
             }
 
-            switch (parameters.FirstOrDefault(one => one.StartsWith("as=", StringComparison.Ordinal))?["as=".Length..])
+            switch (parameters.FirstOrDefault(parameter => parameter.StartsWith("as=", StringComparison.Ordinal))?["as=".Length..])
             {
                 case null:
-                    return Whole;
+                    return FullObject;
                 case (Table or Metadata or MetadataList)
                 and var form when parameters.Contains("v=v1") && parameters.Contains("g=meta.k8s.io"):
                     return form;
             }
         }
 
-        return Whole;
+        return FullObject;
     }
 }

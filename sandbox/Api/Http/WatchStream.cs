@@ -31,8 +31,9 @@ internal sealed class WatchStream(Store store, ApiServerOptions options)
         }
 
         var seconds =
-            int.TryParse(request.Query("timeoutSeconds"), NumberStyles.None, CultureInfo.InvariantCulture, out var given) && given > 0
-                ? given
+            int.TryParse(request.Query("timeoutSeconds"), NumberStyles.None, CultureInfo.InvariantCulture, out var requested)
+            && requested > 0
+                ? requested
                 : (int)MaxWatch.TotalSeconds;
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);

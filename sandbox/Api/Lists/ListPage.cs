@@ -32,7 +32,7 @@ internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revisi
     public static ListPage Of(Store store, ListQuery query)
     {
         var token = query.Continue;
-        var (objects, revision) = store.List(query.Kind, query.Namespace, Wanted(store, query));
+        var (objects, revision) = store.List(query.Kind, query.Namespace, GetRequestedRevision(store, query));
         var left = objects
             .Where(stored => token is null || Store.Compare((stored.Namespace, stored.Name), token.Value.After) > 0)
             .Where(query.Selection.Matches)
@@ -48,7 +48,7 @@ internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revisi
     }
 
     /// <summary>Returns the revision to list at, or null for the current revision.</summary>
-    private static long? Wanted(Store store, ListQuery query)
+    private static long? GetRequestedRevision(Store store, ListQuery query)
     {
         var current = store.Revision;
         var oldest = store.Compacted;
@@ -57,9 +57,11 @@ internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revisi
             return token.Revision switch
             {
                 ContinueToken.Latest => null,
-                var told when told < oldest => throw ApiException.PagesExpired(token with { Revision = ContinueToken.Latest }),
-                var told when told > current => throw ApiException.BadRequest("continue key is not valid: it was given by another server"),
-                var told => told,
+                var requested when requested < oldest => throw ApiException.PagesExpired(token with { Revision = ContinueToken.Latest }),
+                var requested when requested > current => throw ApiException.BadRequest(
+                    "continue key is not valid: it was given by another server"
+                ),
+                var requested => requested,
             };
         }
 

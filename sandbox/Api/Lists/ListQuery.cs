@@ -21,10 +21,10 @@ internal sealed record ListQuery(
     /// <exception cref="ApiException">400 or 422 if the parameters are invalid or conflict with each other.</exception>
     public static ListQuery Of(ApiRequest request)
     {
-        var limit = LimitOf(request);
+        var limit = ParseLimit(request);
         var token = request.Query("continue");
         var version = request.ResourceVersion;
-        var match = MatchOf(request, version, token);
+        var match = ParseMatch(request, version, token);
         if (token is { Length: > 0 } && version > 0)
         {
             throw ApiException.BadRequest("specifying resource version is not allowed when using continue");
@@ -43,7 +43,7 @@ internal sealed record ListQuery(
         );
     }
 
-    private static int? LimitOf(ApiRequest request) =>
+    private static int? ParseLimit(ApiRequest request) =>
         request.Query("limit") switch
         {
             null or "" => null,
@@ -53,7 +53,7 @@ internal sealed record ListQuery(
             var text => throw ApiException.BadRequest($"limit=\"{text}\" is not a number"),
         };
 
-    private static string? MatchOf(ApiRequest request, long? version, string? token) =>
+    private static string? ParseMatch(ApiRequest request, long? version, string? token) =>
         request.Query("resourceVersionMatch") switch
         {
             null or "" => null,
@@ -66,6 +66,6 @@ internal sealed record ListQuery(
             ),
         };
 
-    private static ApiException Forbidden(string why) =>
-        ApiException.InvalidOptions($"resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden {why}");
+    private static ApiException Forbidden(string reason) =>
+        ApiException.InvalidOptions($"resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden {reason}");
 }

@@ -98,10 +98,10 @@ internal sealed class DaemonSetController
         await WriteStatusAsync(set, actions.Nodes, pods, revision, cancellationToken);
     }
 
-    private bool IsExpected((string, string) place, List<V1Pod> pods) =>
-        _expected.TryGetValue(place, out var made)
-        && pods.TrueForAll(pod => pod.Metadata.Uid != made.Pod)
-        && _time.GetElapsedTime(made.At) < CacheLag;
+    private bool IsExpected((string, string) key, List<V1Pod> pods) =>
+        _expected.TryGetValue(key, out var created)
+        && pods.TrueForAll(pod => pod.Metadata.Uid != created.Pod)
+        && _time.GetElapsedTime(created.At) < CacheLag;
 
     private async Task WriteStatusAsync(
         V1DaemonSet set,
@@ -122,7 +122,7 @@ internal sealed class DaemonSetController
             NumberReady = ready,
             NumberAvailable = ready,
             NumberUnavailable = Math.Max(0, nodes.Count - ready),
-            NumberMisscheduled = live.Count(pod => !nodes.Contains(DaemonSetPlan.NodeOf(pod) ?? "")),
+            NumberMisscheduled = live.Count(pod => !nodes.Contains(DaemonSetPlan.GetNode(pod) ?? "")),
         };
         if (KubernetesJson.Serialize(status) == KubernetesJson.Serialize(set.Status))
         {

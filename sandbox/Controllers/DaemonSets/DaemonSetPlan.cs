@@ -39,27 +39,27 @@ internal static class DaemonSetPlan
     )
     {
         var pods = nodes.Select(node => (Node: node, Pod: Render(set, node.Metadata.Name, revision))).ToList();
-        var wanted = pods.Where(entry => NodeRules.Against(entry.Pod, entry.Node) is null)
+        var desiredNodes = pods.Where(entry => NodeRules.Against(entry.Pod, entry.Node) is null)
             .Select(entry => entry.Node.Metadata.Name)
             .Order(StringComparer.Ordinal)
             .ToList();
         var staying = pods.Where(entry => NodeRules.MayStay(entry.Pod, entry.Node)).Select(entry => entry.Node.Metadata.Name).ToHashSet();
         var live = owned.Where(pod => pod.Metadata.DeletionTimestamp is null).ToList();
-        var delete = live.Where(pod => pod.Status?.Phase is "Failed" or "Succeeded" || !staying.Contains(NodeOf(pod) ?? "")).ToList();
+        var delete = live.Where(pod => pod.Status?.Phase is "Failed" or "Succeeded" || !staying.Contains(GetNode(pod) ?? "")).ToList();
 
         // Update one node at a time, which is the Kubernetes default, and only while all pods are ready.
         var kept = live.Except(delete).ToList();
-        if (set.Spec.UpdateStrategy?.Type != "OnDelete" && kept.Count == wanted.Count && kept.TrueForAll(StatefulSetPlan.IsReady))
+        if (set.Spec.UpdateStrategy?.Type != "OnDelete" && kept.Count == desiredNodes.Count && kept.TrueForAll(StatefulSetPlan.IsReady))
         {
             delete.AddRange(kept.Where(pod => !StatefulSetPlan.IsOf(pod, revision)).Take(1));
         }
 
         // A node does not get a new pod until its old pod has terminated.
-        return new([.. wanted.Except(owned.Select(pod => NodeOf(pod) ?? ""))], delete, wanted);
+        return new([.. desiredNodes.Except(owned.Select(pod => GetNode(pod) ?? ""))], delete, desiredNodes);
     }
 
     /// <summary>Returns the pod's target node, even if the pod is not yet bound.</summary>
-    public static string? NodeOf(V1Pod pod) =>
+    public static string? GetNode(V1Pod pod) =>
         pod.Spec.NodeName is { Length: > 0 } bound
             ? bound
             : pod

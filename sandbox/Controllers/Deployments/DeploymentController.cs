@@ -70,9 +70,9 @@ internal sealed class DeploymentController
     }
 
     private bool IsExpected(V1Deployment deployment, List<V1Pod> pods) =>
-        _expected.TryGetValue(deployment.Metadata.Uid, out var made)
-        && pods.TrueForAll(pod => pod.Metadata.Uid != made.Pod)
-        && _time.GetElapsedTime(made.At) < CacheLag;
+        _expected.TryGetValue(deployment.Metadata.Uid, out var created)
+        && pods.TrueForAll(pod => pod.Metadata.Uid != created.Pod)
+        && _time.GetElapsedTime(created.At) < CacheLag;
 
     private async Task WriteStatusAsync(V1Deployment deployment, List<V1Pod> pods, string hash, CancellationToken cancellationToken)
     {

@@ -32,8 +32,8 @@ internal static class DeploymentPlan
         var spare = running.Count(StatefulSetPlan.IsReady) - replicas;
         delete.AddRange(old.Where(pod => !StatefulSetPlan.IsReady(pod)));
         delete.AddRange(old.Where(StatefulSetPlan.IsReady).Take(Math.Max(0, spare)));
-        var room = replicas + (old.Count > 0 ? 1 : 0) - running.Count;
-        return new(Math.Max(0, Math.Min(replicas - current.Count, room)), delete);
+        var capacity = replicas + (old.Count > 0 ? 1 : 0) - running.Count;
+        return new(Math.Max(0, Math.Min(replicas - current.Count, capacity)), delete);
     }
 
     public static bool IsOf(V1Pod pod, string hash) =>

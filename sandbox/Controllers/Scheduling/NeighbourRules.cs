@@ -22,7 +22,11 @@ internal sealed class NeighbourRules(V1Pod pod, IReadOnlyCollection<V1Node> node
             return "node(s) didn't match pod affinity rules";
         }
 
-        if ((affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).Any(term => Meant(pod, term, node).Any()))
+        if (
+            (affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).Any(term =>
+                ListMatchingPods(pod, term, node).Any()
+            )
+        )
         {
             return "node(s) didn't match pod anti-affinity rules";
         }
@@ -46,44 +50,44 @@ internal sealed class NeighbourRules(V1Pod pod, IReadOnlyCollection<V1Node> node
         const int Spreading = 100;
         var affinity = pod.Spec.Affinity;
         return (affinity?.PodAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? []).Sum(term =>
-                (long)term.Weight * Meant(pod, term.PodAffinityTerm, node).Count()
+                (long)term.Weight * ListMatchingPods(pod, term.PodAffinityTerm, node).Count()
             )
             - (affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? []).Sum(term =>
-                (long)term.Weight * Meant(pod, term.PodAffinityTerm, node).Count()
+                (long)term.Weight * ListMatchingPods(pod, term.PodAffinityTerm, node).Count()
             )
             - Spreads("ScheduleAnyway").Sum(spread => (long)Spreading * Skew(spread, node));
     }
 
-    /// <summary>Returns the pods in the node's topology domain that match an affinity term of the pod <paramref name="whose"/>.</summary>
-    private IEnumerable<PlacedPod> Meant(V1Pod whose, V1PodAffinityTerm term, V1Node node) =>
+    /// <summary>Returns the pods in the node's topology domain that match an affinity term of the pod <paramref name="owner"/>.</summary>
+    private IEnumerable<PlacedPod> ListMatchingPods(V1Pod owner, V1PodAffinityTerm term, V1Node node) =>
         NodeRules.Label(node, term.TopologyKey) is not { } domain
             ? []
-            : placed.Where(other => NodeRules.Label(other.Node, term.TopologyKey) == domain && Means(whose, term, other.Pod));
+            : placed.Where(other => NodeRules.Label(other.Node, term.TopologyKey) == domain && MatchesTerm(owner, term, other.Pod));
 
     /// <summary>
     /// Checks a required affinity term. The first pod of a group with affinity to itself has no peers yet, so it can run in any topology
     /// domain.
     /// </summary>
     private bool HasCompany(V1PodAffinityTerm term, V1Node node) =>
-        Meant(pod, term, node).Any()
+        ListMatchingPods(pod, term, node).Any()
         || (
             NodeRules.Label(node, term.TopologyKey) is not null
-            && Means(pod, term, pod)
-            && !placed.Any(other => Means(pod, term, other.Pod))
+            && MatchesTerm(pod, term, pod)
+            && !placed.Any(other => MatchesTerm(pod, term, other.Pod))
         );
 
     private bool Shuns(PlacedPod other, V1Node node) =>
         (other.Pod.Spec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).Any(term =>
             NodeRules.Label(node, term.TopologyKey) is { } domain
             && NodeRules.Label(other.Node, term.TopologyKey) == domain
-            && Means(other.Pod, term, pod)
+            && MatchesTerm(other.Pod, term, pod)
         );
 
-    private static bool Means(V1Pod whose, V1PodAffinityTerm term, V1Pod other) =>
+    private static bool MatchesTerm(V1Pod owner, V1PodAffinityTerm term, V1Pod other) =>
         (
             term.Namespaces is { Count: > 0 } namespaces
                 ? namespaces.Contains(other.Metadata.NamespaceProperty)
-                : other.Metadata.NamespaceProperty == whose.Metadata.NamespaceProperty
+                : other.Metadata.NamespaceProperty == owner.Metadata.NamespaceProperty
         ) && Matches(term.LabelSelector, other);
 
     private IEnumerable<V1TopologySpreadConstraint> Spreads(string whenUnsatisfiable) =>

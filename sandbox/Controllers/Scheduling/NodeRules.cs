@@ -34,7 +34,7 @@ internal static class NodeRules
     public static bool Selects(V1Pod pod, V1Node node)
     {
         var required = pod.Spec.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution;
-        return (pod.Spec.NodeSelector ?? new Dictionary<string, string>()).All(wanted => Label(node, wanted.Key) == wanted.Value)
+        return (pod.Spec.NodeSelector ?? new Dictionary<string, string>()).All(label => Label(node, label.Key) == label.Value)
             && (required is null || required.NodeSelectorTerms.Any(term => Matches(term, node)));
     }
 

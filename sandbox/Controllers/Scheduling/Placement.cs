@@ -30,7 +30,7 @@ internal sealed record Placement(string? Node, string? Reason)
 
         var homes = claims.Select(name => Home(claim(name)!)).OfType<string>().ToHashSet(StringComparer.Ordinal);
         var neighbours = new NeighbourRules(pod, nodes, placed);
-        var judged = nodes
+        var evaluations = nodes
             .Select(node =>
                 (
                     Node: node,
@@ -43,14 +43,14 @@ internal sealed record Placement(string? Node, string? Reason)
                 )
             )
             .ToList();
-        var best = judged
+        var best = evaluations
             .Where(entry => entry.Reason is null)
             .Select(entry => entry.Node)
             .OrderByDescending(node => NodeRules.Preference(pod, node) + neighbours.Preference(node))
             .ThenBy(node => placed.Count(other => other.Node.Metadata.Name == node.Metadata.Name))
             .ThenBy(node => node.Metadata.Name, StringComparer.Ordinal)
             .FirstOrDefault();
-        return best is not null ? new(best.Metadata.Name, null) : new(null, Refusal(judged.Select(entry => entry.Reason!).ToList()));
+        return best is not null ? new(best.Metadata.Name, null) : new(null, Refusal(evaluations.Select(entry => entry.Reason!).ToList()));
     }
 
     public static IEnumerable<string> Claims(V1Pod pod) =>

@@ -19,7 +19,7 @@ internal sealed class StatefulSetController
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly ControllerLoop<V1StatefulSet> _loop;
-    private readonly HashSet<string> _foreignSaid = [];
+    private readonly HashSet<string> _reportedForeign = [];
 
     public StatefulSetController(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
     {
@@ -65,7 +65,7 @@ internal sealed class StatefulSetController
         }
 
         var actions = StatefulSetPlan.Next(set, pods, revision);
-        foreach (var foreign in actions.Foreign.Where(name => _foreignSaid.Add($"{set.Metadata.NamespaceProperty}/{name}")))
+        foreach (var foreign in actions.Foreign.Where(name => _reportedForeign.Add($"{set.Metadata.NamespaceProperty}/{name}")))
         {
             _logger.LogWarning(
                 "StatefulSet {Namespace}/{Name} cannot create pod {Pod}: a pod of that name exists and belongs to another "
@@ -105,7 +105,7 @@ internal sealed class StatefulSetController
         {
             if (_view.Claims.Get(@namespace, SetPod.ClaimName(set, template, ordinal)) is null)
             {
-                await UnlessThereAsync(() =>
+                await CreateIfMissingAsync(() =>
                     _client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
                         SetPod.RenderClaim(set, template, ordinal),
                         @namespace,
@@ -118,11 +118,13 @@ internal sealed class StatefulSetController
         var pod = SetPod.Render(set, ordinal, revision);
         try
         {
-            await UnlessThereAsync(() => _client.CoreV1.CreateNamespacedPodAsync(pod, @namespace, cancellationToken: cancellationToken));
+            await CreateIfMissingAsync(() =>
+                _client.CoreV1.CreateNamespacedPodAsync(pod, @namespace, cancellationToken: cancellationToken)
+            );
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            await SayRefusedAsync(set, pod, e, cancellationToken);
+            await ReportRefusalAsync(set, pod, e, cancellationToken);
             throw;
         }
     }
@@ -131,13 +133,13 @@ internal sealed class StatefulSetController
     /// Reports a rejected pod in an Event, as Kubernetes does, because the StatefulSet's status has no field for the error. Identical
     /// errors share one Event.
     /// </summary>
-    private Task SayRefusedAsync(V1StatefulSet set, V1Pod pod, HttpOperationException refusal, CancellationToken cancellationToken)
+    private Task ReportRefusalAsync(V1StatefulSet set, V1Pod pod, HttpOperationException refusal, CancellationToken cancellationToken)
     {
-        var why = KubernetesJson.Deserialize<V1Status>(refusal.Response.Content).Message;
-        var message = $"create Pod {pod.Metadata.Name} in StatefulSet {set.Metadata.Name} failed error: {why}";
+        var reason = KubernetesJson.Deserialize<V1Status>(refusal.Response.Content).Message;
+        var message = $"create Pod {pod.Metadata.Name} in StatefulSet {set.Metadata.Name} failed error: {reason}";
         var now = _time.GetUtcNow().UtcDateTime;
         var digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(set.Metadata.Uid + message)))[..16];
-        var said = new Corev1Event
+        var failureEvent = new Corev1Event
         {
             Metadata = new() { Name = $"{set.Metadata.Name}.{digest}", NamespaceProperty = set.Metadata.NamespaceProperty },
             InvolvedObject = new()
@@ -156,8 +158,8 @@ internal sealed class StatefulSetController
             LastTimestamp = now,
             Count = 1,
         };
-        return UnlessThereAsync(() =>
-            _client.CoreV1.CreateNamespacedEventAsync(said, set.Metadata.NamespaceProperty, cancellationToken: cancellationToken)
+        return CreateIfMissingAsync(() =>
+            _client.CoreV1.CreateNamespacedEventAsync(failureEvent, set.Metadata.NamespaceProperty, cancellationToken: cancellationToken)
         );
     }
 
@@ -207,7 +209,7 @@ internal sealed class StatefulSetController
     }
 
     // The cache can lag behind the controller's last write. Names are deterministic, so a conflict means that the object already exists.
-    private static async Task UnlessThereAsync<T>(Func<Task<T>> create)
+    private static async Task CreateIfMissingAsync<T>(Func<Task<T>> create)
     {
         try
         {

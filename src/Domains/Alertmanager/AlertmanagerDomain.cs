@@ -67,7 +67,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
 
     /// <inheritdoc/>
     protected override IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) =>
-        View.StatefulSets.Find(cluster.Namespace, GetNames(cluster).Shard(0));
+        View.StatefulSets.Find(cluster.Namespace, GetNames(cluster).GetShardName(0));
 
     /// <inheritdoc/>
     protected override IEnumerable<string> ExplainConfiguration(AlertmanagerDesired desired, AlertmanagerLive live) =>
@@ -77,7 +77,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     public async Task<AlertRouterState> ReadRoutesAsync(ClusterDocument document, CancellationToken cancellationToken)
     {
         var (desired, live) = await ObserveProposalAsync(document, cancellationToken);
-        return _routes.Read(_amtool.Reader(desired.For(live).Version), live);
+        return _routes.Read(_amtool.FindToolVersion(desired.WithLiveState(live).Version), live);
     }
 
     /// <inheritdoc/>
@@ -100,13 +100,17 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override ServerNames GetNames(ClusterKey cluster) => new AlertmanagerNames(cluster);
 
     /// <inheritdoc/>
-    protected override ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed) => DocumentOf(cluster, followed);
+    protected override ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest) =>
+        RestoreDocument(cluster, storedManifest);
 
     /// <inheritdoc/>
-    protected override PolicyViolations JudgeRecalled(DocumentPolicy policy, AlertmanagerDesired recalled, AlertmanagerLive live) =>
-        new(policy, AlertmanagerKind.Instance.Name, recalled.Document);
+    protected override PolicyViolations ValidateStoredManifest(
+        DocumentPolicy policy,
+        AlertmanagerDesired accepted,
+        AlertmanagerLive live
+    ) => new(policy, AlertmanagerKind.Instance.Name, accepted.Document);
 
-    internal static AlertmanagerDocument DocumentOf(ClusterKey cluster, FollowedDocument followed) =>
+    internal static AlertmanagerDocument RestoreDocument(ClusterKey cluster, FollowedDocument followed) =>
         new(
             cluster,
             followed.Location,
@@ -125,7 +129,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         AlertmanagerDesired desired,
         AlertmanagerLive live,
         CancellationToken cancellationToken
-    ) => live with { Rendered = await _assembly.RenderAsync(desired.For(live).Document, live, cancellationToken) };
+    ) => live with { Rendered = await _assembly.RenderAsync(desired.WithLiveState(live).Document, live, cancellationToken) };
 
     /// <inheritdoc/>
     protected override Task<AlertmanagerLive> ObserveHealthAsync(
@@ -136,7 +140,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
 
     /// <inheritdoc/>
     protected override AlertmanagerComparison Compare(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        new(desired.For(live), live, AlertmanagerHashes.Rendered);
+        new(desired.WithLiveState(live), live, AlertmanagerHashes.Rendered);
 
     /// <inheritdoc/>
     protected override ServerRendering CreateRendering(AlertmanagerComparison context) => new AlertmanagerObjects(context, Output);
@@ -147,7 +151,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
 
     /// <inheritdoc/>
     protected override (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        AlertmanagerPlanner.Decide(desired.For(live), live);
+        AlertmanagerPlanner.Decide(desired.WithLiveState(live), live);
 
     /// <inheritdoc/>
     protected override Decision<ServerStep>? DecideInstead(
@@ -162,13 +166,13 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         AlertmanagerLive live,
         Decision<ServerStep> decision,
         string? note
-    ) => AlertmanagerReport.Create(desired.For(live), live, decision, note);
+    ) => AlertmanagerReport.Create(desired.WithLiveState(live), live, decision, note);
 
     /// <inheritdoc/>
     protected override PlanForecast Plan(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        AlertmanagerForecast.Unfold(desired.For(live), live);
+        AlertmanagerForecast.ForecastPlan(desired.WithLiveState(live), live);
 
     /// <inheritdoc/>
-    protected override object Facts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
-        AlertmanagerForecast.Capture(desired.For(live), live, decision);
+    protected override object GetDecisionFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
+        AlertmanagerForecast.CaptureFacts(desired.WithLiveState(live), live, decision);
 }

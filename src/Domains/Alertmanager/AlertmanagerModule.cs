@@ -13,7 +13,7 @@ public sealed class AlertmanagerModule : IDomainModule
 {
     private readonly AlertmanagerOptions _options = new();
 
-    public AlertmanagerModule() => Options = new("alertmanager", _options) { Assumed = ["enabled"] };
+    public AlertmanagerModule() => Options = new("alertmanager", _options) { AssumedEnabled = ["enabled"] };
 
     public ImmutableArray<DocumentKind> Kinds => [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All];
 
@@ -29,5 +29,5 @@ public sealed class AlertmanagerModule : IDomainModule
 
     public IDocumentExplainer Explainer { get; } = new RouteExplainer(new AlertmanagerOptions().Amtool);
 
-    public IClusterDomain Open(DocumentKind clusters, DomainServices services) => new AlertmanagerDomain(services, _options);
+    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new AlertmanagerDomain(services, _options);
 }

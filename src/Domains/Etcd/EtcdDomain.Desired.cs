@@ -12,13 +12,13 @@ namespace GitOpsOperator.Domains.Etcd;
 
 public sealed partial class EtcdDomain
 {
-    internal static EtcdDesired DesiredOf(OwnerId owner, EtcdClusterDocument document, DocumentSource source) =>
+    internal static EtcdDesired CreateDesired(OwnerId owner, EtcdClusterDocument document, DocumentSource source) =>
         new(
             document.Key,
             owner,
             source.Repository,
             new(source.Commit, document.Entry.Path, document.Entry.Line, document.BlobId, document.Spec),
-            NewIncarnation()
+            GenerateIncarnation()
         )
         {
             WrittenFor = document.WrittenFor,
@@ -28,18 +28,20 @@ public sealed partial class EtcdDomain
             Approvals = document.Approvals,
             RestartBefore = document.RestartBefore,
             RepositoryApprovals = source.Approvals,
-            KnownUid = source.Known?.Uid,
-            KnownNextIndex = source.Known?.NextMember is { } next ? new EtcdNames(document.Key).IndexOfMember(next) : null,
-            StatusUnread = source.StatusUnread,
+            KnownUid = source.RecordedStatus?.Uid,
+            KnownNextIndex = source.RecordedStatus?.NextMember is { } nextMember
+                ? new EtcdNames(document.Key).ParseMemberIndex(nextMember)
+                : null,
+            StatusUnread = source.StatusReadError,
             Import = document.Spec.ImportFrom is { } import
-                ? new(import, url => document.Policy.MayCall(url, isMerged: !source.IsProposal))
+                ? new(import, url => document.Policy.AllowsImport(url, isMerged: !source.IsProposal))
                 : null,
         };
 
     /// <inheritdoc/>
-    protected override EtcdDesired DesiredOf(ClusterDocument document, DocumentSource source, EtcdDesired? before)
+    protected override EtcdDesired BuildDesired(ClusterDocument document, DocumentSource source, EtcdDesired? before)
     {
-        var desired = DesiredOf(Services.Owner, (EtcdClusterDocument)document, source).After(before) with
+        var desired = CreateDesired(Services.Owner, (EtcdClusterDocument)document, source).WithHistory(before) with
         {
             OperatorNamespace = Services.Namespace,
             Defaults = _defaults,
@@ -55,7 +57,7 @@ public sealed partial class EtcdDomain
 
         return
             source.IsDraft
-            && _observer.RecordOf(document.Key, Services.Owner)?.Accepted is { } accepted
+            && _observer.FindRecord(document.Key, Services.Owner)?.Accepted is { } accepted
             && accepted.Spec == desired.Source.Spec
             ? desired with
             {
@@ -65,17 +67,17 @@ public sealed partial class EtcdDomain
     }
 
     /// <inheritdoc/>
-    protected override EtcdDesired? Accepted(ClusterKey cluster, DocumentSource source)
+    protected override EtcdDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
     {
-        if (_observer.RecordOf(cluster, Services.Owner) is not { } record)
+        if (_observer.FindRecord(cluster, Services.Owner) is not { } record)
         {
             return null;
         }
 
         // If the cluster's status could not be read from Git, assume that the cluster was suspended. This prevents the operator from
         // resuming the cluster by accident.
-        var wasSuspended = source.StatusUnread is not null || source.Known is { IsSuspended: true };
-        var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, NewIncarnation());
+        var wasSuspended = source.StatusReadError is not null || source.RecordedStatus is { IsSuspended: true };
+        var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, GenerateIncarnation());
         if (desired is null)
         {
             return null;
@@ -85,23 +87,23 @@ public sealed partial class EtcdDomain
         {
             RepositoryMode = source.Mode,
             RepositoryApprovals = source.Approvals,
-            KnownUid = source.Known?.Uid,
+            KnownUid = source.RecordedStatus?.Uid,
             OperatorNamespace = Services.Namespace,
             Defaults = _defaults,
         };
     }
 
     /// <inheritdoc/>
-    protected override Finding? FindViolation(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live, EtcdStep step) =>
-        new EtcdPolicy(policy, recalled, live).FindViolation(step);
+    protected override Finding? FindViolation(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live, EtcdStep step) =>
+        new EtcdPolicy(policy, accepted, live).FindViolation(step);
 
     /// <inheritdoc/>
-    protected override PolicyViolations JudgeRecalled(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live) =>
-        new EtcdPolicy(policy, recalled, live).JudgeInForce();
+    protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live) =>
+        new EtcdPolicy(policy, accepted, live).EvaluateAccepted();
 
     /// <inheritdoc/>
-    protected override EtcdLive MarkRefused(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live) =>
-        new EtcdPolicy(policy, recalled, live).MarkRefused(EtcdHashes.Rendered);
+    protected override EtcdLive WithPolicyViolations(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live) =>
+        new EtcdPolicy(policy, accepted, live).MarkRefused(EtcdHashes.Rendered);
 
-    private static string NewIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
+    private static string GenerateIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 }

@@ -16,21 +16,21 @@ public sealed partial class EtcdDomain
     /// <inheritdoc/>
     protected override async Task<EtcdLive> ObserveAsync(EtcdDesired desired, CancellationToken cancellationToken)
     {
-        EnsureSecrets(desired, desired.Spec.Tls is not null);
-        var seen = await _observer.ObserveAsync(
+        EnsureSecretAccess(desired, desired.Spec.Tls is not null);
+        var live = await _observer.ObserveAsync(
             desired.Cluster,
             Services.Owner,
             cancellationToken,
             desired.Spec.Grace,
             desired.Import,
-            mayBegin: desired.Tombstone is null
+            mayStartImport: desired.Tombstone is null
         );
-        EnsureSecrets(desired, seen.Members.Any(member => member.Pod is { ServesTls: true }));
-        return await CompareAsync(desired, HistoryChoice.Apply(desired, seen), cancellationToken);
+        EnsureSecretAccess(desired, live.Members.Any(member => member.Pod is { ServesTls: true }));
+        return await AddManifestFactsAsync(desired, HistoryChoice.MaskDiscarded(desired, live), cancellationToken);
     }
 
     /// <summary>Adds the facts that depend on the manifest to an observation.</summary>
-    private async Task<EtcdLive> CompareAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
+    private async Task<EtcdLive> AddManifestFactsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
         // The drift detection reads requested restarts, and finds further pods to restart.
         live = WithRestarts(desired, WithDrifts(desired, WithRestarts(desired, live)));
@@ -46,16 +46,16 @@ public sealed partial class EtcdDomain
             return null;
         }
 
-        var (next, hashes) = (desired.Under(desired.Source, live), RenderCache.For(desired).Hashes);
-        var current = live.Record is { ClusterId: not null } ? desired.InForce(live) : null;
-        if (current is not null && hashes.Desired(current, 0) == hashes.Desired(next, 0))
+        var (nextTarget, hashes) = (desired.CreateTarget(desired.Source, live), RenderCache.For(desired).Hashes);
+        var currentTarget = live.Record is { ClusterId: not null } ? desired.GetEffectiveTarget(live) : null;
+        if (currentTarget is not null && hashes.Desired(currentTarget, 0) == hashes.Desired(nextTarget, 0))
         {
             return null;
         }
 
-        return await DryRun.CheckAsync(Render(next), current is null ? null : Render(current), cancellationToken);
+        return await DryRun.CheckAsync(Render(nextTarget), currentTarget is null ? null : Render(currentTarget), cancellationToken);
 
-        static V1StatefulSet Render(EtcdTarget target) => EtcdRendering.StatefulSet(target, index: 0, voter: true);
+        static V1StatefulSet Render(EtcdTarget target) => EtcdRendering.RenderStatefulSet(target, index: 0, voter: true);
     }
 
     /// <summary>Marks the members that run with a manual edit, or for which a user has requested a restart.</summary>
@@ -71,11 +71,11 @@ public sealed partial class EtcdDomain
                             Pod = pod with
                             {
                                 IsRestartDue =
-                                    Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.Made)
+                                    Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.CreatedAt)
                                     || (
                                         desired.Mode == DriftMode.Correct
                                         && live.Drifts.Any(fact =>
-                                            !fact.AwaitsRevert && fact.PodToRestart == new EtcdNames(live.Cluster).Pod(member.Index)
+                                            !fact.AwaitsRevert && fact.PodToRestart == new EtcdNames(live.Cluster).GetPodName(member.Index)
                                         )
                                     ),
                             },
@@ -89,17 +89,17 @@ public sealed partial class EtcdDomain
     /// Throws if the cluster uses TLS and the operator cannot access Secrets. Without a client certificate, the operator would mistake
     /// healthy members for unresponsive ones.
     /// </summary>
-    private void EnsureSecrets(EtcdDesired desired, bool hasTls)
+    private void EnsureSecretAccess(EtcdDesired desired, bool hasTls)
     {
-        if (hasTls && Services.SecretsDenied is { } why)
+        if (hasTls && Services.SecretsDenied is { } reason)
         {
-            throw new SecretsDeniedException(desired.Cluster, "its certificates are", why);
+            throw new SecretsDeniedException(desired.Cluster, "its certificates are", reason);
         }
     }
 
     /// <summary>Sets <c>NamespaceMissing</c> if the cluster has not been created yet and its namespace does not exist.</summary>
     private async Task<EtcdLive> WithNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
-        live is { Record: null, RecordFault: null, Members.IsEmpty: true } && !desired.Spec.Suspend
+        live is { Record: null, RecordError: null, Members.IsEmpty: true } && !desired.Spec.Suspend
             ? live with
             {
                 NamespaceMissing = await _records.IsNamespaceMissingAsync(desired.Cluster, Services.Owner, cancellationToken),
@@ -110,11 +110,17 @@ public sealed partial class EtcdDomain
     /// Observes the cluster in order to compute a plan. Reuses the reconcile loop's observation if one exists. When an observation is
     /// reused, the API server is called only for dry runs.
     /// </summary>
-    protected override async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? seen, CancellationToken cancellationToken) =>
-        seen is null ? await ObserveAfterElectionAsync(desired, cancellationToken) : await CompareAsync(desired, seen, cancellationToken);
+    protected override async Task<EtcdLive> ObserveForPlanAsync(
+        EtcdDesired desired,
+        EtcdLive? lastObserved,
+        CancellationToken cancellationToken
+    ) =>
+        lastObserved is null
+            ? await ObserveAfterElectionAsync(desired, cancellationToken)
+            : await AddManifestFactsAsync(desired, lastObserved, cancellationToken);
 
     /// <inheritdoc/>
-    protected override ImmutableArray<DriftFact> DriftsOf(EtcdLive live) => live.Drifts;
+    protected override ImmutableArray<DriftFact> GetDrifts(EtcdLive live) => live.Drifts;
 
     /// <inheritdoc/>
     protected override EtcdLive WithDrifts(EtcdLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
@@ -126,20 +132,20 @@ public sealed partial class EtcdDomain
     private async Task<EtcdLive> ObserveAfterElectionAsync(EtcdDesired desired, CancellationToken cancellationToken)
     {
         var live = await ObserveAsync(desired, cancellationToken);
-        if (!EtcdModel.MayBeElecting(live) || live.SettlesIn is not { } left)
+        if (!EtcdModel.MayBeElecting(live) || live.SettlesIn is not { } settleDelay)
         {
             return live;
         }
 
-        await Task.Delay(left, Services.Time, cancellationToken);
-        var later = await ObserveAsync(desired, cancellationToken);
-        return EtcdModel.MayBeElecting(later) ? Steady(later) : later;
+        await Task.Delay(settleDelay, Services.Time, cancellationToken);
+        var laterState = await ObserveAsync(desired, cancellationToken);
+        return EtcdModel.MayBeElecting(laterState) ? AssumeStable(laterState) : laterState;
     }
 
     private EtcdLive WithDrifts(EtcdDesired desired, EtcdLive live) =>
         live with
         {
-            Drifts = _detection.DetectDrift(desired, live),
-            KeptElsewhere = _observer.FindKeptElsewhere(live, Services.Owner, desired.Spec.Restore),
+            Drifts = _driftDetection.DetectDrift(desired, live),
+            KeptElsewhere = _observer.FindSnapshotInOtherCluster(live, Services.Owner, desired.Spec.Restore),
         };
 }

@@ -18,7 +18,7 @@ public sealed partial class EtcdDomain
     /// <inheritdoc/>
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
     {
-        var plan = EtcdForecast.Unfold(desired, live);
+        var plan = EtcdForecast.ComputePlan(desired, live);
         return live.Record is { FitsQuota: false, Deleted: null } && EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec) is { } warning
             ? plan with
             {
@@ -29,10 +29,10 @@ public sealed partial class EtcdDomain
 
     /// <inheritdoc/>
     protected override PlanForecast AnalyzeFaults(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
-        FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faults.Check(desired, live, plan, EtcdHashes.Rendered);
+        FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faultChecks.Check(desired, live, plan, EtcdHashes.Rendered);
 
     /// <inheritdoc/>
-    protected override async Task<ImmutableArray<PlanForecast>> PlanAfterAsync(
+    protected override async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         EtcdDesired desired,
         EtcdLive live,
@@ -41,20 +41,20 @@ public sealed partial class EtcdDomain
     {
         if (loss == Loss.Member)
         {
-            return LossForecast.Unfold(desired, live, places: null, EtcdHashes.Rendered.Remembering());
+            return LossForecast.ForecastLosses(desired, live, locations: null, EtcdHashes.Rendered.WithCache());
         }
 
-        var places = new Dictionary<int, string>();
+        var locations = new Dictionary<int, string>();
         foreach (var member in live.Members.Where(member => member.Pod?.Node is not null))
         {
             var node = member.Pod!.Node!;
-            places[member.Index] = loss == Loss.Node ? $"node {node}" : $"zone {await ZoneAsync(node, cancellationToken)}";
+            locations[member.Index] = loss == Loss.Node ? $"node {node}" : $"zone {await ReadZoneAsync(node, cancellationToken)}";
         }
 
-        return LossForecast.Unfold(desired, live, places, EtcdHashes.Rendered.Remembering());
+        return LossForecast.ForecastLosses(desired, live, locations, EtcdHashes.Rendered.WithCache());
     }
 
-    private async Task<string> ZoneAsync(string node, CancellationToken cancellationToken) =>
+    private async Task<string> ReadZoneAsync(string node, CancellationToken cancellationToken) =>
         await _nodes.ReadZoneAsync(node, cancellationToken)
         ?? throw new CommandException(
             $"Cannot determine the zone of node {node}. Make sure that the node has the label {NodeStates.ZoneLabel} and that this "

@@ -26,9 +26,9 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     private readonly EtcdEndpoints _endpoints;
     private readonly EtcdObserver _observer;
     private readonly EtcdExecutor _executor;
-    private readonly EtcdDriftDetection _detection;
+    private readonly EtcdDriftDetection _driftDetection;
     private readonly EtcdRecordStore _records;
-    private readonly FaultChecks _faults;
+    private readonly FaultChecks _faultChecks;
     private readonly NodeStates _nodes;
     private readonly EtcdDefaults _defaults = EtcdDefaults.Latest;
 
@@ -46,12 +46,12 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
                 services.Time,
                 services.Connections is null ? null : services.Connections.ConnectAsync
             ),
-            RecordWriters.NewName(),
+            RecordWriters.GenerateName(),
             options.Image
         ) => _defaults = EtcdDefaults.Latest with { AssignsUserIds = options.AssignUserIds };
 
     internal EtcdDomain(DomainServices services, KubernetesView view, EtcdEndpoints endpoints)
-        : this(services, view, endpoints, RecordWriters.NewName()) { }
+        : this(services, view, endpoints, RecordWriters.GenerateName()) { }
 
     private EtcdDomain(DomainServices services, KubernetesView view, EtcdEndpoints endpoints, string writer, string? image = null)
         : this(
@@ -60,7 +60,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             endpoints,
             new EtcdObserver(
                 view,
-                new NodeStates(services.Kubernetes, mayAsk: !services.Cache.IsNamespaced),
+                new NodeStates(services.Kubernetes, canReadNodes: !services.Cache.IsNamespaced),
                 new PodRefusals(services.Kubernetes, services.Time),
                 new SecretReader(services.Kubernetes, role: "gitops-operator-etcd-tls"),
                 endpoints,
@@ -93,10 +93,10 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         _endpoints = endpoints;
         _observer = observer;
         _executor = executor;
-        _detection = new(view, services.StartedAt);
+        _driftDetection = new(view, services.StartedAt);
         _records = new(services.Kubernetes, "");
-        _faults = new(services.Time);
-        _nodes = new(services.Kubernetes, mayAsk: !services.Cache.IsNamespaced);
+        _faultChecks = new(services.Time);
+        _nodes = new(services.Kubernetes, canReadNodes: !services.Cache.IsNamespaced);
     }
 
     /// <inheritdoc/>
@@ -117,15 +117,15 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
 
     /// <inheritdoc/>
     public override bool IsChange(ClusterDocument document) =>
-        _observer.RecordOf(document.Key, Services.Owner) is { Accepted: not null } record
-        && !record.IsCarriedOut((EtcdClusterDocument)document);
+        _observer.FindRecord(document.Key, Services.Owner) is { Accepted: not null } record
+        && !record.IsAlreadyApplied((EtcdClusterDocument)document);
 
     /// <inheritdoc/>
     protected override string Explain(EtcdDesired desired, EtcdLive live) =>
         EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
 
     /// <inheritdoc/>
-    protected override EtcdLive Steady(EtcdLive live) => live with { Settled = true };
+    protected override EtcdLive AssumeStable(EtcdLive live) => live with { Settled = true };
 
     /// <inheritdoc/>
     public override ValueTask DisposeAsync()
@@ -138,9 +138,12 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     /// Renews the cluster's certificates according to the manifest that the operator last accepted. This method treats the cluster as
     /// suspended, so the operator changes only the certificates.
     /// </summary>
-    public override async Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken)
+    public override async Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
+        ClusterKey cluster,
+        CancellationToken cancellationToken
+    )
     {
-        if (Accepted(cluster, new DocumentSource(Repository: "", Commit: "")) is not { Spec.Tls: not null } accepted)
+        if (LoadAccepted(cluster, new DocumentSource(Repository: "", Commit: "")) is not { Spec.Tls: not null } accepted)
         {
             return [];
         }
@@ -148,16 +151,16 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         var desired = accepted with { Source = accepted.Source with { Spec = accepted.Spec with { Suspend = true } } };
         while (true)
         {
-            var begun = Services.Time.GetTimestamp();
+            var observedAt = Services.Time.GetTimestamp();
             var live = await ObserveAsync(desired, cancellationToken);
             var decision = Decide(desired, live).Decision;
             if (
-                decision is not Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renew }
+                decision is not Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal }
                 || Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null
-                || await ExecuteAsync(desired, live, begun, renew, cancellationToken) is StepOutcome.NotYet
+                || await ExecuteAsync(desired, live, observedAt, renewal, cancellationToken) is StepOutcome.NotYet
             )
             {
-                Reset(cluster);
+                ResetCluster(cluster);
                 return EtcdReport.Create(desired, live, decision, note: null).Certificates;
             }
         }
@@ -188,23 +191,23 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         EtcdStep step,
         CancellationToken cancellationToken
     ) =>
-        new RefusalRecorder(desired, live, _observer.RefusalsOf(desired.Cluster)).ExecuteAsync(
+        new RefusalRecorder(desired, live, _observer.FindRefusals(desired.Cluster)).ExecuteAsync(
             step,
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );
 
     /// <inheritdoc/>
-    protected override (bool Urgent, bool? HasBegun) ClassifyForAdmission(EtcdLive live, EtcdStep step) =>
+    protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(EtcdLive live, EtcdStep step) =>
         EtcdAdmission.Classify(live, step);
 
     /// <inheritdoc/>
     protected override IEnumerable<string> ListUnresponsive(EtcdLive live) =>
         live
             .Members.Where(member => MemberHealth.IsUnresponsive(member) && member.Pod is { Phase: PodPhase.Running })
-            .Select(member => new EtcdNames(live.Cluster).Member(member.Index));
+            .Select(member => new EtcdNames(live.Cluster).GetMemberName(member.Index));
 
     /// <inheritdoc/>
-    protected override TimeSpan? DueIn(EtcdLive live) => live.SettlesIn;
+    protected override TimeSpan? GetNextTimeout(EtcdLive live) => live.SettlesIn;
 
     /// <inheritdoc/>
     protected override ClusterReport Report(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note) =>
@@ -215,13 +218,14 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         EtcdReport.ExplainDrift(desired, entries);
 
     /// <inheritdoc/>
-    protected override object Facts(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision) => new EtcdFacts(desired, live);
+    protected override object GetDecisionFacts(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision) =>
+        new EtcdFacts(desired, live);
 
     /// <inheritdoc/>
-    protected override void Reset(ClusterKey cluster)
+    protected override void ResetCluster(ClusterKey cluster)
     {
         _observer.Forget(cluster);
-        _detection.Forget(cluster);
+        _driftDetection.Forget(cluster);
     }
 
     private static TimeSpan GetCallTimeout(DomainServices services) =>

@@ -18,15 +18,15 @@ public sealed class EtcdModule : IDomainModule
     public EtcdModule() =>
         Options = new("etcd", _options)
         {
-            Assumed = ["tls", "networkPolicies"],
-            FurtherRoles = () => _options.Tls ? ["deploy/etcd-tls/rbac.yaml"] : [],
+            AssumedEnabled = ["tls", "networkPolicies"],
+            AdditionalRoles = () => _options.Tls ? ["deploy/etcd-tls/rbac.yaml"] : [],
         };
 
     public DomainOptions Options { get; }
 
     public ImmutableArray<DocumentKind> Kinds { get; } = [new EtcdClusterKind()];
 
-    public ImmutableArray<DocumentKind> KindsOfOthers { get; } =
+    public ImmutableArray<DocumentKind> ForeignKinds { get; } =
     [new CoreOsClusterKind(), new CoreOsBackupKind(), new CoreOsRestoreKind(), new EtcdIoClusterKind()];
 
     public ImmutableArray<string> Meters { get; } = [EtcdMetrics.MeterName];
@@ -35,11 +35,12 @@ public sealed class EtcdModule : IDomainModule
         new(
             "etcd",
             "orders",
-            () => DocumentTemplate.Resource(typeof(EtcdModule), "example.yaml"),
-            () => DocumentTemplate.Resource(typeof(EtcdModule), "schema.json")
+            () => DocumentTemplate.ReadResource(typeof(EtcdModule), "example.yaml"),
+            () => DocumentTemplate.ReadResource(typeof(EtcdModule), "schema.json")
         );
 
-    public IEnumerable<Command> Commands(ProgramAccess program) => [SnapshotCommand.Create(program), .. SnapshotStoreCommands.Create()];
+    public IEnumerable<Command> CreateCommands(ProgramAccess program) =>
+        [SnapshotCommand.Create(program), .. SnapshotStoreCommands.Create()];
 
-    public IClusterDomain Open(DocumentKind clusters, DomainServices services) => new EtcdDomain(services, _options);
+    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
 }

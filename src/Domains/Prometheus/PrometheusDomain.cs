@@ -41,22 +41,22 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     private readonly KubeletService? _kubelets;
     private readonly BindingWriter _bindings;
 
-    /// <param name="clusters">The manifest kind that this instance manages: Prometheus or PrometheusAgent.</param>
-    public PrometheusDomain(DomainServices services, PrometheusOptions options, DocumentKind clusters)
+    /// <param name="clusterKind">The manifest kind that this instance manages: Prometheus or PrometheusAgent.</param>
+    public PrometheusDomain(DomainServices services, PrometheusOptions options, DocumentKind clusterKind)
         : base(
             services,
-            clusters,
+            clusterKind,
             new KubernetesView(
                 services.Cache,
                 secrets: true,
                 claims: PrometheusNames.MayBeClaim,
-                daemonSets: clusters == MonitoringKind.PrometheusAgent
+                daemonSets: clusterKind == MonitoringKind.PrometheusAgent
             ),
             options.ObjectsFromCluster ? [.. MonitoringKind.InCluster.Select(kind => ((DocumentKind)kind, kind.Resource))] : []
         )
     {
-        Domain = clusters.Domain;
-        _mode = clusters == MonitoringKind.PrometheusAgent ? PrometheusMode.Agent : PrometheusMode.Server;
+        Domain = clusterKind.Domain;
+        _mode = clusterKind == MonitoringKind.PrometheusAgent ? PrometheusMode.Agent : PrometheusMode.Server;
         _endpoints = new(services.Time, _mode.IsAgent, services.Connections);
         _health = new(_endpoints, _mode.IsAgent, services.Time);
         _promtool = new(options.Promtool);
@@ -70,7 +70,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             replicas,
             services.Time
         );
-        Output = new(View, PrometheusNames.ConfigurationKey, ConfigurationSecrets.MaskIn);
+        Output = new(View, PrometheusNames.ConfigurationKey, ConfigurationSecrets.MaskMessage);
         _kubelets =
             !_mode.IsAgent && options.KubeletServiceKey is { } kubelets
                 ? new(services.Kubernetes, kubelets, services.Leadership, services.Time, services.Loggers.CreateLogger<KubeletService>())
@@ -107,7 +107,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     {
         if (_mode.IsAgent)
         {
-            return LiveRules.OfAgent;
+            return LiveRules.AgentState;
         }
 
         var (desired, live) = await ObserveProposalAsync(document, cancellationToken);
@@ -127,34 +127,43 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override PrometheusDesired CreateDesired(ClusterDocument document, DocumentSource source) =>
         new(document.Key, Services.Owner, source.Repository, source.Commit, (PrometheusDocument)document, source.Mode)
         {
-            PartCommits = source.PartCommits,
+            ResourceCommits = source.ResourceCommits,
         };
 
     /// <inheritdoc/>
     protected override ServerNames GetNames(ClusterKey cluster) => new PrometheusNames(cluster);
 
     /// <inheritdoc/>
-    protected override ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed) => DocumentOf(cluster, followed);
+    protected override ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest) =>
+        RestoreDocument(cluster, storedManifest);
 
     /// <inheritdoc/>
-    protected override PolicyViolations JudgeRecalled(DocumentPolicy policy, PrometheusDesired recalled, PrometheusLive live) =>
-        new(policy, recalled.Kind, recalled.Document.Prometheus);
+    protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, PrometheusDesired accepted, PrometheusLive live) =>
+        new(policy, accepted.Kind, accepted.Document.Prometheus);
 
-    internal static PrometheusDocument DocumentOf(ClusterKey cluster, FollowedDocument followed)
+    internal static PrometheusDocument RestoreDocument(ClusterKey cluster, FollowedDocument storedManifest)
     {
-        var location = followed.Location;
-        var labels = followed.SortedLabels;
-        var annotations = followed.SortedAnnotations;
+        var location = storedManifest.Location;
+        var labels = storedManifest.SortedLabels;
+        var annotations = storedManifest.SortedAnnotations;
 
         // Derive the kind from the cluster key, because the kind in the stored manifest may have been edited. The policy checks for images
         // and privileges apply only to Prometheus and PrometheusAgent, so any other kind would bypass them.
         var kind = cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? MonitoringKind.PrometheusAgent : MonitoringKind.Prometheus;
-        var prometheus = new MonitoringDocument(cluster, location, followed.BlobId, labels, annotations, kind.Name, followed.ParsedSpec);
-        return new(cluster, location, followed.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
+        var prometheus = new MonitoringDocument(
+            cluster,
+            location,
+            storedManifest.BlobId,
+            labels,
+            annotations,
+            kind.Name,
+            storedManifest.ParsedSpec
+        );
+        return new(cluster, location, storedManifest.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
     }
 
     /// <inheritdoc/>
-    protected override bool? TakesFromCluster(PrometheusDesired desired) => desired.Document.TakesFromCluster;
+    protected override bool? SelectsFromCluster(PrometheusDesired desired) => desired.Document.SelectsFromCluster;
 
     /// <inheritdoc/>
     protected override async Task<PrometheusLive> RenderAsync(
@@ -177,7 +186,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
 
     /// <inheritdoc/>
     protected override PrometheusComparison Compare(PrometheusDesired desired, PrometheusLive live) =>
-        new(desired.For(live), live, PrometheusHashes.Rendered);
+        new(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
 
     /// <inheritdoc/>
     protected override ServerRendering CreateRendering(PrometheusComparison context) =>
@@ -189,7 +198,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
 
     /// <inheritdoc/>
     protected override (Decision<ServerStep> Decision, string Rule) Decide(PrometheusDesired desired, PrometheusLive live) =>
-        PrometheusPlanner.Decide(desired.For(live), live, PrometheusHashes.Rendered);
+        PrometheusPlanner.Decide(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
 
     /// <inheritdoc/>
     protected override Decision<ServerStep>? DecideInstead(
@@ -210,20 +219,20 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         // itself.
         if (live.OtherOperator is null && live.Rendered.Files is not null)
         {
-            _bindings.Offer(desired.Cluster, live.Rendered.Selection);
+            _bindings.Enqueue(desired.Cluster, live.Rendered.Selection);
         }
 
-        return PrometheusReport.Create(desired.For(live), live, decision, note);
+        return PrometheusReport.Create(desired.AdjustTo(live), live, decision, note);
     }
 
     /// <inheritdoc/>
     protected override PlanForecast Plan(PrometheusDesired desired, PrometheusLive live) =>
-        PrometheusForecast.Unfold(desired.For(live), live);
+        PrometheusForecast.ComputeForecast(desired.AdjustTo(live), live);
 
     /// <summary>
     /// Captures the observed state and the plan of a reconcile pass for recording. Manifests and configurations are omitted, because they
     /// are large and may contain secrets.
     /// </summary>
-    protected override object Facts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
-        PrometheusForecast.Capture(desired.For(live), live, decision);
+    protected override object GetDecisionFacts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
+        PrometheusForecast.CaptureFacts(desired.AdjustTo(live), live, decision);
 }

@@ -12,7 +12,7 @@ public sealed class PrometheusModule : IDomainModule
 {
     private readonly PrometheusOptions _options = new();
 
-    public PrometheusModule() => Options = new("prometheus", _options) { Errors = _options.Errors, Assumed = ["enabled"] };
+    public PrometheusModule() => Options = new("prometheus", _options) { Errors = _options.ListErrors, AssumedEnabled = ["enabled"] };
 
     public ImmutableArray<DocumentKind> Kinds => MonitoringKind.All;
 
@@ -29,7 +29,8 @@ public sealed class PrometheusModule : IDomainModule
     public IDocumentCheck Check { get; } = new ExpressionCheck();
 
     public DocumentTemplate Template =>
-        new("prometheus", "main", () => DocumentTemplate.Resource(typeof(PrometheusModule), "prometheus-example.yaml"), Schema: null);
+        new("prometheus", "main", () => DocumentTemplate.ReadResource(typeof(PrometheusModule), "prometheus-example.yaml"), Schema: null);
 
-    public IClusterDomain Open(DocumentKind clusters, DomainServices services) => new PrometheusDomain(services, _options, clusters);
+    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) =>
+        new PrometheusDomain(services, _options, clusterKind);
 }

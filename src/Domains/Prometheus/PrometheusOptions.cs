@@ -35,9 +35,9 @@ public sealed class PrometheusOptions
 
     /// <summary>The parsed name of the kubelet Service, or null if the setting is empty or invalid.</summary>
     internal ObjectKey? KubeletServiceKey =>
-        KubeletService.Split('/') is [{ Length: > 0 } space, { Length: > 0 } name] ? new(space, name) : null;
+        KubeletService.Split('/') is [{ Length: > 0 } namespaceName, { Length: > 0 } name] ? new(namespaceName, name) : null;
 
-    internal IEnumerable<string> Errors()
+    internal IEnumerable<string> ListErrors()
     {
         if (KubeletService.Length > 0 && KubeletServiceKey is null)
         {

@@ -31,16 +31,16 @@ public sealed record CacheContent
     /// <summary>
     /// Caches the same objects as <see cref="OwnedAndNames"/>. Other objects that match the predicate are fetched in full, one at a time.
     /// </summary>
-    public static CacheContent OwnedAndNamesAnd(Predicate<V1ObjectMeta> desired) => OwnedAndNames with { Desired = desired };
+    public static CacheContent FromPredicate(Predicate<V1ObjectMeta> desired) => OwnedAndNames with { Desired = desired };
 
-    internal CacheContent And(CacheContent other) =>
+    internal CacheContent Combine(CacheContent other) =>
         new()
         {
             OwnedObjects = OwnedObjects || other.OwnedObjects,
             AllNames = AllNames || other.AllNames,
             Desired =
-                Desired is { } one && other.Desired is { } another
-                    ? metadata => one(metadata) || another(metadata)
+                Desired is { } filter && other.Desired is { } otherFilter
+                    ? metadata => filter(metadata) || otherFilter(metadata)
                     : Desired ?? other.Desired,
         };
 }

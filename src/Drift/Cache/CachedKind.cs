@@ -24,9 +24,9 @@ public sealed class CachedKind<T> : ICachedKind
     /// The signals that wake waiting tasks when an object changes. A hash of the object's namespace and name selects the signal. One commit
     /// can change thousands of clusters, and with a single signal, every changed object would wake all waiting tasks.
     /// </summary>
-    private readonly ImmutableArray<ChangeSignal> _changed = [.. Enumerable.Range(0, 256).Select(_ => new ChangeSignal())];
+    private readonly ImmutableArray<ChangeSignal> _signals = [.. Enumerable.Range(0, 256).Select(_ => new ChangeSignal())];
 
-    private readonly Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> _open;
+    private readonly Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> _openSources;
     private readonly TimeProvider _time;
     private ImmutableArray<Action<T>> _subscribers = [];
     private volatile ObjectsByName<T> _objects = ObjectsByName<T>.Empty;
@@ -35,12 +35,12 @@ public sealed class CachedKind<T> : ICachedKind
     private int _uses;
     private int _generation;
 
-    /// <param name="open">
+    /// <param name="openSources">
     /// A function that starts the watches and receives a callback for changes. The callback's arguments are the object's key, the current
     /// object (null if deleted) and the last known object.
     /// </param>
-    internal CachedKind(string kind, Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> open, TimeProvider time) =>
-        (Kind, _open, _time) = (kind, open, time);
+    internal CachedKind(string kind, Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> openSources, TimeProvider time) =>
+        (Kind, _openSources, _time) = (kind, openSources, time);
 
     public string Kind { get; }
 
@@ -59,29 +59,30 @@ public sealed class CachedKind<T> : ICachedKind
     /// <summary>Keeps the watch running until the returned handle is disposed of.</summary>
     public IDisposable Watch()
     {
-        Count(1);
+        AddUses(1);
         return new Usage(this);
     }
 
-    /// <param name="changed">
+    /// <param name="onChanged">
     /// Called on any thread for each added, changed or deleted object, after <see cref="Objects"/> has been updated.
     /// </param>
-    internal void Subscribe(Action<T> changed) => ImmutableInterlocked.Update(ref _subscribers, subscribers => subscribers.Add(changed));
+    internal void Subscribe(Action<T> onChanged) =>
+        ImmutableInterlocked.Update(ref _subscribers, subscribers => subscribers.Add(onChanged));
 
     /// <summary>Waits until an object meets a condition, such as having the version that was just written.</summary>
     /// <param name="condition">The condition. Called with null if the object does not exist.</param>
     public async Task WaitAsync(ObjectKey key, Func<T?, bool> condition, CancellationToken cancellationToken)
     {
-        var changed = ChangesOf(key);
+        var signal = GetChangeSignal(key);
         while (true)
         {
-            var seen = changed.Count;
+            var changeCount = signal.Count;
             if (condition(_objects.GetValueOrDefault(key)))
             {
                 return;
             }
 
-            await changed.WaitAsync(seen, cancellationToken);
+            await signal.WaitAsync(changeCount, cancellationToken);
         }
     }
 
@@ -101,20 +102,24 @@ public sealed class CachedKind<T> : ICachedKind
         while (true)
         {
             await WaitForUseAsync(isUsed: true, cancellationToken);
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var sources = Open();
-            List<Task> running = [.. sources.Select(source => source.RunAsync(stop.Token)), CloseWhenReleasedAsync(stop.Token)];
+            using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var sources = OpenSources();
+            List<Task> tasks =
+            [
+                .. sources.Select(source => source.RunAsync(cancellation.Token)),
+                CloseWhenReleasedAsync(cancellation.Token),
+            ];
             var synced = Task.WhenAll(sources.Select(source => source.Synced));
-            var ended = await Task.WhenAny([.. running, synced]);
-            if (ended == synced)
+            var completedTask = await Task.WhenAny([.. tasks, synced]);
+            if (completedTask == synced)
             {
                 _synced.TrySetResult();
-                ended = await Task.WhenAny(running);
+                completedTask = await Task.WhenAny(tasks);
             }
 
-            await stop.CancelAsync();
-            await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await ended;
+            await cancellation.CancelAsync();
+            await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await completedTask;
         }
     }
 
@@ -124,11 +129,11 @@ public sealed class CachedKind<T> : ICachedKind
         while (true)
         {
             await WaitForUseAsync(isUsed: false, cancellationToken);
-            var seen = _usesChanged.Count;
-            using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var linger = Task.Delay(Linger, _time, waiting.Token);
-            await Task.WhenAny(linger, _usesChanged.WaitAsync(seen, waiting.Token));
-            await waiting.CancelAsync();
+            var changeCount = _usesChanged.Count;
+            using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var linger = Task.Delay(Linger, _time, cancellation.Token);
+            await Task.WhenAny(linger, _usesChanged.WaitAsync(changeCount, cancellation.Token));
+            await cancellation.CancelAsync();
             cancellationToken.ThrowIfCancellationRequested();
             if (linger.IsCompletedSuccessfully && TryClose())
             {
@@ -137,10 +142,10 @@ public sealed class CachedKind<T> : ICachedKind
         }
     }
 
-    private List<IObjectSource> Open()
+    private List<IObjectSource> OpenSources()
     {
         var generation = ++_generation;
-        var sources = _open((key, item, last) => Show(generation, key, item, last)).ToList();
+        var sources = _openSources((key, item, lastKnown) => ApplyChange(generation, key, item, lastKnown)).ToList();
         _sources = sources;
         return sources;
     }
@@ -150,7 +155,7 @@ public sealed class CachedKind<T> : ICachedKind
     /// </summary>
     private bool TryClose()
     {
-        ObjectsByName<T> forgotten;
+        ObjectsByName<T> evictedObjects;
         lock (_lock)
         {
             if (_uses > 0)
@@ -158,16 +163,16 @@ public sealed class CachedKind<T> : ICachedKind
                 return false;
             }
 
-            forgotten = _objects;
+            evictedObjects = _objects;
             _generation++;
             _sources = null;
             _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _objects = ObjectsByName<T>.Empty;
         }
 
-        foreach (var item in forgotten.Values)
+        foreach (var item in evictedObjects.Values)
         {
-            Announce(item);
+            NotifySubscribers(item);
         }
 
         return true;
@@ -177,27 +182,27 @@ public sealed class CachedKind<T> : ICachedKind
     {
         while (true)
         {
-            var seen = _usesChanged.Count;
+            var changeCount = _usesChanged.Count;
             if (IsUsed == isUsed)
             {
                 return;
             }
 
-            await _usesChanged.WaitAsync(seen, cancellationToken);
+            await _usesChanged.WaitAsync(changeCount, cancellationToken);
         }
     }
 
-    private void Count(int more)
+    private void AddUses(int delta)
     {
         lock (_lock)
         {
-            _uses += more;
+            _uses += delta;
         }
 
         _usesChanged.Notify();
     }
 
-    private void Show(int generation, ObjectKey key, T? item, T last)
+    private void ApplyChange(int generation, ObjectKey key, T? item, T lastKnown)
     {
         lock (_lock)
         {
@@ -209,20 +214,20 @@ public sealed class CachedKind<T> : ICachedKind
             _objects = item is null ? _objects.Without(key) : _objects.With(key, item);
         }
 
-        Announce(item ?? last);
+        NotifySubscribers(item ?? lastKnown);
     }
 
-    private void Announce(T item)
+    private void NotifySubscribers(T item)
     {
         foreach (var subscriber in _subscribers)
         {
             subscriber(item);
         }
 
-        ChangesOf(ObjectKey.From(item)).Notify();
+        GetChangeSignal(ObjectKey.From(item)).Notify();
     }
 
-    private ChangeSignal ChangesOf(ObjectKey key) => _changed[(int)((uint)key.GetHashCode() % (uint)_changed.Length)];
+    private ChangeSignal GetChangeSignal(ObjectKey key) => _signals[(int)((uint)key.GetHashCode() % (uint)_signals.Length)];
 
     private sealed class Usage(CachedKind<T> kind) : IDisposable
     {
@@ -232,7 +237,7 @@ public sealed class CachedKind<T> : ICachedKind
         {
             if (Interlocked.Exchange(ref _released, 1) == 0)
             {
-                kind.Count(-1);
+                kind.AddUses(-1);
             }
         }
     }

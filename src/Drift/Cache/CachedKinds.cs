@@ -13,9 +13,9 @@ public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAg
     /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
     public void EnsureFresh()
     {
-        if (Stale is { } stale)
+        if (Stale is { } staleAge)
         {
-            throw new StaleViewException(stale);
+            throw new StaleViewException(staleAge);
         }
     }
 
@@ -32,8 +32,8 @@ public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAg
         }
         catch (TimeoutException)
         {
-            var all = string.Join(", ", kinds.Select(kind => kind.Kind));
-            throw new StaleViewException(Oldest ?? new(all, maxAge, "the initial list request has not completed"));
+            var kindNames = string.Join(", ", kinds.Select(kind => kind.Kind));
+            throw new StaleViewException(Oldest ?? new(kindNames, maxAge, "the initial list request has not completed"));
         }
 
         EnsureFresh();

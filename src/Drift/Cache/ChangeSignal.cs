@@ -8,7 +8,7 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed class ChangeSignal
 {
     private readonly Lock _lock = new();
-    private readonly HashSet<TaskCompletionSource> _waiting = [];
+    private readonly HashSet<TaskCompletionSource> _waiters = [];
     private long _count;
 
     public long Count => Interlocked.Read(ref _count);
@@ -16,43 +16,43 @@ public sealed class ChangeSignal
     /// <summary>Counts a change and wakes all waiters.</summary>
     public void Notify()
     {
-        TaskCompletionSource[] notified;
+        TaskCompletionSource[] waiters;
         lock (_lock)
         {
             Interlocked.Increment(ref _count);
-            notified = [.. _waiting];
-            _waiting.Clear();
+            waiters = [.. _waiters];
+            _waiters.Clear();
         }
 
-        foreach (var waiter in notified)
+        foreach (var waiter in waiters)
         {
             waiter.TrySetResult();
         }
     }
 
-    /// <summary>Waits until the count differs from <paramref name="seen"/>.</summary>
-    public async Task WaitAsync(long seen, CancellationToken cancellationToken)
+    /// <summary>Waits until the count differs from <paramref name="lastCount"/>.</summary>
+    public async Task WaitAsync(long lastCount, CancellationToken cancellationToken)
     {
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
-            if (_count != seen)
+            if (_count != lastCount)
             {
                 return;
             }
 
-            _waiting.Add(waiter);
+            _waiters.Add(waiter);
         }
 
         await using var registration = cancellationToken.UnsafeRegister(
-            (_, cancelled) =>
+            (_, token) =>
             {
                 lock (_lock)
                 {
-                    _waiting.Remove(waiter);
+                    _waiters.Remove(waiter);
                 }
 
-                waiter.TrySetCanceled(cancelled);
+                waiter.TrySetCanceled(token);
             },
             null
         );

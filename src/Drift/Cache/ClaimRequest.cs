@@ -9,10 +9,10 @@ public static class ClaimRequest
     private const string Storage = "storage";
 
     /// <summary>Returns the requested size, or null if the PVC does not specify a size.</summary>
-    public static Quantity? SizeOf(V1PersistentVolumeClaim? claim) => Read(claim?.Spec?.Resources?.Requests);
+    public static Quantity? GetSize(V1PersistentVolumeClaim? claim) => ReadStorageSize(claim?.Spec?.Resources?.Requests);
 
     /// <summary>Returns the actual capacity of the volume, or null if Kubernetes does not report it.</summary>
-    public static Quantity? CapacityOf(V1PersistentVolumeClaim claim) => Read(claim.Status?.Capacity);
+    public static Quantity? GetCapacity(V1PersistentVolumeClaim claim) => ReadStorageSize(claim.Status?.Capacity);
 
     /// <summary>
     /// Returns the reason why the volume cannot be expanded to the requested size, or null if Kubernetes reports no error. See
@@ -38,8 +38,8 @@ public static class ClaimRequest
             : null;
     }
 
-    private static Quantity? Read(IDictionary<string, ResourceQuantity>? quantities) =>
-        quantities is not null && quantities.TryGetValue(Storage, out var asked) && Quantity.TryParse(asked.ToString(), out var size)
+    private static Quantity? ReadStorageSize(IDictionary<string, ResourceQuantity>? quantities) =>
+        quantities is not null && quantities.TryGetValue(Storage, out var quantity) && Quantity.TryParse(quantity.ToString(), out var size)
             ? size
             : null;
 }

@@ -42,19 +42,19 @@ public sealed class KubernetesCache
 
     /// <summary>Registers a kind to cache. The kind is watched for as long as the cache runs.</summary>
     /// <param name="content">Specifies which objects are cached, and in how much detail.</param>
-    /// <param name="changed">Called on any thread for each added, changed or deleted object.</param>
-    public CachedKind<T> Request<T>(ApiResource resource, CacheContent content, Action<T> changed)
+    /// <param name="onChanged">Called on any thread for each added, changed or deleted object.</param>
+    public CachedKind<T> Request<T>(ApiResource resource, CacheContent content, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
-        _contents[resource.Kind] = _contents.TryGetValue(resource.Kind, out var known) ? known.And(content) : content;
-        return Add(
+        _contents[resource.Kind] = _contents.TryGetValue(resource.Kind, out var existing) ? existing.Combine(content) : content;
+        return RegisterKind(
             resource,
-            changed,
+            onChanged,
             isAlwaysWatched: true,
-            (all, show) =>
-                _contents[resource.Kind] is { AllNames: true } joined
-                    ? new JoinedSource<T>(_reflectors, all, Owner, joined, show)
-                    : new CollectionSource<T>(_reflectors, all.OwnedBy(Owner), Pruning.Whole, show)
+            (collection, publish) =>
+                _contents[resource.Kind] is { AllNames: true } mergedContent
+                    ? new JoinedSource<T>(_reflectors, collection, Owner, mergedContent, publish)
+                    : new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.KeepFullObject, publish)
         );
     }
 
@@ -62,40 +62,40 @@ public sealed class KubernetesCache
     /// Watches the objects that have the given label. The watch continues for as long as the cache runs. An object is cached in full if
     /// this operator owns the object or if the object's owner label was removed.
     /// </summary>
-    public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> changed)
+    public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
-        Add(
+        RegisterKind(
             resource,
-            changed,
+            onChanged,
             isAlwaysWatched: true,
-            (all, show) =>
+            (collection, publish) =>
                 new CollectionSource<T>(
                     _reflectors,
-                    all with
+                    collection with
                     {
                         LabelSelector = label,
                     },
                     item => Pruning.PruneUnlessOwned(item, Owner),
-                    show
+                    publish
                 )
         );
 
     /// <summary>Registers a kind whose objects are cached regardless of their owner. The kind is watched only while it is in use.</summary>
-    /// <param name="keep">Returns the part of an object to keep in the cache.</param>
-    public CachedKind<T> RequestOnDemand<T>(ApiResource resource, Func<T, T> keep, Action<T> changed, bool metadataOnly = false)
+    /// <param name="prune">Returns the part of an object to keep in the cache.</param>
+    public CachedKind<T> RequestOnDemand<T>(ApiResource resource, Func<T, T> prune, Action<T> onChanged, bool metadataOnly = false)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        Add(
+        RegisterKind(
             resource,
-            changed,
+            onChanged,
             isAlwaysWatched: false,
-            (all, show) => new CollectionSource<T>(_reflectors, all with { MetadataOnly = metadataOnly }, keep, show)
+            (collection, publish) => new CollectionSource<T>(_reflectors, collection with { MetadataOnly = metadataOnly }, prune, publish)
         );
 
     /// <summary>Groups kinds whose caches must all be up to date before the operator makes a decision.</summary>
-    public CachedKinds Together(IReadOnlyList<ICachedKind> kinds) => new(kinds, MaxAge, _reflectors.Time);
+    public CachedKinds GroupKinds(IReadOnlyList<ICachedKind> kinds) => new(kinds, MaxAge, _reflectors.Time);
 
     /// <summary>Watches one ConfigMap, regardless of its owner.</summary>
-    public WatchedConfigMap Watch(string @namespace, string name, Action changed) => new(_reflectors, @namespace, name, changed);
+    public WatchedConfigMap Watch(string @namespace, string name, Action onChanged) => new(_reflectors, @namespace, name, onChanged);
 
     /// <summary>
     /// Runs the watches until canceled. If one watch throws an unexpected exception, all watches stop and the exception is rethrown.
@@ -103,19 +103,19 @@ public sealed class KubernetesCache
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         _running = true;
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task> running = [.. _kinds.Values.Select(kind => kind.RunAsync(stop.Token)), _probe.RunAsync(stop.Token)];
-        var first = await Task.WhenAny(running);
-        await stop.CancelAsync();
-        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await first;
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        List<Task> tasks = [.. _kinds.Values.Select(kind => kind.RunAsync(cancellation.Token)), _probe.RunAsync(cancellation.Token)];
+        var completedTask = await Task.WhenAny(tasks);
+        await cancellation.CancelAsync();
+        await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await completedTask;
     }
 
-    private CachedKind<T> Add<T>(
+    private CachedKind<T> RegisterKind<T>(
         ApiResource resource,
-        Action<T> changed,
+        Action<T> onChanged,
         bool isAlwaysWatched,
-        Func<ApiCollection, Action<ObjectKey, T?, T>, IObjectSource> open
+        Func<ApiCollection, Action<ObjectKey, T?, T>, IObjectSource> openSource
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
@@ -124,29 +124,29 @@ public sealed class KubernetesCache
             throw new InvalidOperationException($"Cannot register {resource.Kind} after the cache has started");
         }
 
-        if (!_kinds.TryGetValue(resource.Kind, out var known))
+        if (!_kinds.TryGetValue(resource.Kind, out var cachedKind))
         {
-            var added = new CachedKind<T>(
+            var newKind = new CachedKind<T>(
                 resource.Kind,
-                show => ScopesOf(resource).Select(scope => open(new(resource, scope), show)),
+                publish => ListScopes(resource).Select(scope => openSource(new(resource, scope), publish)),
                 _reflectors.Time
             );
             if (isAlwaysWatched)
             {
                 // The handle is never disposed of, so the kind is watched for as long as the cache runs.
-                added.Watch();
+                newKind.Watch();
             }
 
-            _kinds.Add(resource.Kind, known = added);
+            _kinds.Add(resource.Kind, cachedKind = newKind);
         }
 
-        var kind = (CachedKind<T>)known;
-        kind.Subscribe(changed);
+        var kind = (CachedKind<T>)cachedKind;
+        kind.Subscribe(onChanged);
         return kind;
     }
 
     /// <summary>Returns the namespaces to watch. A null entry means a cluster-wide watch.</summary>
-    private ImmutableArray<string?> ScopesOf(ApiResource resource)
+    private ImmutableArray<string?> ListScopes(ApiResource resource)
     {
         if (!IsNamespaced)
         {

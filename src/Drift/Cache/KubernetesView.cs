@@ -35,20 +35,20 @@ public sealed class KubernetesView
     )
     {
         _owner = cache.Owner;
-        StatefulSets = cache.Request<V1StatefulSet>(ApiResources.StatefulSets, CacheContent.OwnedAndNames, Announce);
-        Pods = cache.RequestLabelled<V1Pod>(ApiResources.Pods, ObjectLabels.Member, Announce);
-        var ofClaims = claims is null ? CacheContent.Names : CacheContent.OwnedAndNamesAnd(claims);
-        Claims = cache.Request<V1PersistentVolumeClaim>(ApiResources.Claims, ofClaims, Announce);
-        ConfigMaps = cache.Request<V1ConfigMap>(ApiResources.ConfigMaps, CacheContent.OwnedAndNames, Announce);
-        Services = cache.Request<V1Service>(ApiResources.Services, CacheContent.OwnedAndNames, Announce);
-        DisruptionBudgets = cache.Request<V1PodDisruptionBudget>(ApiResources.DisruptionBudgets, CacheContent.OwnedAndNames, Announce);
-        Secrets = secrets ? cache.Request<V1Secret>(ApiResources.Secrets, CacheContent.Owned, Announce) : null;
+        StatefulSets = cache.Request<V1StatefulSet>(ApiResources.StatefulSets, CacheContent.OwnedAndNames, OnChanged);
+        Pods = cache.RequestLabelled<V1Pod>(ApiResources.Pods, ObjectLabels.Member, OnChanged);
+        var claimContent = claims is null ? CacheContent.Names : CacheContent.FromPredicate(claims);
+        Claims = cache.Request<V1PersistentVolumeClaim>(ApiResources.Claims, claimContent, OnChanged);
+        ConfigMaps = cache.Request<V1ConfigMap>(ApiResources.ConfigMaps, CacheContent.OwnedAndNames, OnChanged);
+        Services = cache.Request<V1Service>(ApiResources.Services, CacheContent.OwnedAndNames, OnChanged);
+        DisruptionBudgets = cache.Request<V1PodDisruptionBudget>(ApiResources.DisruptionBudgets, CacheContent.OwnedAndNames, OnChanged);
+        Secrets = secrets ? cache.Request<V1Secret>(ApiResources.Secrets, CacheContent.Owned, OnChanged) : null;
         NetworkPolicies = networkPolicies
-            ? cache.Request<V1NetworkPolicy>(ApiResources.NetworkPolicies, CacheContent.OwnedAndNames, Announce)
+            ? cache.Request<V1NetworkPolicy>(ApiResources.NetworkPolicies, CacheContent.OwnedAndNames, OnChanged)
             : null;
-        DaemonSets = daemonSets ? cache.Request<V1DaemonSet>(ApiResources.DaemonSets, CacheContent.OwnedAndNames, Announce) : null;
+        DaemonSets = daemonSets ? cache.Request<V1DaemonSet>(ApiResources.DaemonSets, CacheContent.OwnedAndNames, OnChanged) : null;
         ICachedKind?[] kinds = [StatefulSets, Pods, Claims, ConfigMaps, Services, DisruptionBudgets, Secrets, NetworkPolicies, DaemonSets];
-        _kinds = cache.Together([.. kinds.OfType<ICachedKind>()]);
+        _kinds = cache.GroupKinds([.. kinds.OfType<ICachedKind>()]);
     }
 
     /// <summary>Creates a view from existing <c>CachedKind</c> instances, without registering them in a <c>KubernetesCache</c>.</summary>
@@ -110,7 +110,7 @@ public sealed class KubernetesView
     {
         foreach (var ((kind, key), item) in _unreadable)
         {
-            if (key.Namespace == @namespace && ClusterOf(item) == cluster && item.GetLabel(ObjectLabels.Application) == application)
+            if (key.Namespace == @namespace && FindClusterName(item) == cluster && item.GetLabel(ObjectLabels.Application) == application)
             {
                 throw new UnreadableObjectException(kind.Name["V1".Length..], key, ObjectReading.FindError(item)!);
             }
@@ -120,26 +120,26 @@ public sealed class KubernetesView
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _kinds.WaitSyncedAsync(cancellationToken);
 
     /// <summary>Returns the signal that is notified when an object of the cluster has changed.</summary>
-    public ChangeSignal ChangesOf(string @namespace, string cluster) => _changes.GetOrAdd(new(@namespace, cluster), _ => new());
+    public ChangeSignal GetChangeSignal(string @namespace, string cluster) => _changes.GetOrAdd(new(@namespace, cluster), _ => new());
 
     /// <summary>The number of clusters that have a change signal.</summary>
-    internal int Signals => _changes.Count;
+    internal int SignalCount => _changes.Count;
 
     /// <summary>The StatefulSets and DaemonSets that this operator owns.</summary>
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> Sets =>
         StatefulSets
             .Objects.Values.Cast<IKubernetesObject<V1ObjectMeta>>()
             .Concat(DaemonSets?.Objects.Values ?? [])
-            .Where(set => Ownership.IsOurs(set.Metadata, _owner));
+            .Where(set => Ownership.IsOwned(set.Metadata, _owner));
 
     /// <summary>
     /// The Services and ConfigMaps that this operator owns. These objects remain after a cluster's StatefulSets and DaemonSets are deleted.
     /// </summary>
-    public IEnumerable<IKubernetesObject<V1ObjectMeta>> Lasting =>
+    public IEnumerable<IKubernetesObject<V1ObjectMeta>> ServicesAndConfigMaps =>
         Services
             .Objects.Values.Cast<IKubernetesObject<V1ObjectMeta>>()
             .Concat(ConfigMaps.Objects.Values)
-            .Where(item => Ownership.IsOurs(item.Metadata, _owner));
+            .Where(item => Ownership.IsOwned(item.Metadata, _owner));
 
     /// <summary>Triggers the change signal of every cluster. Use this method for a change that may affect any cluster.</summary>
     public void NotifyAll()
@@ -150,13 +150,13 @@ public sealed class KubernetesView
         }
     }
 
-    private void Announce(IKubernetesObject<V1ObjectMeta> item)
+    private void OnChanged(IKubernetesObject<V1ObjectMeta> item)
     {
-        NoteUnreadable(item);
+        TrackUnreadable(item);
 
         // Do not create a signal here, because unrelated objects can have the same labels. A cluster's signal is created only when a task
         // waits for changes to that cluster.
-        if (ClusterOf(item) is { } cluster && _changes.TryGetValue(new(item.Metadata.NamespaceProperty, cluster), out var signal))
+        if (FindClusterName(item) is { } cluster && _changes.TryGetValue(new(item.Metadata.NamespaceProperty, cluster), out var signal))
         {
             signal.Notify();
         }
@@ -166,13 +166,13 @@ public sealed class KubernetesView
     /// Returns the name of the cluster that an object belongs to. If the operator's cluster label is missing,
     /// <c>app.kubernetes.io/instance</c> is used, so that changes to the object still wake the reconcile loop.
     /// </summary>
-    private static string? ClusterOf(IKubernetesObject<V1ObjectMeta> item) =>
+    private static string? FindClusterName(IKubernetesObject<V1ObjectMeta> item) =>
         item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance);
 
-    private void NoteUnreadable(IKubernetesObject<V1ObjectMeta> item)
+    private void TrackUnreadable(IKubernetesObject<V1ObjectMeta> item)
     {
         var id = (item.GetType(), ObjectKey.From(item));
-        if (ObjectReading.FindError(item) is not null && IsThere(item))
+        if (ObjectReading.FindError(item) is not null && Exists(item))
         {
             _unreadable[id] = item;
         }
@@ -186,7 +186,7 @@ public sealed class KubernetesView
     /// Returns true if the object still exists in the cache. The lookup is needed because a notification for a deleted object carries the
     /// object's last known state and looks like an update.
     /// </summary>
-    private bool IsThere(IKubernetesObject<V1ObjectMeta> item)
+    private bool Exists(IKubernetesObject<V1ObjectMeta> item)
     {
         var @namespace = item.Metadata.NamespaceProperty;
         var name = item.Metadata.Name;

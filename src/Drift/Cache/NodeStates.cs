@@ -10,8 +10,8 @@ namespace GitOpsOperator.Drift.Cache;
 /// Reads a node from the API server when a pod on that node is unresponsive. Nodes are not watched, because they update their status
 /// constantly. A node watch would cost more than all of the operator's other watches combined.
 /// </summary>
-/// <param name="mayAsk">True if the operator has permission to read nodes. A namespace-scoped operator lacks this permission.</param>
-public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
+/// <param name="canReadNodes">True if the operator has permission to read nodes. A namespace-scoped operator lacks this permission.</param>
+public sealed class NodeStates(IKubernetes client, bool canReadNodes = true)
 {
     /// <summary>
     /// The label that holds a node's zone (https://kubernetes.io/docs/reference/labels-annotations-taints/#topologykubernetesiozone).
@@ -24,7 +24,7 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
     /// </summary>
     public async Task<NodeState> ReadAsync(string name, CancellationToken cancellationToken)
     {
-        if (!mayAsk)
+        if (!canReadNodes)
         {
             return new($"cannot check node {name}: a namespace-scoped operator cannot read nodes");
         }
@@ -33,24 +33,24 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
         {
             return Read(await client.CoreV1.ReadNodeAsync(name, cancellationToken: cancellationToken));
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return new($"node {name} no longer exists");
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             return new($"cannot check node {name}: the operator does not have permission to get nodes");
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
-            return new($"cannot check node {name}: {e.Message}");
+            return new($"cannot check node {name}: {exception.Message}");
         }
     }
 
     /// <summary>Reads the zone of a node. Returns null if the node has no zone label or cannot be read.</summary>
     public async Task<string?> ReadZoneAsync(string name, CancellationToken cancellationToken)
     {
-        if (!mayAsk)
+        if (!canReadNodes)
         {
             return null;
         }
@@ -59,7 +59,7 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
         {
             return (await client.CoreV1.ReadNodeAsync(name, cancellationToken: cancellationToken)).GetLabel(ZoneLabel);
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
             return null;
         }
@@ -68,10 +68,10 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
     internal static NodeState Read(V1Node node)
     {
         var ready = node.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
-        return StateOf(node, ready) with { Uid = node.Metadata.Uid };
+        return ToState(node, ready) with { Uid = node.Metadata.Uid };
     }
 
-    private static NodeState StateOf(V1Node node, V1NodeCondition? ready) =>
+    private static NodeState ToState(V1Node node, V1NodeCondition? ready) =>
         ready switch
         {
             { Status: "True" } => new(null, ready.LastTransitionTime),

@@ -25,17 +25,19 @@ public static class ObjectReading
     {
         try
         {
-            return WithMetadata(KubernetesJson.Deserialize<T>(item.GetRawText()));
+            return RequireMetadata(KubernetesJson.Deserialize<T>(item.GetRawText()));
         }
         catch (Exception error)
             when (IsUnreadable(error) && item.ValueKind == JsonValueKind.Object && item.TryGetProperty("metadata", out var metadata))
         {
-            var known = WithMetadata(KubernetesJson.Deserialize<T>($$"""{"metadata":{{metadata.GetRawText()}}}"""));
-            known.Metadata.Annotations = new Dictionary<string, string>(known.Metadata.Annotations ?? new Dictionary<string, string>())
+            var metadataOnly = RequireMetadata(KubernetesJson.Deserialize<T>($$"""{"metadata":{{metadata.GetRawText()}}}"""));
+            metadataOnly.Metadata.Annotations = new Dictionary<string, string>(
+                metadataOnly.Metadata.Annotations ?? new Dictionary<string, string>()
+            )
             {
                 [ErrorAnnotation] = error.Message,
             };
-            return known;
+            return metadataOnly;
         }
     }
 
@@ -45,27 +47,27 @@ public static class ObjectReading
     {
         try
         {
-            return PageOf(KubernetesJson.Deserialize<ListBody<T>>(body), page => page.Items);
+            return CreatePage(KubernetesJson.Deserialize<ListBody<T>>(body), page => page.Items);
         }
         catch (Exception error) when (IsUnreadable(error))
         {
             body.Position = 0;
-            return PageOf(KubernetesJson.Deserialize<ListBody<JsonElement>>(body), page => page.Items?.ConvertAll(Read<T>));
+            return CreatePage(KubernetesJson.Deserialize<ListBody<JsonElement>>(body), page => page.Items?.ConvertAll(Read<T>));
         }
     }
 
-    private static ApiPage<T> PageOf<TItem, T>(ListBody<TItem>? page, Func<ListBody<TItem>, List<T>?> items)
+    private static ApiPage<T> CreatePage<TItem, T>(ListBody<TItem>? page, Func<ListBody<TItem>, List<T>?> getItems)
     {
         if (page is null)
         {
             throw new JsonException("The API server's response is null");
         }
 
-        var next = page.Metadata?.ContinueProperty;
-        return new(items(page) ?? [], page.Metadata?.ResourceVersion, next is { Length: > 0 } ? next : null);
+        var continueToken = page.Metadata?.ContinueProperty;
+        return new(getItems(page) ?? [], page.Metadata?.ResourceVersion, continueToken is { Length: > 0 } ? continueToken : null);
     }
 
-    private static T WithMetadata<T>(T? item)
+    private static T RequireMetadata<T>(T? item)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         item is { Metadata: not null } ? item : throw new JsonException("The API server returned an object without metadata");
 

@@ -8,13 +8,13 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public static class ObjectVersion
 {
-    public static bool IsNewer(string? version, string? than) => TryRead(version, than, out var left, out var right) && left > right;
+    public static bool IsNewer(string? version, string? other) => TryParseBoth(version, other, out var left, out var right) && left > right;
 
     /// <summary>Returns true if the resource version <c>version</c> is equal to or newer than <c>desired</c>.</summary>
     public static bool IsAtLeast(string? version, string? desired) =>
-        TryRead(version, desired, out var left, out var right) ? left >= right : version is not null && version == desired;
+        TryParseBoth(version, desired, out var left, out var right) ? left >= right : version is not null && version == desired;
 
-    private static bool TryRead(string? version, string? other, out ulong left, out ulong right)
+    private static bool TryParseBoth(string? version, string? other, out ulong left, out ulong right)
     {
         right = 0;
         return ulong.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out left)

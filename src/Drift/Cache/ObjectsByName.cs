@@ -10,7 +10,7 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed class ObjectsByName<T>
     where T : class
 {
-    public static readonly ObjectsByName<T> Empty = new(ImmutableSortedSet.Create<Entry>(new ByKey()));
+    public static readonly ObjectsByName<T> Empty = new(ImmutableSortedSet.Create<Entry>(new KeyComparer()));
 
     private readonly ImmutableSortedSet<Entry> _entries;
 
@@ -27,18 +27,18 @@ public sealed class ObjectsByName<T>
 
     public bool TryGetValue(ObjectKey key, [MaybeNullWhen(false)] out T value)
     {
-        var isThere = _entries.TryGetValue(new(key, null), out var entry);
-        value = isThere ? entry.Item : null;
-        return isThere;
+        var exists = _entries.TryGetValue(new(key, null), out var entry);
+        value = exists ? entry.Item : null;
+        return exists;
     }
 
     public T? GetValueOrDefault(ObjectKey key) => TryGetValue(key, out var item) ? item : null;
 
     /// <summary>Returns the objects in a namespace whose names start with the prefix, sorted by name.</summary>
-    public IEnumerable<KeyValuePair<ObjectKey, T>> Beginning(string @namespace, string prefix)
+    public IEnumerable<KeyValuePair<ObjectKey, T>> ListByPrefix(string @namespace, string prefix)
     {
-        var found = _entries.IndexOf(new(new(@namespace, prefix), null));
-        for (var index = found < 0 ? ~found : found; index < _entries.Count; index++)
+        var position = _entries.IndexOf(new(new(@namespace, prefix), null));
+        for (var index = position < 0 ? ~position : position; index < _entries.Count; index++)
         {
             var (key, item) = _entries[index];
             if (key.Namespace != @namespace || !key.Name.StartsWith(prefix, StringComparison.Ordinal))
@@ -58,7 +58,7 @@ public sealed class ObjectsByName<T>
     /// <param name="Item">The object, or null if the entry is only used as a search key.</param>
     private readonly record struct Entry(ObjectKey Key, T? Item);
 
-    private sealed class ByKey : IComparer<Entry>
+    private sealed class KeyComparer : IComparer<Entry>
     {
         public int Compare(Entry x, Entry y) =>
             string.CompareOrdinal(x.Key.Namespace, y.Key.Namespace) is var order and not 0

@@ -14,7 +14,7 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
 {
     private const int MaxEvents = 50;
     private const int MaxLength = 400;
-    private const int MaxKept = 10_000;
+    private const int MaxCachedErrors = 10_000;
 
     /// <summary>
     /// The delay between Event queries for one StatefulSet. The delay grows while the queries return the same error, because a resource
@@ -30,13 +30,13 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     /// </returns>
     public async Task<string?> ReadAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
     {
-        if (_errors.FindActive(statefulSetUid) is { } recent)
+        if (_errors.FindActive(statefulSetUid) is { } cachedError)
         {
-            return recent.Reason;
+            return cachedError.Reason;
         }
 
         var text = await QueryAsync(@namespace, statefulSetUid, cancellationToken);
-        if (_errors.Count >= MaxKept)
+        if (_errors.Count >= MaxCachedErrors)
         {
             _errors.KeepOnly(_ => false);
         }
@@ -46,7 +46,7 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
             _errors.Reset(statefulSetUid);
         }
 
-        _errors.Record(statefulSetUid, text);
+        _errors.RecordFailure(statefulSetUid, text);
         return text;
     }
 
@@ -60,9 +60,9 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
                 limit: MaxEvents,
                 cancellationToken: cancellationToken
             );
-            return events.Items.MaxBy(Last)?.Message is { Length: > 0 } message ? Shortened(message) : null;
+            return events.Items.MaxBy(GetLastOccurrence)?.Message is { Length: > 0 } message ? Shorten(message) : null;
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
             return null;
         }
@@ -72,10 +72,10 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     /// Returns the time of the Event's most recent occurrence. Kubernetes aggregates repeated errors into one Event, so the Event's
     /// creation time shows only the first occurrence.
     /// </summary>
-    private static DateTime? Last(Corev1Event said) =>
-        said.Series?.LastObservedTime ?? said.LastTimestamp ?? said.EventTime ?? said.Metadata.CreationTimestamp;
+    private static DateTime? GetLastOccurrence(Corev1Event failure) =>
+        failure.Series?.LastObservedTime ?? failure.LastTimestamp ?? failure.EventTime ?? failure.Metadata.CreationTimestamp;
 
-    private static string Shortened(string message)
+    private static string Shorten(string message)
     {
         var line = string.Concat(message.Select(character => char.IsControl(character) ? ' ' : character)).TrimEnd('.', ' ');
         return line.Length <= MaxLength ? line : line[..MaxLength] + "…";

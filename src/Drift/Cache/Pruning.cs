@@ -15,13 +15,13 @@ public static class Pruning
     /// Keeps the full object, but removes the <c>managedFields</c> entries for the status subresource. The remaining entries show which
     /// manager set each field.
     /// </summary>
-    public static T Whole<T>(T item)
+    public static T KeepFullObject<T>(T item)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         item.Metadata.ManagedFields = item.Metadata.ManagedFields?.Where(entry => entry.Subresource != "status").ToList();
         foreach (var entry in item.Metadata.ManagedFields ?? [])
         {
-            entry.FieldsV1 = SharedFieldSets.Share(entry.FieldsV1);
+            entry.FieldsV1 = SharedFieldSets.Deduplicate(entry.FieldsV1);
         }
 
         return item;
@@ -29,10 +29,11 @@ public static class Pruning
 
     /// <summary>Keeps the full object if it belongs to the given owner. Otherwise, keeps only its name and owner.</summary>
     public static T PruneUnlessOwned<T>(T item, OwnerId owner)
-        where T : class, IKubernetesObject<V1ObjectMeta>, new() => Ownership.IsOurs(item.Metadata, owner) ? Whole(item) : Name(item);
+        where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
+        Ownership.IsOwned(item.Metadata, owner) ? KeepFullObject(item) : KeepNameAndOwner(item);
 
     /// <summary>Keeps only an object's name and owner, which are enough to detect a name conflict.</summary>
-    public static T Name<T>(T item)
+    public static T KeepNameAndOwner<T>(T item)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
         var metadata = item.Metadata;
@@ -45,21 +46,21 @@ public static class Pruning
                 Uid = metadata.Uid,
                 ResourceVersion = metadata.ResourceVersion,
                 DeletionTimestamp = metadata.DeletionTimestamp,
-                Labels = OwnLabels(metadata.Labels),
+                Labels = SelectOperatorLabels(metadata.Labels),
                 OwnerReferences = metadata.OwnerReferences is { Count: > 0 } references ? references : null,
 
                 // Keep the operator's managedFields entry. If the owner label was removed, this entry still shows that the operator owns
                 // the object.
-                ManagedFields = Ownership.IsStripped(metadata)
+                ManagedFields = Ownership.HasLostOwnerLabel(metadata)
                     ? metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Take(1).ToList()
                     : null,
             },
         };
     }
 
-    private static Dictionary<string, string>? OwnLabels(IDictionary<string, string>? labels)
+    private static Dictionary<string, string>? SelectOperatorLabels(IDictionary<string, string>? labels)
     {
-        Dictionary<string, string>? own = null;
+        Dictionary<string, string>? operatorLabels = null;
         foreach (var (label, value) in labels ?? new Dictionary<string, string>())
         {
             if (
@@ -67,10 +68,10 @@ public static class Pruning
                 || label is ObjectLabels.Instance or ObjectLabels.Application or ObjectLabels.ManagedBy
             )
             {
-                (own ??= new(StringComparer.Ordinal))[label] = value;
+                (operatorLabels ??= new(StringComparer.Ordinal))[label] = value;
             }
         }
 
-        return own;
+        return operatorLabels;
     }
 }

@@ -13,12 +13,12 @@ internal static class SharedFieldSets
     /// The maximum number of distinct field sets to share. A limit is needed because other clients can write objects with any number of
     /// different structures.
     /// </summary>
-    private const int Most = 1_000;
+    private const int MaxCount = 1_000;
 
-    private static readonly ConcurrentDictionary<string, object> Known = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, object> Pool = new(StringComparer.Ordinal);
 
     /// <param name="fields">The <c>fieldsV1</c> value of a <c>managedFields</c> entry.</param>
-    public static object? Share(object? fields)
+    public static object? Deduplicate(object? fields)
     {
         if (fields is not JsonElement element)
         {
@@ -26,17 +26,17 @@ internal static class SharedFieldSets
         }
 
         var text = element.GetRawText();
-        if (Known.TryGetValue(text, out var shared))
+        if (Pool.TryGetValue(text, out var shared))
         {
             return shared;
         }
 
         // Reading the count locks the whole dictionary, so check it only when adding a value.
-        if (Known.Count >= Most)
+        if (Pool.Count >= MaxCount)
         {
-            Known.Clear();
+            Pool.Clear();
         }
 
-        return Known.GetOrAdd(text, fields);
+        return Pool.GetOrAdd(text, fields);
     }
 }

@@ -12,18 +12,18 @@ public sealed class StringDeduplicator : JsonConverter<string>
     /// The maximum length of a string to deduplicate. Longer strings, such as certificates, configuration files and the content of a
     /// cluster's record ConfigMap, are usually unique.
     /// </summary>
-    private const int Longest = 128;
+    private const int MaxLength = 128;
 
     /// <summary>
     /// The string pool. It evicts strings that have not been used recently, so that unique names and versions do not fill it.
     /// </summary>
-    private readonly StringPool _known = new();
+    private readonly StringPool _pool = new();
 
     /// <summary>
     /// Enables deduplication for all objects that this process reads from Kubernetes. This method has no effect unless it is called before
     /// the first read.
     /// </summary>
-    public static void Share() =>
+    public static void Enable() =>
         KubernetesJson.AddJsonOptions(options =>
         {
             if (!options.IsReadOnly)
@@ -32,24 +32,25 @@ public sealed class StringDeduplicator : JsonConverter<string>
             }
         });
 
-    public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => Text(ref reader);
+    public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        ReadPooledString(ref reader);
 
     public override string ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        Text(ref reader);
+        ReadPooledString(ref reader);
 
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
 
     public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
         writer.WritePropertyName(value);
 
-    private string Text(ref Utf8JsonReader reader)
+    private string ReadPooledString(ref Utf8JsonReader reader)
     {
-        if ((reader.HasValueSequence ? reader.ValueSequence.Length : reader.ValueSpan.Length) > Longest)
+        if ((reader.HasValueSequence ? reader.ValueSequence.Length : reader.ValueSpan.Length) > MaxLength)
         {
             return reader.GetString()!;
         }
 
-        Span<char> text = stackalloc char[Longest];
-        return _known.GetOrAdd(text[..reader.CopyString(text)]);
+        Span<char> text = stackalloc char[MaxLength];
+        return _pool.GetOrAdd(text[..reader.CopyString(text)]);
     }
 }

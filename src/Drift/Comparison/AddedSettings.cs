@@ -26,7 +26,7 @@ public static partial class AddedSettings
         && !FieldValues.IsDefault(path, value);
 
     /// <summary>The value is omitted, because it may be a credential.</summary>
-    internal static DriftFact Report(IKubernetesObject<V1ObjectMeta> item, FieldPath path, FieldActor actor)
+    internal static DriftFact CreateFact(IKubernetesObject<V1ObjectMeta> item, FieldPath path, FieldActor actor)
     {
         // The JSON encoder escapes single quotes, so a field name cannot end the shell's quoting.
         var patch = BuildRemoval(path.Segments.AsSpan())!.ToJsonString();

@@ -21,9 +21,9 @@ public sealed class AdmissionChanges
     private const string Injected = "set";
 
     private static readonly FieldPath AnnotationPath = FieldPath
-        .Root.Below("metadata")
-        .Below("annotations")
-        .Below(ObjectLabels.AdmissionChangesAnnotation);
+        .Root.WithField("metadata")
+        .WithField("annotations")
+        .WithField(ObjectLabels.AdmissionChangesAnnotation);
 
     private readonly SortedDictionary<string, string> _digests;
 
@@ -36,34 +36,34 @@ public sealed class AdmissionChanges
 
     /// <summary>Reads the annotation. An annotation that another field manager wrote is ignored, because it could hide drift.</summary>
     public static AdmissionChanges Read(IKubernetesObject<V1ObjectMeta> live) =>
-        live.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation) is { } text && new FieldOwners(live.Metadata).IsOurs(AnnotationPath)
+        live.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation) is { } text && new FieldOwners(live.Metadata).IsOwned(AnnotationPath)
             ? new(Parse(text))
             : new(new Dictionary<string, string>());
 
     /// <summary>Finds the changes in the API server's response to a write.</summary>
-    /// <param name="patched">
+    /// <param name="patchedPaths">
     /// The paths that a patch wrote, or null if the whole object was written. Other paths keep their entries from the annotation.
     /// </param>
-    public static AdmissionChanges Find<T>(T written, T stored, IReadOnlySet<string>? patched = null)
+    public static AdmissionChanges Find<T>(T written, T stored, IReadOnlySet<string>? patchedPaths = null)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var owners = new FieldOwners(stored.Metadata);
-        var (git, live) = (ComparedFields(written), ComparedFields(stored));
+        var (git, live) = (GetComparedFields(written), GetComparedFields(stored));
         var digests = Read(stored)._digests.Where(entry => !IsWritten(entry.Key)).ToDictionary();
         foreach (var difference in ObjectComparison.Compare(git, live).Concat(FindAddedItems(git, live)))
         {
             // Writing the whole object overwrites every declared field. Any other field may still hold another field manager's value.
-            var isOverwritten = patched is null && difference.Git is not null;
+            var isOverwritten = patchedPaths is null && difference.Git is not null;
             var path = difference.Path.ToString();
-            if (IsWritten(path) && (isOverwritten || owners.Other(difference.Path) is null))
+            if (IsWritten(path) && (isOverwritten || owners.FindOtherManager(difference.Path) is null))
             {
-                digests[path] = Digest(difference);
+                digests[path] = ComputeDigest(difference);
             }
         }
 
         return new(digests);
 
-        bool IsWritten(string path) => patched?.Contains(path) ?? true;
+        bool IsWritten(string path) => patchedPaths?.Contains(path) ?? true;
     }
 
     /// <summary>
@@ -79,8 +79,8 @@ public sealed class AdmissionChanges
             return desired;
         }
 
-        var fields = ObjectDrift.Fields(desired);
-        foreach (var difference in ObjectComparison.Compare(fields, ObjectDrift.Fields(live)))
+        var fields = ObjectDrift.ToJson(desired);
+        foreach (var difference in ObjectComparison.Compare(fields, ObjectDrift.ToJson(live)))
         {
             var isKept = changes.Includes(difference) && ObjectDrift.IsImmutable(desired.Kind, difference.Path);
             if (isKept && !LastApplied.TrySet(fields, difference.Path, difference.Live))
@@ -94,7 +94,7 @@ public sealed class AdmissionChanges
 
     /// <summary>Returns whether admission caused exactly this difference.</summary>
     internal bool Includes(FieldDifference difference) =>
-        _digests.TryGetValue(difference.Path.ToString(), out var digest) && digest == Digest(difference);
+        _digests.TryGetValue(difference.Path.ToString(), out var digest) && digest == ComputeDigest(difference);
 
     /// <summary>Returns the list items that admission injected, such as containers, if they still exist.</summary>
     internal IEnumerable<FieldDifference> FindInjectedItems(JsonObject git, JsonObject live) =>
@@ -104,22 +104,22 @@ public sealed class AdmissionChanges
     /// Drift detection does not compare a pod's spec, to which Kubernetes adds volumes. A Secret's content is excluded so that no digest of
     /// a single credential appears in an annotation.
     /// </summary>
-    private static JsonObject ComparedFields<T>(T item)
+    private static JsonObject GetComparedFields<T>(T item)
         where T : IKubernetesObject<V1ObjectMeta> =>
-        item is V1Pod or V1Secret ? new JsonObject { ["metadata"] = ObjectDrift.Fields(item.Metadata) } : ObjectDrift.Fields(item);
+        item is V1Pod or V1Secret ? new JsonObject { ["metadata"] = ObjectDrift.ToJson(item.Metadata) } : ObjectDrift.ToJson(item);
 
     /// <summary>
     /// Returns the items of keyed lists that Git does not declare. Other added fields are omitted, because they cannot be distinguished
     /// from the API server's defaults.
     /// </summary>
     private static IEnumerable<FieldDifference> FindAddedItems(JsonObject git, JsonObject live) =>
-        FindAddedItems(FieldPath.Root.Below("spec"), git["spec"], live["spec"]);
+        FindAddedItems(FieldPath.Root.WithField("spec"), git["spec"], live["spec"]);
 
     private static IEnumerable<FieldDifference> FindAddedItems(FieldPath path, JsonNode? git, JsonNode? live) =>
         live switch
         {
             JsonObject fields => fields.SelectMany(field =>
-                FindAddedItems(path.Below(field.Key), (git as JsonObject)?[field.Key], field.Value)
+                FindAddedItems(path.WithField(field.Key), (git as JsonObject)?[field.Key], field.Value)
             ),
             JsonArray items => items.SelectMany(item => FindAddedInItem(path, git as JsonArray ?? [], item)),
             _ => [],
@@ -127,32 +127,32 @@ public sealed class AdmissionChanges
 
     private static IEnumerable<FieldDifference> FindAddedInItem(FieldPath list, JsonArray declared, JsonNode? item)
     {
-        if (item is null || ListKeys.KeyOf(list.Field, item) is not { } key)
+        if (item is null || ListKeys.FindKey(list.Field, item) is not { } key)
         {
             return [];
         }
 
-        return ListKeys.Find(list.Field, declared, item) is { } ours
-            ? FindAddedItems(list.At(key, item), ours, item)
-            : [new(list.At(key, item), null, JsonValue.Create(Injected))];
+        return ListKeys.Find(list.Field, declared, item) is { } declaredItem
+            ? FindAddedItems(list.WithItem(key, item), declaredItem, item)
+            : [new(list.WithItem(key, item), null, JsonValue.Create(Injected))];
     }
 
-    private static string Digest(FieldDifference difference)
+    private static string ComputeDigest(FieldDifference difference)
     {
-        var values = new JsonArray(Sort(difference.Git), Sort(difference.Live)).ToJsonString();
+        var values = new JsonArray(SortKeys(difference.Git), SortKeys(difference.Live)).ToJsonString();
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(values)).AsSpan(0, DigestBytes));
     }
 
     /// <summary>Copies a value with sorted keys, because the order of a rendered map can differ between processes.</summary>
-    private static JsonNode? Sort(JsonNode? value) =>
+    private static JsonNode? SortKeys(JsonNode? value) =>
         value switch
         {
             JsonObject fields => new JsonObject(
                 fields
                     .OrderBy(field => field.Key, StringComparer.Ordinal)
-                    .Select(field => KeyValuePair.Create(field.Key, Sort(field.Value)))
+                    .Select(field => KeyValuePair.Create(field.Key, SortKeys(field.Value)))
             ),
-            JsonArray items => new JsonArray([.. items.Select(Sort)]),
+            JsonArray items => new JsonArray([.. items.Select(SortKeys)]),
             _ => value?.DeepClone(),
         };
 

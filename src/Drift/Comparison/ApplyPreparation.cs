@@ -14,29 +14,29 @@ public static class ApplyPreparation
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
 
     /// <summary>Returns the JSON patch to send before applying the object, or null if no patch is needed.</summary>
-    public static JsonArray? PatchOf<T>(T rendered, T live)
+    public static JsonArray? BuildPatch<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var git = ObjectDrift.Fields(rendered)["spec"];
-        var there = ObjectDrift.Fields(live)["spec"];
+        var git = ObjectDrift.ToJson(rendered)["spec"];
+        var liveSpec = ObjectDrift.ToJson(live)["spec"];
         JsonNode[] steps =
         [
-            .. Ports("/spec/ports", git?["ports"], there?["ports"]),
-            .. ContainerLists.SelectMany(list => ContainerPorts(list, git, there)),
-            .. rendered is V1Service ? AddedLabels(git?["selector"], there?["selector"]) : [],
+            .. BuildPortSteps("/spec/ports", git?["ports"], liveSpec?["ports"]),
+            .. ContainerLists.SelectMany(list => BuildContainerPortSteps(list, git, liveSpec)),
+            .. rendered is V1Service ? BuildSelectorSteps(git?["selector"], liveSpec?["selector"]) : [],
         ];
         return steps.Length == 0 ? null : new JsonArray(steps);
     }
 
-    private static IEnumerable<JsonNode> ContainerPorts(string list, JsonNode? git, JsonNode? live)
+    private static IEnumerable<JsonNode> BuildContainerPortSteps(string list, JsonNode? git, JsonNode? live)
     {
         var containers = live?["template"]?["spec"]?[list] as JsonArray ?? [];
         foreach (var (index, container) in containers.Index())
         {
-            var ours = (git?["template"]?["spec"]?[list] as JsonArray)?.FirstOrDefault(item =>
-                Text(item, "name") == Text(container, "name")
+            var gitContainer = (git?["template"]?["spec"]?[list] as JsonArray)?.FirstOrDefault(item =>
+                GetText(item, "name") == GetText(container, "name")
             );
-            foreach (var step in Ports($"/spec/template/spec/{list}/{index}/ports", ours?["ports"], container?["ports"]))
+            foreach (var step in BuildPortSteps($"/spec/template/spec/{list}/{index}/ports", gitContainer?["ports"], container?["ports"]))
             {
                 yield return step;
             }
@@ -44,18 +44,18 @@ public static class ApplyPreparation
     }
 
     /// <summary>Replaces each live port that has the same name as a rendered port but a different number or protocol.</summary>
-    private static IEnumerable<JsonNode> Ports(string pointer, JsonNode? git, JsonNode? live)
+    private static IEnumerable<JsonNode> BuildPortSteps(string pointer, JsonNode? git, JsonNode? live)
     {
         foreach (var (index, port) in (live as JsonArray ?? []).Index())
         {
             if (
-                Text(port, "name") is { } name
-                && (git as JsonArray)?.FirstOrDefault(item => Text(item, "name") == name) is { } ours
-                && KeyOf(ours) != KeyOf(port)
+                GetText(port, "name") is { } name
+                && (git as JsonArray)?.FirstOrDefault(item => GetText(item, "name") == name) is { } gitPort
+                && GetPortKey(gitPort) != GetPortKey(port)
             )
             {
-                yield return Step("test", $"{pointer}/{index}/name", name);
-                yield return Step("replace", $"{pointer}/{index}", ours.DeepClone());
+                yield return CreateStep("test", $"{pointer}/{index}/name", name);
+                yield return CreateStep("replace", $"{pointer}/{index}", gitPort.DeepClone());
             }
         }
     }
@@ -64,12 +64,12 @@ public static class ApplyPreparation
     /// Removes labels that a user added to a Service's selector. On older API servers, server-side apply would keep these labels, because
     /// it merges the selector label by label.
     /// </summary>
-    private static IEnumerable<JsonNode> AddedLabels(JsonNode? git, JsonNode? live) =>
+    private static IEnumerable<JsonNode> BuildSelectorSteps(JsonNode? git, JsonNode? live) =>
         (live as JsonObject ?? [])
             .Where(label => git?[label.Key] is null)
-            .Select(label => Step("remove", $"/spec/selector/{Escape(label.Key)}", null));
+            .Select(label => CreateStep("remove", $"/spec/selector/{Escape(label.Key)}", null));
 
-    private static JsonObject Step(string operation, string pointer, JsonNode? value)
+    private static JsonObject CreateStep(string operation, string pointer, JsonNode? value)
     {
         var step = new JsonObject { ["op"] = operation, ["path"] = pointer };
         if (value is not null)
@@ -80,10 +80,10 @@ public static class ApplyPreparation
         return step;
     }
 
-    private static (string?, string) KeyOf(JsonNode? port) =>
-        (Text(port, "port") ?? Text(port, "containerPort"), Text(port, "protocol") ?? "TCP");
+    private static (string?, string) GetPortKey(JsonNode? port) =>
+        (GetText(port, "port") ?? GetText(port, "containerPort"), GetText(port, "protocol") ?? "TCP");
 
-    private static string? Text(JsonNode? item, string field) => item?[field]?.ToString();
+    private static string? GetText(JsonNode? item, string field) => item?[field]?.ToString();
 
     private static string Escape(string name) =>
         name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);

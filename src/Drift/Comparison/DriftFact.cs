@@ -29,7 +29,7 @@ public sealed record DriftFact(
 
     /// <summary>Reports a comparison that could not run. A detector that returns nothing claims that its target matches Git.</summary>
     /// <param name="path">The field or its parent. Empty for the whole target.</param>
-    public static DriftFact NotChecked(string target, string path, string reason) =>
+    public static DriftFact CreateNotChecked(string target, string path, string reason) =>
         new(target, path, DriftClass.NotChecked, null, null, null, Reverts: false, $"not checked: {reason}");
 
     public string Location => Path.Length == 0 ? Target : $"{Target} {Path}";
@@ -58,7 +58,7 @@ public sealed record DriftFact(
     public bool IsAddition { get; init; }
 
     /// <summary>Identifies the field that differs, regardless of the field's values.</summary>
-    public (string Target, string Path) Where => (Target, Path);
+    public (string Target, string Path) FieldKey => (Target, Path);
 
     /// <summary>The maximum length of a displayed value. Lists and ConfigMap entries can be very long.</summary>
     public const int MaxValueLength = 200;
@@ -69,7 +69,7 @@ public sealed record DriftFact(
     public string ChangedBy =>
         Actor switch
         {
-            { Time: { } time } => $"{Actor.Manager} ({Actor.Operation}, {DriftTime.Shown(time)})",
+            { Time: { } time } => $"{Actor.Manager} ({Actor.Operation}, {DriftTime.ToText(time)})",
             not null => $"{Actor.Manager} ({Actor.Operation})",
             null when Class == DriftClass.Admission => "an admission webhook or the API server",
             null => "unknown (not recorded by the API server)",
@@ -78,7 +78,7 @@ public sealed record DriftFact(
     /// <summary>
     /// True if the difference exists because the operator is still applying a change from Git. Such a difference is not drift.
     /// </summary>
-    public bool IsUnderWay => Class == DriftClass.Intent && !IsOlderRendering;
+    public bool IsInProgress => Class == DriftClass.Intent && !IsOlderRendering;
 
     /// <summary>
     /// True if the manifest has not changed, and the difference exists only because a different operator version rendered the live object.

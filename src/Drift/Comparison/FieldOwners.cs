@@ -32,17 +32,17 @@ public sealed class FieldOwners
         ];
 
     /// <summary>True if a field manager other than this operator owns any field.</summary>
-    public bool HasOthers => _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager);
+    public bool HasOtherManagers => _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager);
 
     /// <summary>Returns whether this operator's field manager owns a field.</summary>
-    public bool IsOurs(FieldPath path) =>
+    public bool IsOwned(FieldPath path) =>
         _entries.Any(entry => entry.Actor.Manager == ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0));
 
     /// <summary>
     /// Returns the field manager that owns a field, ignoring this operator. If several managers own the field, returns the manager with the
     /// most recent update. Returns null if no other manager owns the field.
     /// </summary>
-    public FieldActor? Other(FieldPath path) =>
+    public FieldActor? FindOtherManager(FieldPath path) =>
         _entries
             .Where(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0))
             .Select(entry => entry.Actor)
@@ -52,28 +52,28 @@ public sealed class FieldOwners
     /// Returns true if another field manager owns a field atomically, that is, as a single value. Lists without merge keys are always
     /// atomic, and some maps are atomic. <c>managedFields</c> does not list the items of an atomic field separately.
     /// </summary>
-    public bool IsOthersAsWhole(FieldPath path) =>
-        _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0, asWhole: true));
+    public bool IsForeignAtomic(FieldPath path) =>
+        _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0, atomicOnly: true));
 
     /// <summary>
     /// Returns the fields that other managers have set and that Git does not declare. Labels, annotations and finalizers are excluded.
     /// </summary>
-    public ImmutableArray<(FieldPath Path, JsonNode Live, FieldActor Actor)> Foreign(JsonObject git, JsonObject live)
+    public ImmutableArray<(FieldPath Path, JsonNode Live, FieldActor Actor)> ListForeignFields(JsonObject git, JsonObject live)
     {
-        var found = ImmutableArray.CreateBuilder<(FieldPath, JsonNode, FieldActor)>();
+        var results = ImmutableArray.CreateBuilder<(FieldPath, JsonNode, FieldActor)>();
         foreach (var (actor, fields) in _entries.Where(entry => entry.Actor.Manager != ObjectLabels.FieldManager))
         {
-            Collect(FieldPath.Root, fields, git, live, actor, found);
+            CollectForeignFields(FieldPath.Root, fields, git, live, actor, results);
         }
 
-        return [.. found.DistinctBy(field => field.Item1.ToString())];
+        return [.. results.DistinctBy(field => field.Item1.ToString())];
     }
 
-    /// <param name="asWhole">
+    /// <param name="atomicOnly">
     /// True to count only atomic ownership of the field or one of its ancestors. An atomic field has no child fields in
     /// <c>managedFields</c>.
     /// </param>
-    private static bool Owns(JsonElement node, ImmutableArray<FieldPath.Segment> path, int depth, bool asWhole = false)
+    private static bool Owns(JsonElement node, ImmutableArray<FieldPath.Segment> path, int depth, bool atomicOnly = false)
     {
         if (node.ValueKind != JsonValueKind.Object || (depth > 0 && !node.EnumerateObject().MoveNext()))
         {
@@ -82,18 +82,18 @@ public sealed class FieldOwners
 
         if (depth == path.Length)
         {
-            return !asWhole;
+            return !atomicOnly;
         }
 
         var segment = path[depth];
         if (segment.Item is null)
         {
-            return node.TryGetProperty("f:" + segment.Name, out var child) && Owns(child, path, depth + 1, asWhole);
+            return node.TryGetProperty("f:" + segment.Name, out var child) && Owns(child, path, depth + 1, atomicOnly);
         }
 
         foreach (var property in node.EnumerateObject())
         {
-            if (Names(property.Name, segment.Item) && Owns(property.Value, path, depth + 1, asWhole))
+            if (MatchesKey(property.Name, segment.Item) && Owns(property.Value, path, depth + 1, atomicOnly))
             {
                 return true;
             }
@@ -102,41 +102,42 @@ public sealed class FieldOwners
         return false;
     }
 
-    private static void Collect(
+    private static void CollectForeignFields(
         FieldPath path,
-        JsonElement owned,
+        JsonElement fieldSet,
         JsonNode? git,
         JsonNode? live,
         FieldActor actor,
-        ImmutableArray<(FieldPath, JsonNode, FieldActor)>.Builder found
+        ImmutableArray<(FieldPath, JsonNode, FieldActor)>.Builder results
     )
     {
-        foreach (var property in owned.EnumerateObject())
+        foreach (var property in fieldSet.EnumerateObject())
         {
-            var (below, desired, there) = property.Name switch
+            var (childPath, desired, liveValue) = property.Name switch
             {
-                ['f', ':', .. var name] => (path.Below(name), (git as JsonObject)?[name], (live as JsonObject)?[name]),
-                ['k', ':', ..] when live is JsonArray items && items.FirstOrDefault(item => Names(property.Name, item)) is { } item => (
-                    path.At(ListKeys.KeyOf(path.Field, item) ?? "?", item),
-                    git is JsonArray wants ? ListKeys.Find(path.Field, wants, item) : null,
-                    item
-                ),
+                ['f', ':', .. var name] => (path.WithField(name), (git as JsonObject)?[name], (live as JsonObject)?[name]),
+                ['k', ':', ..] when live is JsonArray items && items.FirstOrDefault(item => MatchesKey(property.Name, item)) is { } item =>
+                    (
+                        path.WithItem(ListKeys.FindKey(path.Field, item) ?? "?", item),
+                        git is JsonArray gitItems ? ListKeys.Find(path.Field, gitItems, item) : null,
+                        item
+                    ),
                 _ => (path, null, null),
             };
-            if (there is null || below.Segments is [{ Name: "metadata" or "status" }])
+            if (liveValue is null || childPath.Segments is [{ Name: "metadata" or "status" }])
             {
                 continue;
             }
 
             // Report the items of an added list individually, so that the report names each environment variable.
-            var hasKeyedItems = there is JsonArray && ListKeys.IsKeyed(below.Field) && property.Value.EnumerateObject().Any();
+            var hasKeyedItems = liveValue is JsonArray && ListKeys.IsKeyed(childPath.Field) && property.Value.EnumerateObject().Any();
             if (desired is null && !hasKeyedItems)
             {
-                found.Add((below, there, actor));
+                results.Add((childPath, liveValue, actor));
             }
             else
             {
-                Collect(below, property.Value, desired, there, actor, found);
+                CollectForeignFields(childPath, property.Value, desired, liveValue, actor, results);
             }
         }
     }
@@ -145,7 +146,7 @@ public sealed class FieldOwners
     /// Returns true if a list item matches every key of a <c>k:</c> entry in <c>managedFields</c>. The entry can include keys that the item
     /// leaves at their default, such as <c>protocol: TCP</c>.
     /// </summary>
-    internal static bool Names(string property, JsonNode? item)
+    internal static bool MatchesKey(string property, JsonNode? item)
     {
         if (!property.StartsWith("k:", StringComparison.Ordinal) || item is not JsonObject fields)
         {

@@ -20,9 +20,9 @@ public sealed record FieldPath(ImmutableArray<FieldPath.Segment> Segments)
     /// <summary>The name of the field that contains <see cref="Field"/>.</summary>
     public string Parent => Segments.Where(segment => segment.Item is null).Reverse().Skip(1).FirstOrDefault()?.Name ?? "";
 
-    public FieldPath Below(string field) => new(Segments.Add(new(field, null)));
+    public FieldPath WithField(string field) => new(Segments.Add(new(field, null)));
 
-    public FieldPath At(string key, JsonNode item) => new(Segments.Add(new(key, item)));
+    public FieldPath WithItem(string key, JsonNode item) => new(Segments.Add(new(key, item)));
 
     public override string ToString()
     {

@@ -93,7 +93,7 @@ public static class FieldValues
         "timeoutSeconds"
     );
 
-    public static bool Same(FieldPath path, JsonValue git, JsonValue? live)
+    public static bool AreEquivalent(FieldPath path, JsonValue git, JsonValue? live)
     {
         if (TextMaps.Contains(path.Parent))
         {
@@ -114,21 +114,21 @@ public static class FieldValues
 
         if (QuantityMaps.Contains(path.Parent) || Quantities.Contains(path.Field))
         {
-            return Quantity.TryParse(left, out var a) && Quantity.TryParse(right, out var b) && a == b;
+            return Quantity.TryParse(left, out var gitSize) && Quantity.TryParse(right, out var liveSize) && gitSize == liveSize;
         }
 
         if (Durations.Contains(path.Field))
         {
-            return KubernetesDuration.Parse(left) is { } a && KubernetesDuration.Parse(right) == a;
+            return KubernetesDuration.Parse(left) is { } duration && KubernetesDuration.Parse(right) == duration;
         }
 
-        return BothNumbers(path, git, live) && Number(left) is { } number && Number(right) == number;
+        return AreNumeric(path, git, live) && ParseNumber(left) is { } number && ParseNumber(right) == number;
     }
 
-    private static bool BothNumbers(FieldPath path, JsonValue git, JsonValue live) =>
+    private static bool AreNumeric(FieldPath path, JsonValue git, JsonValue live) =>
         NumbersOrNames.Contains(path.Field) || (git.GetValueKind() == JsonValueKind.Number && live.GetValueKind() == JsonValueKind.Number);
 
-    private static decimal? Number(string text) =>
+    private static decimal? ParseNumber(string text) =>
         decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <summary>
@@ -140,7 +140,7 @@ public static class FieldValues
             null => true,
             JsonValue scalar => !TextMaps.Contains(path.Parent) && IsDefault(path.Field, scalar),
             JsonArray items => items.Count == 0,
-            JsonObject fields => fields.Count > 0 && fields.All(pair => IsDefault(path.Below(pair.Key), pair.Value)),
+            JsonObject fields => fields.Count > 0 && fields.All(pair => IsDefault(path.WithField(pair.Key), pair.Value)),
             _ => false,
         };
 

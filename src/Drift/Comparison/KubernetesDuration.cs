@@ -9,7 +9,7 @@ public static partial class KubernetesDuration
     /// <summary>Returns the duration in milliseconds, or null if the text is not a valid duration.</summary>
     public static decimal? Parse(string text)
     {
-        if (text.Length is 0 or > 32 || Whole().Match(text) is not { Success: true } match)
+        if (text.Length is 0 or > 32 || Pattern().Match(text) is not { Success: true } match)
         {
             return text == "0" ? 0 : null;
         }
@@ -17,14 +17,14 @@ public static partial class KubernetesDuration
         var total = 0m;
         foreach (Capture part in match.Groups["part"].Captures)
         {
-            var split = part.Value.AsSpan().IndexOfAnyInRange('a', 'z');
-            total += decimal.Parse(part.Value.AsSpan(0, split), CultureInfo.InvariantCulture) * Milliseconds(part.Value[split..]);
+            var unitStart = part.Value.AsSpan().IndexOfAnyInRange('a', 'z');
+            total += decimal.Parse(part.Value.AsSpan(0, unitStart), CultureInfo.InvariantCulture) * ToMilliseconds(part.Value[unitStart..]);
         }
 
         return total;
     }
 
-    private static decimal Milliseconds(string unit) =>
+    private static decimal ToMilliseconds(string unit) =>
         unit switch
         {
             "ms" => 1,
@@ -37,5 +37,5 @@ public static partial class KubernetesDuration
         };
 
     [GeneratedRegex(@"\A(?<part>[0-9]{1,9}(?:\.[0-9]{1,9})?(?:ms|s|m|h|d|w|y))+\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Whole();
+    private static partial Regex Pattern();
 }

@@ -19,35 +19,38 @@ public static class LastApplied
     public static T Revert<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var applied = live.Metadata.ManagedFields?.FirstOrDefault(entry =>
+        var applyEntry = live.Metadata.ManagedFields?.FirstOrDefault(entry =>
             entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", Subresource: null or "" }
         );
-        var git = ObjectDrift.Fields(rendered);
-        var there = ObjectDrift.Fields(live);
-        if (applied?.FieldsV1 is not JsonElement { ValueKind: JsonValueKind.Object } owned || Owned(owned, there) is not JsonObject last)
+        var git = ObjectDrift.ToJson(rendered);
+        var liveJson = ObjectDrift.ToJson(live);
+        if (
+            applyEntry?.FieldsV1 is not JsonElement { ValueKind: JsonValueKind.Object } fieldSet
+            || ExtractOwned(fieldSet, liveJson) is not JsonObject lastApplied
+        )
         {
             return rendered;
         }
 
-        foreach (var (difference, fact) in ObjectDrift.Differences(rendered, live, git, there))
+        foreach (var (difference, fact) in ObjectDrift.ListDifferences(rendered, live, git, liveJson))
         {
             var isFromGit = fact.Class is DriftClass.Drift or DriftClass.Admission;
-            if (isFromGit && difference.Git is { } value && !TrySet(last, difference.Path, value))
+            if (isFromGit && difference.Git is { } value && !TrySet(lastApplied, difference.Path, value))
             {
                 return rendered;
             }
         }
 
-        last["apiVersion"] = rendered.ApiVersion;
-        last["kind"] = rendered.Kind;
-        var reverted = KubernetesJson.Deserialize<T>(last.ToJsonString());
+        lastApplied["apiVersion"] = rendered.ApiVersion;
+        lastApplied["kind"] = rendered.Kind;
+        var reverted = KubernetesJson.Deserialize<T>(lastApplied.ToJsonString());
         reverted.Metadata.Name = rendered.Metadata.Name;
         reverted.Metadata.NamespaceProperty = rendered.Metadata.NamespaceProperty;
         return reverted;
     }
 
     /// <summary>Returns the part of a value that a <c>managedFields</c> field set covers, or null if the value is absent.</summary>
-    private static JsonNode? Owned(JsonElement fields, JsonNode? value)
+    private static JsonNode? ExtractOwned(JsonElement fields, JsonNode? value)
     {
         // An empty field set means that the whole value is owned.
         if (value is null or JsonValue || !fields.EnumerateObject().MoveNext())
@@ -59,27 +62,31 @@ public static class LastApplied
         {
             return new JsonArray([
                 .. items.SelectMany(item =>
-                    fields.EnumerateObject().Where(field => IsItem(field.Name, item)).Take(1).Select(field => Owned(field.Value, item))
+                    fields
+                        .EnumerateObject()
+                        .Where(field => IsItem(field.Name, item))
+                        .Take(1)
+                        .Select(field => ExtractOwned(field.Value, item))
                 ),
             ]);
         }
 
-        var part = new JsonObject();
+        var ownedFields = new JsonObject();
         foreach (var field in fields.EnumerateObject().Where(field => field.Name.StartsWith("f:", StringComparison.Ordinal)))
         {
-            if (value[field.Name[2..]] is { } below)
+            if (value[field.Name[2..]] is { } child)
             {
-                part[field.Name[2..]] = Owned(field.Value, below);
+                ownedFields[field.Name[2..]] = ExtractOwned(field.Value, child);
             }
         }
 
-        return part;
+        return ownedFields;
     }
 
     private static bool IsItem(string field, JsonNode? item) =>
         field.StartsWith("v:", StringComparison.Ordinal)
             ? JsonNode.DeepEquals(JsonNode.Parse(field[2..]), item)
-            : FieldOwners.Names(field, item);
+            : FieldOwners.MatchesKey(field, item);
 
     /// <summary>Sets or removes a field or list item.</summary>
     /// <param name="value">The new value, or null to remove the field or item.</param>
@@ -87,17 +94,17 @@ public static class LastApplied
     internal static bool TrySet(JsonObject root, FieldPath path, JsonNode? value)
     {
         JsonNode node = root;
-        var list = "";
+        var fieldName = "";
         foreach (var (index, segment) in path.Segments.Index())
         {
             var isLast = index == path.Segments.Length - 1;
             if (segment.Item is { } item)
             {
                 var items = node.AsArray();
-                var known = ListKeys.Find(list, items, item);
+                var existingItem = ListKeys.Find(fieldName, items, item);
                 if (isLast)
                 {
-                    items.Remove(known);
+                    items.Remove(existingItem);
                     if (value is not null)
                     {
                         items.Add(value.DeepClone());
@@ -106,27 +113,27 @@ public static class LastApplied
                     return true;
                 }
 
-                if (known is null)
+                if (existingItem is null)
                 {
                     return false;
                 }
 
-                node = known;
+                node = existingItem;
                 continue;
             }
 
-            list = segment.Name;
+            fieldName = segment.Name;
             if (isLast && value is null)
             {
-                node.AsObject().Remove(list);
+                node.AsObject().Remove(fieldName);
             }
             else if (isLast)
             {
-                node[list] = value!.DeepClone();
+                node[fieldName] = value!.DeepClone();
             }
             else
             {
-                node = node[list] ??= path.Segments[index + 1].Item is null ? new JsonObject() : new JsonArray();
+                node = node[fieldName] ??= path.Segments[index + 1].Item is null ? new JsonObject() : new JsonArray();
             }
         }
 

@@ -13,7 +13,7 @@ public static class ListKeys
     /// The candidate keys of each list, in order of preference. An item is identified by the first of these keys that is set in the item.
     /// Commas separate the fields of a composite key.
     /// </summary>
-    private static readonly FrozenDictionary<string, string[]> Keyed = new Dictionary<string, string[]>
+    private static readonly FrozenDictionary<string, string[]> KeysByField = new Dictionary<string, string[]>
     {
         ["containers"] = ["name"],
         ["initContainers"] = ["name"],
@@ -41,35 +41,35 @@ public static class ListKeys
     /// <summary>Returns whether a list is an unordered set of values.</summary>
     public static bool IsSet(string field) => Sets.Contains(field);
 
-    public static bool IsKeyed(string field) => Keyed.ContainsKey(field);
+    public static bool IsKeyed(string field) => KeysByField.ContainsKey(field);
 
     /// <summary>Returns the key of an item, or null if the item has no key.</summary>
-    public static string? KeyOf(string field, JsonNode? item) =>
-        (Keyed.GetValueOrDefault(field) ?? []).Select(key => Value(item, key)).FirstOrDefault(value => value is not null);
+    public static string? FindKey(string field, JsonNode? item) =>
+        (KeysByField.GetValueOrDefault(field) ?? []).Select(key => GetKeyValue(item, key)).FirstOrDefault(value => value is not null);
 
     /// <summary>
     /// Finds the item in <c>list</c> that has the same key as <c>desired</c>. A port that has no match by name is matched by number.
     /// </summary>
     public static JsonNode? Find(string field, JsonArray list, JsonNode desired)
     {
-        foreach (var key in Keyed.GetValueOrDefault(field) ?? [])
+        foreach (var key in KeysByField.GetValueOrDefault(field) ?? [])
         {
-            var sought = Value(desired, key);
-            if (sought is not null && list.FirstOrDefault(item => Value(item, key) == sought) is { } found)
+            var desiredKey = GetKeyValue(desired, key);
+            if (desiredKey is not null && list.FirstOrDefault(item => GetKeyValue(item, key) == desiredKey) is { } match)
             {
-                return found;
+                return match;
             }
         }
 
         return null;
     }
 
-    private static string? Value(JsonNode? item, string key)
+    private static string? GetKeyValue(JsonNode? item, string key)
     {
-        var values = key.Split(',').Select(path => ValueAt(item, path)).ToArray();
+        var values = key.Split(',').Select(path => GetValueAt(item, path)).ToArray();
         return values.Contains(null) ? null : string.Join(',', values);
     }
 
-    private static string? ValueAt(JsonNode? item, string path) =>
+    private static string? GetValueAt(JsonNode? item, string path) =>
         path.Split('.').Aggregate(item, (node, name) => (node as JsonObject)?[name]) is JsonValue value ? value.ToString() : null;
 }

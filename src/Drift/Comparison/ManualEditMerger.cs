@@ -11,46 +11,46 @@ namespace GitOpsOperator.Drift.Comparison;
 public static class ManualEditMerger
 {
     /// <summary>Returns a copy of the rendered object that includes the manual edits from the live object's spec.</summary>
-    /// <param name="made">The rendered object that the operator last applied.</param>
-    public static T Keep<T>(T rendered, T made, T live)
+    /// <param name="lastApplied">The rendered object that the operator last applied.</param>
+    public static T MergeEdits<T>(T rendered, T lastApplied, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var kept = ObjectDrift.Fields(rendered);
-        var there = ObjectDrift.Fields(live);
-        foreach (var (difference, fact) in ObjectDrift.Differences(made, live, ObjectDrift.Fields(made), there))
+        var mergedJson = ObjectDrift.ToJson(rendered);
+        var liveJson = ObjectDrift.ToJson(live);
+        foreach (var (difference, fact) in ObjectDrift.ListDifferences(lastApplied, live, ObjectDrift.ToJson(lastApplied), liveJson))
         {
-            if (fact.Class != DriftClass.Drift || !IsOfSpec(difference.Path))
+            if (fact.Class != DriftClass.Drift || !IsSpecField(difference.Path))
             {
                 continue;
             }
 
-            var path = difference.Live is null ? Removed(difference.Path, there) : difference.Path;
-            if (!LastApplied.TrySet(kept, path, difference.Live))
+            var path = difference.Live is null ? FindRemovedPrefix(difference.Path, liveJson) : difference.Path;
+            if (!LastApplied.TrySet(mergedJson, path, difference.Live))
             {
                 return rendered;
             }
         }
 
-        return KubernetesJson.Deserialize<T>(kept.ToJsonString());
+        return KubernetesJson.Deserialize<T>(mergedJson.ToJsonString());
     }
 
     /// <summary>
     /// Returns the shortest prefix of the path that is missing from the live object. A user may have removed a whole parent mapping rather
     /// than a single field.
     /// </summary>
-    private static FieldPath Removed(FieldPath path, JsonNode live)
+    private static FieldPath FindRemovedPrefix(FieldPath path, JsonNode live)
     {
         var node = (JsonNode?)live;
-        var list = "";
+        var fieldName = "";
         foreach (var (index, segment) in path.Segments.Index())
         {
-            node = segment.Item is { } item ? ListKeys.Find(list, node!.AsArray(), item) : node![segment.Name];
+            node = segment.Item is { } item ? ListKeys.Find(fieldName, node!.AsArray(), item) : node![segment.Name];
             if (node is null)
             {
                 return new(path.Segments[..(index + 1)]);
             }
 
-            list = segment.Name;
+            fieldName = segment.Name;
         }
 
         return path;
@@ -60,7 +60,7 @@ public static class ManualEditMerger
     /// Returns true if a field is part of the object's <c>spec</c>. Pod template annotations are excluded, because they identify the
     /// version of the rendered template and must change whenever the template changes.
     /// </summary>
-    private static bool IsOfSpec(FieldPath path) =>
+    private static bool IsSpecField(FieldPath path) =>
         path.Segments is [{ Name: "spec" }, ..]
         && path.Segments is not [_, { Name: "template" }, { Name: "metadata" }, { Name: "annotations" }, ..];
 }

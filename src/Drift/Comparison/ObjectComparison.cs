@@ -15,10 +15,10 @@ public sealed class ObjectComparison
 
     private static readonly FrozenSet<string> SelectorNames = FrozenSet.Create("selector", "matchLabels", "labelSelector");
 
-    private readonly ImmutableArray<FieldDifference>.Builder _found = ImmutableArray.CreateBuilder<FieldDifference>();
-    private readonly Func<FieldPath, bool> _isOthersAsWhole;
+    private readonly ImmutableArray<FieldDifference>.Builder _differences = ImmutableArray.CreateBuilder<FieldDifference>();
+    private readonly Func<FieldPath, bool> _isForeignAtomic;
 
-    private ObjectComparison(Func<FieldPath, bool> isOthersAsWhole) => _isOthersAsWhole = isOthersAsWhole;
+    private ObjectComparison(Func<FieldPath, bool> isForeignAtomic) => _isForeignAtomic = isForeignAtomic;
 
     /// <summary>
     /// Returns whether a field is a selector. Selectors are compared as a whole, because an additional label changes which pods they
@@ -33,31 +33,31 @@ public sealed class ObjectComparison
     private static bool IsEmptyValueSignificant(string field) =>
         field == "emptyDir" || (field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector");
 
-    /// <param name="isOthersAsWhole">
-    /// Returns whether another manager has changed an atomic list or map (<see cref="FieldOwners.IsOthersAsWhole"/>).
+    /// <param name="isForeignAtomic">
+    /// Returns whether another manager has changed an atomic list or map (<see cref="FieldOwners.IsForeignAtomic"/>).
     /// </param>
-    public static ImmutableArray<FieldDifference> Compare(JsonObject git, JsonObject live, Func<FieldPath, bool>? isOthersAsWhole = null)
+    public static ImmutableArray<FieldDifference> Compare(JsonObject git, JsonObject live, Func<FieldPath, bool>? isForeignAtomic = null)
     {
-        var comparison = new ObjectComparison(isOthersAsWhole ?? (_ => false));
+        var comparison = new ObjectComparison(isForeignAtomic ?? (_ => false));
         foreach (var (name, value) in git.Where(pair => !Identity.Contains(pair.Key)))
         {
             if (name == "metadata")
             {
                 foreach (var map in (string[])["labels", "annotations"])
                 {
-                    comparison.Walk(FieldPath.Root.Below(name).Below(map), value?[map], live[name]?[map]);
+                    comparison.CompareNode(FieldPath.Root.WithField(name).WithField(map), value?[map], live[name]?[map]);
                 }
             }
             else
             {
-                comparison.Walk(FieldPath.Root.Below(name), value, live[name]);
+                comparison.CompareNode(FieldPath.Root.WithField(name), value, live[name]);
             }
         }
 
-        return comparison._found.ToImmutable();
+        return comparison._differences.ToImmutable();
     }
 
-    private void Walk(FieldPath path, JsonNode? git, JsonNode? live)
+    private void CompareNode(FieldPath path, JsonNode? git, JsonNode? live)
     {
         switch (git)
         {
@@ -66,39 +66,40 @@ public sealed class ObjectComparison
             case JsonObject { Count: 0 } or JsonArray { Count: 0 } when live is null && !IsEmptyValueSignificant(path.Field):
                 break;
             case JsonObject fields when live is null or JsonObject:
-                WalkFields(path, fields, live as JsonObject);
+                CompareFields(path, fields, live as JsonObject);
                 break;
             case JsonArray items
-                when live is JsonArray others
+                when live is JsonArray liveItems
                     && ListKeys.IsKeyed(path.Field)
-                    && items.All(item => ListKeys.KeyOf(path.Field, item) is not null):
+                    && items.All(item => ListKeys.FindKey(path.Field, item) is not null):
                 foreach (var item in items)
                 {
-                    WalkItem(path, item!, others);
+                    CompareItem(path, item!, liveItems);
                 }
 
                 break;
-            case JsonArray when live is JsonArray && Same(path, git, live) && !(_isOthersAsWhole(path) && HasMore(path, git, live)):
+            case JsonArray
+                when live is JsonArray && AreEquivalent(path, git, live) && !(_isForeignAtomic(path) && HasAdditions(path, git, live)):
                 break;
-            case JsonValue value when live is null or JsonValue && FieldValues.Same(path, value, live as JsonValue):
+            case JsonValue value when live is null or JsonValue && FieldValues.AreEquivalent(path, value, live as JsonValue):
                 break;
             default:
-                _found.Add(new(path, git, live));
+                _differences.Add(new(path, git, live));
                 break;
         }
     }
 
-    private void WalkFields(FieldPath path, JsonObject git, JsonObject? live)
+    private void CompareFields(FieldPath path, JsonObject git, JsonObject? live)
     {
         if (live is null && git.Count == 0)
         {
-            _found.Add(new(path, git, null));
+            _differences.Add(new(path, git, null));
             return;
         }
 
         foreach (var (name, value) in git)
         {
-            Walk(path.Below(name), value, live?[name]);
+            CompareNode(path.WithField(name), value, live?[name]);
         }
 
         if (live is null)
@@ -107,47 +108,47 @@ public sealed class ObjectComparison
         }
 
         var isSelector = IsSelector(path.Field);
-        var isOthers = _isOthersAsWhole(path);
+        var isForeign = _isForeignAtomic(path);
         foreach (var (name, value) in live.Where(pair => !git.ContainsKey(pair.Key)))
         {
-            if ((isSelector && value is JsonValue) || (isOthers && !FieldValues.IsDefault(path.Below(name), value)))
+            if ((isSelector && value is JsonValue) || (isForeign && !FieldValues.IsDefault(path.WithField(name), value)))
             {
-                _found.Add(new(path.Below(name), null, value));
+                _differences.Add(new(path.WithField(name), null, value));
             }
         }
     }
 
-    private void WalkItem(FieldPath path, JsonNode item, JsonArray others)
+    private void CompareItem(FieldPath path, JsonNode item, JsonArray liveItems)
     {
-        var key = ListKeys.KeyOf(path.Field, item)!;
-        if (ListKeys.Find(path.Field, others, item) is { } other)
+        var key = ListKeys.FindKey(path.Field, item)!;
+        if (ListKeys.Find(path.Field, liveItems, item) is { } liveItem)
         {
-            Walk(path.At(key, other), item, other);
+            CompareNode(path.WithItem(key, liveItem), item, liveItem);
         }
         else
         {
-            _found.Add(new(path.At(key, item), item, null));
+            _differences.Add(new(path.WithItem(key, item), item, null));
         }
     }
 
     /// <summary>Returns whether two values are semantically equal. The order of items in a set is ignored.</summary>
-    private static bool Same(FieldPath path, JsonNode? git, JsonNode? live)
+    private static bool AreEquivalent(FieldPath path, JsonNode? git, JsonNode? live)
     {
-        if (git is not JsonArray items || live is not JsonArray others)
+        if (git is not JsonArray items || live is not JsonArray liveItems)
         {
             var comparison = new ObjectComparison(_ => false);
-            comparison.Walk(path, git, live);
-            return comparison._found.Count == 0;
+            comparison.CompareNode(path, git, live);
+            return comparison._differences.Count == 0;
         }
 
-        return items.Count == others.Count
+        return items.Count == liveItems.Count
             && (
                 ListKeys.IsSet(path.Field)
                     ? items
                         .Select(item => item?.ToString())
                         .Order(StringComparer.Ordinal)
-                        .SequenceEqual(others.Select(item => item?.ToString()).Order(StringComparer.Ordinal))
-                    : items.Zip(others).All(pair => Same(path, pair.First, pair.Second))
+                        .SequenceEqual(liveItems.Select(item => item?.ToString()).Order(StringComparer.Ordinal))
+                    : items.Zip(liveItems).All(pair => AreEquivalent(path, pair.First, pair.Second))
             );
     }
 
@@ -155,15 +156,15 @@ public sealed class ObjectComparison
     /// Returns true if a live value has extra items or non-default fields that Git does not declare. The API server does not add such items
     /// or fields, so they indicate a manual edit.
     /// </summary>
-    private static bool HasMore(FieldPath path, JsonNode? git, JsonNode? live) =>
+    private static bool HasAdditions(FieldPath path, JsonNode? git, JsonNode? live) =>
         (git, live) switch
         {
-            (JsonArray items, JsonArray others) => others.Count > items.Count
-                || items.Zip(others).Any(pair => HasMore(path, pair.First, pair.Second)),
-            (JsonObject fields, JsonObject others) => others.Any(other =>
-                fields[other.Key] is { } declared
-                    ? HasMore(path.Below(other.Key), declared, other.Value)
-                    : !FieldValues.IsDefault(path.Below(other.Key), other.Value)
+            (JsonArray items, JsonArray liveItems) => liveItems.Count > items.Count
+                || items.Zip(liveItems).Any(pair => HasAdditions(path, pair.First, pair.Second)),
+            (JsonObject fields, JsonObject liveFields) => liveFields.Any(liveField =>
+                fields[liveField.Key] is { } declared
+                    ? HasAdditions(path.WithField(liveField.Key), declared, liveField.Value)
+                    : !FieldValues.IsDefault(path.WithField(liveField.Key), liveField.Value)
             ),
             _ => false,
         };

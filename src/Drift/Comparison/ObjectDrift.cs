@@ -28,7 +28,7 @@ public static class ObjectDrift
     /// <summary>
     /// The immutable fields of Kubernetes objects. See ValidateStatefulSetUpdate and ValidateServiceUpdate in Kubernetes.
     /// </summary>
-    private static readonly FrozenSet<string> Immutable = FrozenSet.Create(
+    private static readonly FrozenSet<string> ImmutableFields = FrozenSet.Create(
         "StatefulSet spec.volumeClaimTemplates",
         "StatefulSet spec.selector",
         "StatefulSet spec.serviceName",
@@ -37,20 +37,20 @@ public static class ObjectDrift
         "Service spec.clusterIP"
     );
 
-    private static readonly FieldPath Template = FieldPath.Root.Below("spec").Below("template");
-    private static readonly FieldPath HashPath = Annotation(ObjectLabels.SpecHashAnnotation);
-    private static readonly FieldPath TemplateHashPath = Annotation(ObjectLabels.SpecHashAnnotation, Template);
+    private static readonly FieldPath Template = FieldPath.Root.WithField("spec").WithField("template");
+    private static readonly FieldPath HashPath = GetAnnotationPath(ObjectLabels.SpecHashAnnotation);
+    private static readonly FieldPath TemplateHashPath = GetAnnotationPath(ObjectLabels.SpecHashAnnotation, Template);
 
     /// <summary>
     /// The annotations that never trigger an update on their own. The operator refreshes them when it applies another change to the object.
     /// Until then, outdated values are not reported as differences.
     /// </summary>
-    private static readonly FrozenSet<string> Following = new[]
+    private static readonly FrozenSet<string> DeferredAnnotations = new[]
     {
-        Annotation(ObjectLabels.RepositoryAnnotation),
-        Annotation(ObjectLabels.PathAnnotation),
-        Annotation(ObjectLabels.DesiredHashAnnotation),
-        Annotation(ObjectLabels.DesiredHashAnnotation, Template),
+        GetAnnotationPath(ObjectLabels.RepositoryAnnotation),
+        GetAnnotationPath(ObjectLabels.PathAnnotation),
+        GetAnnotationPath(ObjectLabels.DesiredHashAnnotation),
+        GetAnnotationPath(ObjectLabels.DesiredHashAnnotation, Template),
     }
         .Select(path => path.ToString())
         .ToFrozenSet(StringComparer.Ordinal);
@@ -59,22 +59,22 @@ public static class ObjectDrift
     /// The hash annotations that change with every update of the object. They are not reported during an update, because the changed fields
     /// are already reported.
     /// </summary>
-    private static readonly FrozenSet<string> OwnHashes = new[]
+    private static readonly FrozenSet<string> HashPaths = new[]
     {
-        Annotation(ObjectLabels.SpecHashAnnotation),
-        Annotation(ObjectLabels.SpecHashAnnotation, Template),
+        GetAnnotationPath(ObjectLabels.SpecHashAnnotation),
+        GetAnnotationPath(ObjectLabels.SpecHashAnnotation, Template),
     }
         .Select(path => path.ToString())
         .ToFrozenSet(StringComparer.Ordinal);
 
-    public static DriftFact Missing(string target, string action) =>
+    public static DriftFact DescribeMissing(string target, string action) =>
         new(target, "", DriftClass.Drift, "present", null, null, Reverts: false, action);
 
     /// <summary>
     /// Returns true if this operator's field manager owns the spec hash annotation. The check is needed because any client can write the
     /// annotation.
     /// </summary>
-    public static bool HashIsOurs(V1ObjectMeta live) => new FieldOwners(live).IsOurs(HashPath);
+    public static bool IsHashOwned(V1ObjectMeta live) => new FieldOwners(live).IsOwned(HashPath);
 
     /// <param name="sameDesired">
     /// True if the manifest is the same as when the operator last applied the object. In that case, differences that an operator upgrade
@@ -86,15 +86,15 @@ public static class ObjectDrift
     {
         var owners = new FieldOwners(live.Metadata);
         var admission = AdmissionChanges.Read(live);
-        if (!owners.HasOthers && admission.IsEmpty && TypedComparison.IsSame(rendered, live))
+        if (!owners.HasOtherManagers && admission.IsEmpty && TypedComparison.IsSame(rendered, live))
         {
             return [];
         }
 
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
-        var git = Fields(rendered);
-        var there = Fields(live);
-        var differences = Differences(rendered, live, git, there)
+        var git = ToJson(rendered);
+        var liveJson = ToJson(live);
+        var differences = ListDifferences(rendered, live, git, liveJson)
             .Select(pair =>
                 pair.Fact.Class == DriftClass.Intent && sameDesired
                     ? pair with
@@ -106,26 +106,26 @@ public static class ObjectDrift
             .ToList();
 
         // Do not apply the whole object to revert drift if that would also apply a pending Git change or modify an immutable field.
-        var whole = differences.TrueForAll(pair =>
+        var canApplyAll = differences.TrueForAll(pair =>
             pair.Fact.Class is DriftClass.Drift or DriftClass.Admission || pair.Fact.IsOlderRendering
         );
         return
         [
             .. differences
-                .Where(pair => !(pair.Fact is { IsUnderWay: true, Live: not null } && OwnHashes.Contains(pair.Fact.Path)))
-                .Select(pair => pair.Fact.Class == DriftClass.Drift ? Revert(pair, whole) : pair.Fact),
-            .. admission.FindInjectedItems(git, there).Select(item => Admitted(target, item)),
+                .Where(pair => !(pair.Fact is { IsInProgress: true, Live: not null } && HashPaths.Contains(pair.Fact.Path)))
+                .Select(pair => pair.Fact.Class == DriftClass.Drift ? PlanRevert(pair, canApplyAll) : pair.Fact),
+            .. admission.FindInjectedItems(git, liveJson).Select(item => DescribeAdmission(target, item)),
             .. owners
-                .Foreign(git, there)
+                .ListForeignFields(git, liveJson)
                 .Select(foreign =>
                     AddedSettings.ChangesBehavior(rendered.Kind, foreign.Path, foreign.Live)
-                        ? AddedSettings.Report(rendered, foreign.Path, foreign.Actor)
-                        : Ignore(target, foreign.Path.ToString(), foreign.Actor)
+                        ? AddedSettings.CreateFact(rendered, foreign.Path, foreign.Actor)
+                        : DescribeForeign(target, foreign.Path.ToString(), foreign.Actor)
                 ),
         ];
     }
 
-    private static DriftFact Ignore(string target, string path, FieldActor actor)
+    private static DriftFact DescribeForeign(string target, string path, FieldActor actor)
     {
         var action = path.Contains(KubectlRestart, StringComparison.Ordinal) ? RestartAction : "ignored: Git does not declare this field";
         return new(target, path, DriftClass.Foreign, null, "set", actor, Reverts: false, action);
@@ -134,28 +134,30 @@ public static class ObjectDrift
     /// <summary>
     /// Returns each difference in the fields that Git declares, together with the <c>DriftFact</c> that reports the difference.
     /// </summary>
-    internal static IEnumerable<(FieldDifference Difference, DriftFact Fact)> Differences<T>(
+    internal static IEnumerable<(FieldDifference Difference, DriftFact Fact)> ListDifferences<T>(
         T rendered,
         T live,
         JsonObject git,
-        JsonObject there
+        JsonObject liveJson
     )
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var owners = new FieldOwners(live.Metadata);
         var admission = AdmissionChanges.Read(live);
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
-        bool? behind = owners.IsOurs(HashPath)
+        bool? isOutdated = owners.IsOwned(HashPath)
             ? live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation)
-                || (owners.IsOurs(TemplateHashPath) && TemplateHashOf(git) != TemplateHashOf(there))
+                || (owners.IsOwned(TemplateHashPath) && GetTemplateHash(git) != GetTemplateHash(liveJson))
             : null;
         return ObjectComparison
-            .Compare(git, there, owners.HasOthers ? owners.IsOthersAsWhole : null)
-            .Where(difference => !FollowsLater(difference, owners))
+            .Compare(git, liveJson, owners.HasOtherManagers ? owners.IsForeignAtomic : null)
+            .Where(difference => !IsDeferred(difference, owners))
             .Select(difference =>
                 (
                     difference,
-                    admission.Includes(difference) ? Admitted(target, difference) : Fact(target, rendered.Kind, difference, owners, behind)
+                    admission.Includes(difference)
+                        ? DescribeAdmission(target, difference)
+                        : Classify(target, rendered.Kind, difference, owners, isOutdated)
                 )
             );
     }
@@ -164,12 +166,12 @@ public static class ObjectDrift
     /// <param name="whenMissing">The action to report if the object does not exist.</param>
     public static ImmutableArray<DriftFact> DetectDrift<T>(
         T rendered,
-        CachedKind<T> copy,
+        CachedKind<T> cache,
         string whenMissing,
         Func<T, bool>? sameDesired = null
     )
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        DetectDrift(rendered, copy.Find(rendered.Metadata.NamespaceProperty, rendered.Metadata.Name), whenMissing, sameDesired);
+        DetectDrift(rendered, cache.Find(rendered.Metadata.NamespaceProperty, rendered.Metadata.Name), whenMissing, sameDesired);
 
     /// <summary>Compares a rendered object with the live object, which is null if it does not exist.</summary>
     /// <param name="whenMissing">The action to report if the object does not exist.</param>
@@ -177,12 +179,12 @@ public static class ObjectDrift
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         live is not null
             ? Compare(rendered, live, sameDesired?.Invoke(live) == true)
-            : [Missing($"{rendered.Kind}/{rendered.Metadata.Name}", whenMissing)];
+            : [DescribeMissing($"{rendered.Kind}/{rendered.Metadata.Name}", whenMissing)];
 
     /// <summary>
     /// Returns the pod that a StatefulSet is expected to create, with labels but no spec. <see cref="PodDrift"/> compares the spec.
     /// </summary>
-    public static V1Pod PodOf(V1StatefulSet set, string name) =>
+    public static V1Pod CreateExpectedPod(V1StatefulSet set, string name) =>
         new()
         {
             ApiVersion = "v1",
@@ -195,19 +197,19 @@ public static class ObjectDrift
             },
         };
 
-    /// <param name="behind">
+    /// <param name="isOutdated">
     /// True if the desired object has changed after the operator last applied it. Null if the operator cannot determine this, because
     /// another field manager changed the spec hash annotation.
     /// </param>
-    private static DriftFact Fact(string target, string kind, FieldDifference difference, FieldOwners owners, bool? behind)
+    private static DriftFact Classify(string target, string kind, FieldDifference difference, FieldOwners owners, bool? isOutdated)
     {
         var path = difference.Path.ToString();
 
         // A removed field has no owner, even if a manager owns its parent or siblings.
-        var actor = difference.Live is null ? null : owners.Other(difference.Path);
-        var isOfGit = actor is null && (behind ?? (difference.Live is not null && owners.IsOurs(difference.Path)));
-        var mutable = isOfGit ? DriftClass.Intent : DriftClass.Drift;
-        var @class = IsImmutable(kind, difference.Path) ? DriftClass.Immutable : mutable;
+        var actor = difference.Live is null ? null : owners.FindOtherManager(difference.Path);
+        var isFromGit = actor is null && (isOutdated ?? (difference.Live is not null && owners.IsOwned(difference.Path)));
+        var mutableClass = isFromGit ? DriftClass.Intent : DriftClass.Drift;
+        var @class = IsImmutable(kind, difference.Path) ? DriftClass.Immutable : mutableClass;
         return new(
             target,
             path,
@@ -226,9 +228,9 @@ public static class ObjectDrift
     }
 
     internal static bool IsImmutable(string kind, FieldPath path) =>
-        Immutable.Any(field => $"{kind} {path}".StartsWith(field, StringComparison.Ordinal));
+        ImmutableFields.Any(field => $"{kind} {path}".StartsWith(field, StringComparison.Ordinal));
 
-    private static DriftFact Admitted(string target, FieldDifference difference) =>
+    private static DriftFact DescribeAdmission(string target, FieldDifference difference) =>
         new(
             target,
             difference.Path.ToString(),
@@ -240,15 +242,15 @@ public static class ObjectDrift
             AdmissionAction
         );
 
-    /// <param name="whole">True if the operator may revert the drift by applying the whole object.</param>
-    private static DriftFact Revert((FieldDifference Difference, DriftFact Fact) drift, bool whole)
+    /// <param name="canApplyAll">True if the operator may revert the drift by applying the whole object.</param>
+    private static DriftFact PlanRevert((FieldDifference Difference, DriftFact Fact) drift, bool canApplyAll)
     {
-        if (whole)
+        if (canApplyAll)
         {
             return drift.Fact with { Reverts = true };
         }
 
-        if (CanRevertAlone(drift.Difference.Path) && !OwnHashes.Contains(drift.Fact.Path))
+        if (CanRevertAlone(drift.Difference.Path) && !HashPaths.Contains(drift.Fact.Path))
         {
             return drift.Fact with
             {
@@ -271,18 +273,18 @@ public static class ObjectDrift
     private static bool CanRevertAlone(FieldPath path) =>
         path.Segments.All(segment => segment.Item is null) && path.Segments is not [{ Name: "spec" }, { Name: "template" }, ..];
 
-    private static bool FollowsLater(FieldDifference difference, FieldOwners owners) =>
-        Following.Contains(difference.Path.ToString()) && owners.IsOurs(difference.Path);
+    private static bool IsDeferred(FieldDifference difference, FieldOwners owners) =>
+        DeferredAnnotations.Contains(difference.Path.ToString()) && owners.IsOwned(difference.Path);
 
     /// <summary>
     /// Returns the spec hash annotation of the pod template. If only pod annotations have changed, this hash can differ even though the
     /// object's own hash is the same.
     /// </summary>
-    private static string? TemplateHashOf(JsonObject item) =>
+    private static string? GetTemplateHash(JsonObject item) =>
         item["spec"]?["template"]?["metadata"]?["annotations"]?[ObjectLabels.SpecHashAnnotation]?.ToString();
 
-    private static FieldPath Annotation(string key, FieldPath? of = null) =>
-        (of ?? FieldPath.Root).Below("metadata").Below("annotations").Below(key);
+    private static FieldPath GetAnnotationPath(string key, FieldPath? parent = null) =>
+        (parent ?? FieldPath.Root).WithField("metadata").WithField("annotations").WithField(key);
 
-    internal static JsonObject Fields<T>(T item) => JsonNode.Parse(KubernetesJson.Serialize(item))!.AsObject();
+    internal static JsonObject ToJson<T>(T item) => JsonNode.Parse(KubernetesJson.Serialize(item))!.AsObject();
 }

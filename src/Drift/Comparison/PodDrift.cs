@@ -28,7 +28,7 @@ public sealed class PodDrift(
     /// <summary>For pods but not for templates, the API server derives these fields from the limits and the container port.</summary>
     private static readonly string[] DerivedFields = ["requests", "hostPort"];
 
-    private static readonly FieldPath Spec = FieldPath.Root.Below("spec");
+    private static readonly FieldPath Spec = FieldPath.Root.WithField("spec");
 
     private readonly FieldOwners _owners = new(pod.Metadata);
 
@@ -37,7 +37,7 @@ public sealed class PodDrift(
     /// <summary>
     /// A promotion changes the revision of a member's first pod, which the operator has just created from its own template.
     /// </summary>
-    private bool WasPromoted => _owners.IsOurs(FieldPath.Root.Below("metadata").Below("labels").Below(ObjectLabels.Role));
+    private bool WasPromoted => _owners.IsOwned(FieldPath.Root.WithField("metadata").WithField("labels").WithField(ObjectLabels.Role));
 
     private string Target => $"Pod/{pod.Name()}";
 
@@ -58,7 +58,7 @@ public sealed class PodDrift(
     /// <summary>Returns whether the pod was created, its image was edited or its template was applied since the given time.</summary>
     private bool HasChangedSince(DateTimeOffset time) =>
         pod.CreationTimestamp() >= time.UtcDateTime
-        || FindEditedImages().Any(image => _owners.Other(image.Path)?.Time >= time)
+        || FindEditedImages().Any(image => _owners.FindOtherManager(image.Path)?.Time >= time)
         || workload.Metadata.ManagedFields?.Any(entry =>
             entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply" } && entry.Time >= time.UtcDateTime
         ) == true;
@@ -68,7 +68,7 @@ public sealed class PodDrift(
     public IEnumerable<DriftFact> Compare(DateTimeOffset startedAt, bool mayRestart = true)
     {
         var kind = workload is V1StatefulSet ? V1StatefulSet.KubeKind : V1DaemonSet.KubeKind;
-        return FindResults(mayRestart && HasChangedSince(startedAt))
+        return FindEdits(mayRestart && HasChangedSince(startedAt))
             .Concat(FindEditBeforeRevert(mayRestart))
             .DistinctBy(fact => fact.Path)
             .Select(fact => fact with { Workload = $"{kind}/{workload.Name()}" });
@@ -79,20 +79,20 @@ public sealed class PodDrift(
         IsFromOtherTemplate == false
         && pod.GetLabel(RevisionLabel) is not null
         && workloadFacts.Any(fact => fact.Reverts && fact.IsWithin(TemplatePath))
-            ? [Report(new(Spec, "the template from Git", "the edited template"), null, mayRestart) with { AwaitsRevert = true }]
+            ? [CreateFact(new(Spec, "the template from Git", "the edited template"), null, mayRestart) with { AwaitsRevert = true }]
             : [];
 
-    private IEnumerable<DriftFact> FindResults(bool mayRestart)
+    private IEnumerable<DriftFact> FindEdits(bool mayRestart)
     {
         if (
             pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) is { } hash
             && Template.Metadata.Annotations?.Contains(new(ObjectLabels.SpecHashAnnotation, hash)) != true
         )
         {
-            return [DriftFact.NotChecked(Target, "spec", "the pod is waiting for its restart with a new template")];
+            return [DriftFact.CreateNotChecked(Target, "spec", "the pod is waiting for its restart with a new template")];
         }
 
-        var images = FindEditedImages().Select(image => Report(image, _owners.Other(image.Path), mayRestart));
+        var images = FindEditedImages().Select(image => CreateFact(image, _owners.FindOtherManager(image.Path), mayRestart));
         if (IsFromOtherTemplate == false || WasPromoted)
         {
             return images;
@@ -102,11 +102,11 @@ public sealed class PodDrift(
         var differences = FindDifferences(rendered)
             .IntersectBy(FindDifferences(Template.Spec).Select(field => $"{field.Path}"), field => $"{field.Path}")
             .ToList();
-        var edits = differences.FindAll(IsCertainEdit).ConvertAll(field => Report(field, null, mayRestart));
+        var edits = differences.FindAll(IsCertainEdit).ConvertAll(field => CreateFact(field, null, mayRestart));
         return edits.Count > 0 || differences.Count == 0
             ? images.Concat(edits)
             : images.Append(
-                DriftFact.NotChecked(Target, "spec", "the template has changed, so edits cannot be distinguished from admission")
+                DriftFact.CreateNotChecked(Target, "spec", "the template has changed, so edits cannot be distinguished from admission")
             );
     }
 
@@ -121,20 +121,20 @@ public sealed class PodDrift(
         from container in pod.Spec.Containers
         join declared in Template.Spec.Containers on container.Name equals declared.Name
         where container.Image != declared.Image
-        let path = Spec.Below("containers").At(container.Name, new JsonObject { ["name"] = container.Name })
-        where _owners.Other(path.Below("image")) != _owners.Other(path.Below("name"))
-        select new FieldDifference(path.Below("image"), declared.Image, container.Image);
+        let path = Spec.WithField("containers").WithItem(container.Name, new JsonObject { ["name"] = container.Name })
+        where _owners.FindOtherManager(path.WithField("image")) != _owners.FindOtherManager(path.WithField("name"))
+        select new FieldDifference(path.WithField("image"), declared.Image, container.Image);
 
     private IEnumerable<FieldDifference> FindDifferences(V1PodSpec template)
     {
-        var (expected, actual) = (ObjectDrift.Fields(new V1Pod { Spec = template }), ObjectDrift.Fields(new V1Pod { Spec = pod.Spec }));
+        var (expected, actual) = (ObjectDrift.ToJson(new V1Pod { Spec = template }), ObjectDrift.ToJson(new V1Pod { Spec = pod.Spec }));
         var additions =
-            from field in _owners.Foreign(expected, actual)
+            from field in _owners.ListForeignFields(expected, actual)
             where !field.Path.Segments.Any(segment => DerivedFields.Contains(segment.Name))
             where
                 AddedSettings.ChangesBehavior(
                     V1StatefulSet.KubeKind,
-                    new([.. Spec.Below("template").Segments, .. field.Path.Segments]),
+                    new([.. Spec.WithField("template").Segments, .. field.Path.Segments]),
                     field.Live
                 )
             select new FieldDifference(field.Path, null, "set");
@@ -160,7 +160,7 @@ public sealed class PodDrift(
         || Template.Metadata.Labels.Any(label => pod.GetLabel(label.Key) != label.Value)
         || Template.Metadata.Annotations?.Any(annotation => pod.GetAnnotation(annotation.Key) != annotation.Value) == true;
 
-    private DriftFact Report(FieldDifference field, FieldActor? actor, bool mayRestart)
+    private DriftFact CreateFact(FieldDifference field, FieldActor? actor, bool mayRestart)
     {
         var action = mayRestart ? "The operator restarts the pod" : "To replace the pod, run `gitops-operator restart KIND/NAME`";
         return new(

@@ -12,18 +12,20 @@ public static class RevertPatch
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var patch = new JsonObject();
-        foreach (var (difference, fact) in ObjectDrift.Differences(rendered, live, ObjectDrift.Fields(rendered), ObjectDrift.Fields(live)))
+        foreach (
+            var (difference, fact) in ObjectDrift.ListDifferences(rendered, live, ObjectDrift.ToJson(rendered), ObjectDrift.ToJson(live))
+        )
         {
             if (paths.Contains(fact.Path))
             {
-                Set(patch, difference.Path, difference.Git);
+                SetField(patch, difference.Path, difference.Git);
             }
         }
 
         return patch;
     }
 
-    private static void Set(JsonObject patch, FieldPath path, JsonNode? value)
+    private static void SetField(JsonObject patch, FieldPath path, JsonNode? value)
     {
         var node = patch;
         foreach (var segment in path.Segments[..^1])

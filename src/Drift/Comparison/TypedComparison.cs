@@ -32,14 +32,14 @@ internal static class TypedComparison
         IsSame("labels", rendered.Metadata.Labels, live.Metadata.Labels)
         && IsSame("annotations", rendered.Metadata.Annotations, live.Metadata.Annotations)
         && Array.TrueForAll(
-            PropertiesOf(rendered.GetType()),
-            property => NotDeclared.Contains(property.Name) || HasProperty(property, rendered, live)
+            GetProperties(rendered.GetType()),
+            property => NotDeclared.Contains(property.Name) || HasSameProperty(property, rendered, live)
         );
 
     /// <summary>
     /// Compares a property only if the rendered object sets it. Most properties are unset, so their live values do not have to be read.
     /// </summary>
-    private static bool HasProperty(PropertyInfo property, object git, object live) =>
+    private static bool HasSameProperty(PropertyInfo property, object git, object live) =>
         property.GetValue(git) is not { } value || IsSame(property.Name, value, property.GetValue(live));
 
     private static bool IsSame(string field, object? git, object? live) =>
@@ -51,15 +51,15 @@ internal static class TypedComparison
             (IntOrString left, IntOrString right) => left.Value == right.Value,
             (ResourceQuantity left, ResourceQuantity right) => left.ToString() == right.ToString(),
             (byte[] left, byte[] right) => left.AsSpan().SequenceEqual(right),
-            (IDictionary left, IDictionary right) => HasAll(field, left, right),
+            (IDictionary left, IDictionary right) => HasAllEntries(field, left, right),
             (IList left, IList right) => HasSameItems(field, left, right),
             _ => git.GetType() is var type
                 && type == live.GetType()
                 && type.Namespace == typeof(V1Pod).Namespace
-                && Array.TrueForAll(PropertiesOf(type), property => HasProperty(property, git, live)),
+                && Array.TrueForAll(GetProperties(type), property => HasSameProperty(property, git, live)),
         };
 
-    private static bool HasAll(string field, IDictionary git, IDictionary live)
+    private static bool HasAllEntries(string field, IDictionary git, IDictionary live)
     {
         if (git.Count != live.Count && ObjectComparison.IsSelector(JsonNamingPolicy.CamelCase.ConvertName(field)))
         {
@@ -95,5 +95,5 @@ internal static class TypedComparison
         return true;
     }
 
-    private static PropertyInfo[] PropertiesOf(Type type) => Properties.GetOrAdd(type, known => known.GetProperties());
+    private static PropertyInfo[] GetProperties(Type type) => Properties.GetOrAdd(type, key => key.GetProperties());
 }

@@ -4,18 +4,18 @@ namespace GitOpsOperator.Drift.Ledger;
 
 /// <summary>One entry of a drift report.</summary>
 /// <param name="FirstSeen">The time when the difference was first observed.</param>
-/// <param name="CuredAt">
+/// <param name="ResolvedAt">
 /// The time when the operator observed that the difference was resolved, or null if the difference still exists.
 /// </param>
 /// <param name="When">A description of when the operator will act, or null if no action is planned.</param>
-public sealed record DriftEntry(DriftFact Fact, DateTimeOffset FirstSeen, DateTimeOffset? CuredAt, string Action, string? When)
+public sealed record DriftEntry(DriftFact Fact, DateTimeOffset FirstSeen, DateTimeOffset? ResolvedAt, string Action, string? When)
 {
     /// <summary>True if the entry is drift that still exists. Every output that counts drift uses this property.</summary>
-    public bool IsOpen => CuredAt is null && Fact.IsDrift;
+    public bool IsOpen => ResolvedAt is null && Fact.IsDrift;
 
     /// <summary>
     /// Describes the field manager that changed the field. If the manager is unknown, the text includes the time when the difference was
     /// first observed.
     /// </summary>
-    public string ChangedBy => Fact.Actor is null ? $"{Fact.ChangedBy}, first seen {DriftTime.Shown(FirstSeen)}" : Fact.ChangedBy;
+    public string ChangedBy => Fact.Actor is null ? $"{Fact.ChangedBy}, first seen {DriftTime.ToText(FirstSeen)}" : Fact.ChangedBy;
 }

@@ -15,7 +15,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     /// The time when each difference was resolved. The times come from the monotonic clock, so a resolved entry expires on schedule even if
     /// the system clock is set back.
     /// </summary>
-    private readonly Dictionary<EntryKey, long> _curedSince = [];
+    private readonly Dictionary<EntryKey, long> _resolvedSince = [];
     private readonly RevertAttempts _attempts = new(options, time);
     private volatile EntryList _entries = new([]);
 
@@ -26,51 +26,51 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     /// Records the differences from a new observation and returns them. If the operator postpones reverting a difference, that difference
     /// is returned with <c>Reverts</c> set to false.
     /// </summary>
-    public ImmutableArray<DriftFact> Take(ImmutableArray<DriftFact> facts)
+    public ImmutableArray<DriftFact> RecordObservation(ImmutableArray<DriftFact> facts)
     {
         var now = time.GetUtcNow();
-        var seen = facts.Select(EntryKey.From).ToHashSet();
-        var unverified = ListUnverified(facts, seen);
-        seen.UnionWith(unverified.Select(entry => EntryKey.From(entry.Fact)));
-        foreach (var gone in _firstSeen.Keys.Where(where => !seen.Contains(where)).ToList())
+        var currentKeys = facts.Select(EntryKey.From).ToHashSet();
+        var unverified = ListUnverified(facts, currentKeys);
+        currentKeys.UnionWith(unverified.Select(entry => EntryKey.From(entry.Fact)));
+        foreach (var resolvedKey in _firstSeen.Keys.Where(key => !currentKeys.Contains(key)).ToList())
         {
-            _firstSeen.Remove(gone);
+            _firstSeen.Remove(resolvedKey);
         }
 
-        foreach (var where in seen)
+        foreach (var key in currentKeys)
         {
-            _firstSeen.TryAdd(where, now);
+            _firstSeen.TryAdd(key, now);
         }
 
-        foreach (var where in seen)
+        foreach (var key in currentKeys)
         {
-            _curedSince.Remove(where);
+            _resolvedSince.Remove(key);
         }
 
         _attempts.Observe([.. facts.Where(fact => fact.IsDrift), .. unverified.Select(entry => entry.Fact)]);
-        var open = facts.Select(Judge).ToImmutableArray();
-        _entries = new([.. open, .. unverified, .. ListResolved(seen, now)]);
-        return [.. open.Select(entry => entry.Fact)];
+        var openEntries = facts.Select(EvaluateFact).ToImmutableArray();
+        _entries = new([.. openEntries, .. unverified, .. ListResolved(currentKeys, now)]);
+        return [.. openEntries.Select(entry => entry.Fact)];
     }
 
     /// <summary>Records that an object was reverted.</summary>
-    public void NoteRevert(string target) =>
-        _attempts.NoteRevert(
+    public void RecordRevert(string target) =>
+        _attempts.RecordRevert(
             target,
             Entries
-                .Where(entry => entry.CuredAt is null && entry.Fact.Reverts && entry.Fact.Target == target)
-                .Select(entry => entry.Fact.Where)
+                .Where(entry => entry.ResolvedAt is null && entry.Fact.Reverts && entry.Fact.Target == target)
+                .Select(entry => entry.Fact.FieldKey)
         );
 
     /// <summary>Records a failed revert. The next attempt is delayed, so that the cluster's other reconcile steps can run first.</summary>
     /// <param name="reason">The cause of the failure. The text has no trailing period.</param>
-    public void NoteFailure(string target, string reason) => _attempts.NoteFailure(target, reason);
+    public void RecordFailure(string target, string reason) => _attempts.RecordFailure(target, reason);
 
     /// <summary>Returns the open entries that no comparison has resolved. The planner must not act on them.</summary>
-    private DriftEntry[] ListUnverified(ImmutableArray<DriftFact> facts, HashSet<EntryKey> seen) =>
+    private DriftEntry[] ListUnverified(ImmutableArray<DriftFact> facts, HashSet<EntryKey> currentKeys) =>
         [
             .. from entry in Entries
-            where entry.IsOpen && !seen.Contains(EntryKey.From(entry.Fact))
+            where entry.IsOpen && !currentKeys.Contains(EntryKey.From(entry.Fact))
             from skipped in facts.Where(fact => fact.KeepsOpen(entry.Fact)).Take(1)
             select entry with
             {
@@ -80,51 +80,52 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
             },
         ];
 
-    private DriftEntry Judge(DriftFact fact)
+    private DriftEntry EvaluateFact(DriftFact fact)
     {
         if (!fact.Reverts)
         {
-            return Entry(fact, when: null);
+            return CreateEntry(fact, when: null);
         }
 
         // An object is applied as a whole, so the reverts of all its fields are postponed together.
-        return _attempts.Postponed(fact) is { } postponed
-            ? Entry(fact with { Reverts = false, Action = postponed.Action }, postponed.When)
-            : Entry(fact, "at the next reconcile");
+        return _attempts.FindPostponement(fact) is { } postponed
+            ? CreateEntry(fact with { Reverts = false, Action = postponed.Action }, postponed.When)
+            : CreateEntry(fact, "at the next reconcile");
     }
 
-    private DriftEntry Entry(DriftFact fact, string? when) => new(fact, _firstSeen[EntryKey.From(fact)], CuredAt: null, fact.Action, when);
+    private DriftEntry CreateEntry(DriftFact fact, string? when) =>
+        new(fact, _firstSeen[EntryKey.From(fact)], ResolvedAt: null, fact.Action, when);
 
     /// <summary>
     /// Returns the entries for recently resolved drift. Differences that came from a change in Git are excluded, so they disappear from the
     /// drift report as soon as the change is applied.
     /// </summary>
-    private IEnumerable<DriftEntry> ListResolved(HashSet<EntryKey> seen, DateTimeOffset now) =>
+    private IEnumerable<DriftEntry> ListResolved(HashSet<EntryKey> currentKeys, DateTimeOffset now) =>
         Entries
-            .Where(entry => entry.Fact.IsDrift && !seen.Contains(EntryKey.From(entry.Fact)))
+            .Where(entry => entry.Fact.IsDrift && !currentKeys.Contains(EntryKey.From(entry.Fact)))
             .Select(entry =>
                 entry with
                 {
-                    CuredAt = entry.CuredAt ?? now,
+                    ResolvedAt = entry.ResolvedAt ?? now,
                     Action = "resolved: the live state matches the desired state again",
                     When = null,
                 }
             )
-            .Where(entry => IsShown(EntryKey.From(entry.Fact)));
+            .Where(entry => TryRetainResolved(EntryKey.From(entry.Fact)));
 
-    private bool IsShown(EntryKey cured)
+    private bool TryRetainResolved(EntryKey key)
     {
-        if (!_curedSince.TryGetValue(cured, out var since))
+        if (!_resolvedSince.TryGetValue(key, out var resolvedAt))
         {
-            _curedSince[cured] = since = time.GetTimestamp();
+            _resolvedSince[key] = resolvedAt = time.GetTimestamp();
         }
 
-        if (time.GetElapsedTime(since) < options.CuredStays)
+        if (time.GetElapsedTime(resolvedAt) < options.ResolvedRetention)
         {
             return true;
         }
 
-        _curedSince.Remove(cured);
+        _resolvedSince.Remove(key);
         return false;
     }
 

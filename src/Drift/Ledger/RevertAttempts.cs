@@ -10,43 +10,43 @@ namespace GitOpsOperator.Drift.Ledger;
 internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 {
     /// <summary>
-    /// The times at which each field was reverted within the last <see cref="DriftOptions.FightWindow"/>. The times come from the monotonic
+    /// The times at which each field was reverted within the last <see cref="DriftOptions.ConflictWindow"/>. The times come from the monotonic
     /// clock.
     /// </summary>
     private readonly Dictionary<(string Target, string Path), List<long>> _reverts = [];
     private readonly BackoffTable<string, string> _failures = new(options.RevertRetry, time);
 
     /// <summary>The objects that another field manager keeps changing, each with the highest number of reverts of one field.</summary>
-    private readonly BackoffTable<string, int> _fights = new(options.FightRetry, time);
+    private readonly BackoffTable<string, int> _conflicts = new(options.ConflictRetry, time);
 
-    /// <summary>The objects in <see cref="_fights"/> that the operator reverted again after their backoff expired.</summary>
+    /// <summary>The objects in <see cref="_conflicts"/> that the operator reverted again after their backoff expired.</summary>
     private readonly HashSet<string> _retried = new(StringComparer.Ordinal);
 
     /// <summary>Starts or clears each object's revert backoff, based on the differences in a new observation.</summary>
     public void Observe(IReadOnlyCollection<DriftFact> facts)
     {
         ForgetOldReverts();
-        var drifted = facts.Select(fact => fact.Target).ToHashSet(StringComparer.Ordinal);
-        _failures.KeepOnly(drifted.Contains);
+        var driftedTargets = facts.Select(fact => fact.Target).ToHashSet(StringComparer.Ordinal);
+        _failures.KeepOnly(driftedTargets.Contains);
 
         // A conflicting field manager can change the object again shortly after a revert. The conflict therefore counts as resolved only if
         // the object has no drift and was not reverted recently.
-        var reverted = _reverts.Keys.Select(where => where.Target).ToHashSet(StringComparer.Ordinal);
-        _fights.KeepOnly(target => drifted.Contains(target) || reverted.Contains(target));
-        _retried.RemoveWhere(target => _fights.FindLast(target) is null);
+        var revertedTargets = _reverts.Keys.Select(key => key.Target).ToHashSet(StringComparer.Ordinal);
+        _conflicts.KeepOnly(target => driftedTargets.Contains(target) || revertedTargets.Contains(target));
+        _retried.RemoveWhere(target => _conflicts.FindLast(target) is null);
 
         foreach (var differences in facts.Where(fact => fact.Reverts).GroupBy(fact => fact.Target))
         {
-            ObserveFight(differences.Key, mostReverts: differences.Max(fact => _reverts.GetValueOrDefault(fact.Where)?.Count ?? 0));
+            TrackConflict(differences.Key, maxReverts: differences.Max(fact => _reverts.GetValueOrDefault(fact.FieldKey)?.Count ?? 0));
         }
     }
 
     /// <summary>Returns the reason and retry time of a postponed revert, or null if the object may be reverted now.</summary>
-    public PostponedRevert? Postponed(DriftFact fact)
+    public PostponedRevert? FindPostponement(DriftFact fact)
     {
-        if (_fights.FindActive(fact.Target) is { } fight)
+        if (_conflicts.FindActive(fact.Target) is { } conflict)
         {
-            return new(ActionOf(fact), $"retrying after {fight.Delay.TotalMinutes:0} min");
+            return new(DescribeConflict(fact), $"retrying after {conflict.Delay.TotalMinutes:0} min");
         }
 
         return _failures.FindActive(fact.Target) is { } failure
@@ -56,10 +56,10 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 
     /// <summary>Records that an object was reverted.</summary>
     /// <param name="fields">The fields of the object that differed.</param>
-    public void NoteRevert(string target, IEnumerable<(string Target, string Path)> fields)
+    public void RecordRevert(string target, IEnumerable<(string Target, string Path)> fields)
     {
         _failures.Reset(target);
-        if (_fights.FindLast(target) is not null)
+        if (_conflicts.FindLast(target) is not null)
         {
             _retried.Add(target);
         }
@@ -78,20 +78,20 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 
     /// <summary>Records a failed revert.</summary>
     /// <param name="reason">The cause of the failure. The text has no trailing period.</param>
-    public void NoteFailure(string target, string reason) => _failures.Record(target, reason);
+    public void RecordFailure(string target, string reason) => _failures.RecordFailure(target, reason);
 
     /// <summary>
     /// Starts a backoff if another field manager has changed an object too often. The backoff grows each time that the drift returns after
     /// another revert.
     /// </summary>
-    /// <param name="mostReverts">The highest number of recent reverts among the fields that currently differ.</param>
-    private void ObserveFight(string target, int mostReverts)
+    /// <param name="maxReverts">The highest number of recent reverts among the fields that currently differ.</param>
+    private void TrackConflict(string target, int maxReverts)
     {
-        var begins = _fights.FindLast(target) is null && mostReverts >= options.FightLimit;
-        var goesOn = _retried.Contains(target) && mostReverts > 0;
-        if (begins || goesOn)
+        var isNew = _conflicts.FindLast(target) is null && maxReverts >= options.ConflictLimit;
+        var isRecurring = _retried.Contains(target) && maxReverts > 0;
+        if (isNew || isRecurring)
         {
-            _fights.Record(target, mostReverts);
+            _conflicts.RecordFailure(target, maxReverts);
             _retried.Remove(target);
         }
     }
@@ -100,7 +100,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     {
         foreach (var (field, times) in _reverts.ToList())
         {
-            times.RemoveAll(at => time.GetElapsedTime(at) >= options.FightWindow);
+            times.RemoveAll(revertedAt => time.GetElapsedTime(revertedAt) >= options.ConflictWindow);
             if (times.Count == 0)
             {
                 _reverts.Remove(field);
@@ -108,11 +108,11 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         }
     }
 
-    private string ActionOf(DriftFact fact)
+    private string DescribeConflict(DriftFact fact)
     {
         var owner = fact.Actor is { } actor ? $"field manager {actor.Manager}" : "an unknown client";
-        return $"revert postponed: the operator reverted this field {options.FightLimit} times within "
-            + $"{options.FightWindow.TotalMinutes:0} min, and {owner} changed it again each time";
+        return $"revert postponed: the operator reverted this field {options.ConflictLimit} times within "
+            + $"{options.ConflictWindow.TotalMinutes:0} min, and {owner} changed it again each time";
     }
 }
 

@@ -8,23 +8,23 @@ namespace GitOpsOperator.Drift.Owners;
 /// </summary>
 public static class Ownership
 {
-    public static bool IsOurs(V1ObjectMeta metadata, OwnerId owner) => IsOurs(metadata, owner.Label);
+    public static bool IsOwned(V1ObjectMeta metadata, OwnerId owner) => IsOwned(metadata, owner.Label);
 
     /// <param name="ownerLabel">The value that this operator sets in the owner label.</param>
-    public static bool IsOurs(V1ObjectMeta metadata, string? ownerLabel) =>
-        Label(metadata) is { } label ? label == ownerLabel : IsStripped(metadata);
+    public static bool IsOwned(V1ObjectMeta metadata, string? ownerLabel) =>
+        FindOwnerLabel(metadata) is { } label ? label == ownerLabel : HasLostOwnerLabel(metadata);
 
     /// <summary>
     /// Returns true if the operator created the object, but the object's owner label was removed. Such an object still has the operator's
     /// <c>managedFields</c> entry or the <c>gitops-operator.dev/member</c> label.
     /// </summary>
-    public static bool IsStripped(V1ObjectMeta metadata) =>
-        Label(metadata) is null
+    public static bool HasLostOwnerLabel(V1ObjectMeta metadata) =>
+        FindOwnerLabel(metadata) is null
         && (
             metadata.ManagedFields?.Any(entry => entry.Manager == ObjectLabels.FieldManager) is true
             || metadata.Labels?.ContainsKey(ObjectLabels.Member) is true
         );
 
-    private static string? Label(V1ObjectMeta metadata) =>
+    private static string? FindOwnerLabel(V1ObjectMeta metadata) =>
         metadata.Labels is { } labels && labels.TryGetValue(ObjectLabels.Owner, out var label) ? label : null;
 }

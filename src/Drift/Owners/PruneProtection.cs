@@ -21,13 +21,13 @@ public static class PruneProtection
     /// <summary>Returns a copy of the annotations that includes the protection.</summary>
     public static Dictionary<string, string> AddTo(IEnumerable<KeyValuePair<string, string>> annotations)
     {
-        var all = new Dictionary<string, string>(annotations);
-        foreach (var (key, value) in FindMissing(all))
+        var result = new Dictionary<string, string>(annotations);
+        foreach (var (key, value) in FindMissing(result))
         {
-            all[key] = value;
+            result[key] = value;
         }
 
-        return all;
+        return result;
     }
 
     /// <summary>Adds the missing annotations to an object that is about to be written, and returns the object.</summary>
@@ -47,23 +47,23 @@ public static class PruneProtection
         var missing = new Dictionary<string, string>();
         foreach (var (key, required) in Required)
         {
-            var value = annotations is not null && annotations.TryGetValue(key, out var found) ? found : "";
-            var present = value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            if (required.ExceptBy(present.Select(NameOf), NameOf).ToArray() is { Length: > 0 } added)
+            var value = annotations is not null && annotations.TryGetValue(key, out var existing) ? existing : "";
+            var currentOptions = value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            if (required.ExceptBy(currentOptions.Select(GetName), GetName).ToArray() is { Length: > 0 } newOptions)
             {
-                missing[key] = string.Join(',', present.Concat(added));
+                missing[key] = string.Join(',', currentOptions.Concat(newOptions));
             }
         }
 
         return missing;
 
-        static string NameOf(string option) => option.Split('=')[0];
+        static string GetName(string option) => option.Split('=')[0];
     }
 
     /// <summary>
     /// Returns true if a field path names one of these annotations. A difference in such a field is not drift, because the operator adds
     /// the annotations to existing objects in the background.
     /// </summary>
-    public static bool Concerns(string path) =>
+    public static bool IsProtectionPath(string path) =>
         path.Contains(SyncOptions, StringComparison.Ordinal) || path.Contains(CompareOptions, StringComparison.Ordinal);
 }

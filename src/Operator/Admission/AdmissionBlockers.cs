@@ -27,7 +27,7 @@ internal static class AdmissionBlockers
     /// <remarks>
     /// The change is applied automatically when the wave starts. See <see href="../git/rollouts.md#roll-out-in-waves">waves</see>.
     /// </remarks>
-    public static readonly BlockerRule WaveNotBegun = new("wave-not-begun");
+    public static readonly BlockerRule WaveNotStarted = new("wave-not-begun");
 
     /// <summary>Git has a newer manifest for the cluster, but other clusters failed, or an earlier wave cannot test the change.</summary>
     /// <remarks>
@@ -44,8 +44,8 @@ internal static class AdmissionBlockers
     public static readonly BlockerRule TooManyChanged = new("too-many-clusters-changed");
 
     /// <summary>Returns whether a rule ID belongs to one of the admission rules in this class.</summary>
-    public static bool IsOne(string? rule) =>
-        new[] { OperatorStopped, MaintenanceWindow, TooManyAtOnce, WaveNotBegun, RolloutStopped, TooManyChanged }.Any(blocker =>
+    public static bool Contains(string? rule) =>
+        new[] { OperatorStopped, MaintenanceWindow, TooManyAtOnce, WaveNotStarted, RolloutStopped, TooManyChanged }.Any(blocker =>
             blocker.Id == rule
         );
 }

@@ -19,54 +19,54 @@ internal sealed class BulkChangeLimit(int limit)
     /// Checks a commit against the limit. Returns the reason for rejecting the commit, or null if the commit is within the limit or is
     /// approved.
     /// </summary>
-    /// <param name="changed">The manifests that would change the spec of an existing cluster.</param>
-    /// <param name="left">The managed clusters that no longer have a manifest.</param>
+    /// <param name="changedManifests">The manifests that would change the spec of an existing cluster.</param>
+    /// <param name="removedClusters">The managed clusters that no longer have a manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
     public BulkRefusal? Check(
-        IReadOnlyCollection<ClusterDocument> changed,
-        IReadOnlyCollection<ClusterKey> left,
+        IReadOnlyCollection<ClusterDocument> changedManifests,
+        IReadOnlyCollection<ClusterKey> removedClusters,
         IReadOnlyCollection<string> approvals
     )
     {
-        if (limit == 0 || changed.Count + left.Count <= limit)
+        if (limit == 0 || changedManifests.Count + removedClusters.Count <= limit)
         {
             return null;
         }
 
-        var digest = Digest(changed, left);
+        var digest = ComputeDigest(changedManifests, removedClusters);
         if (approvals.Contains(digest))
         {
             return null;
         }
 
         return new(
-            $"{Counted(changed.Count, left.Count)} at the same time, which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
+            $"{DescribeCounts(changedManifests.Count, removedClusters.Count)} at the same time, which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
             "The operator does not apply these changes without an approval. To approve them, "
                 + $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" to any manifest in the repository. "
                 + "The approval is valid only for these exact changes"
         );
     }
 
-    private static string Counted(int changed, int left)
+    private static string DescribeCounts(int changedCount, int removedCount)
     {
-        if (left == 0)
+        if (removedCount == 0)
         {
-            return $"{changed} clusters would change";
+            return $"{changedCount} clusters would change";
         }
 
-        return changed == 0
-            ? $"{left} clusters were removed from Git"
-            : $"{changed + left} clusters would be affected ({changed} changed, {left} removed from Git)";
+        return changedCount == 0
+            ? $"{removedCount} clusters were removed from Git"
+            : $"{changedCount + removedCount} clusters would be affected ({changedCount} changed, {removedCount} removed from Git)";
     }
 
-    private static string Digest(IEnumerable<ClusterDocument> changed, IEnumerable<ClusterKey> left) =>
+    private static string ComputeDigest(IEnumerable<ClusterDocument> changedManifests, IEnumerable<ClusterKey> removedClusters) =>
         ContentDigest.Compute(
-            changed
+            changedManifests
                 .OrderBy(document => document.Key)
                 .SelectMany(document =>
                     document.DesiredFields.SelectMany(field => new[] { field.Key, field.Value }).Prepend(document.Key.ToString())
                 )
-                .Concat(left.Order().SelectMany(cluster => new[] { "no longer defined", cluster.ToString() }))
+                .Concat(removedClusters.Order().SelectMany(cluster => new[] { "no longer defined", cluster.ToString() }))
         );
 }
 

@@ -13,7 +13,8 @@ internal static class ClusterPatterns
     public static bool Match(ImmutableArray<string> patterns, ClusterKey cluster) => patterns.Any(pattern => Match(pattern, cluster));
 
     public static bool Match(string pattern, ClusterKey cluster) =>
-        Fits(pattern, cluster.ToString()) || Fits(pattern, $"{cluster.Domain}/{cluster.Namespace}/{cluster.Name}");
+        MatchesName(pattern, cluster.ToString()) || MatchesName(pattern, $"{cluster.Domain}/{cluster.Namespace}/{cluster.Name}");
 
-    private static bool Fits(string pattern, string name) => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+    private static bool MatchesName(string pattern, string name) =>
+        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 }

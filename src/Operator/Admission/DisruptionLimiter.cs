@@ -23,7 +23,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
 
     private readonly Lock _lock = new();
     private readonly Dictionary<ClusterKey, Slot> _holders = [];
-    private readonly Dictionary<ClusterKey, Waiter> _waiting = [];
+    private readonly Dictionary<ClusterKey, Waiter> _waiters = [];
 
     /// <summary>
     /// Returns true if the cluster holds a slot for a planned change. A slot for a repair does not count. Otherwise, a repair would let a
@@ -33,7 +33,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
     {
         lock (_lock)
         {
-            return _holders.TryGetValue(cluster, out var slot) && !slot.Urgent && time.GetElapsedTime(slot.Renewed) < SlotTimeout;
+            return _holders.TryGetValue(cluster, out var slot) && !slot.Urgent && time.GetElapsedTime(slot.RenewedAt) < SlotTimeout;
         }
     }
 
@@ -45,23 +45,23 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         {
             var now = time.GetTimestamp();
             foreach (
-                var overdue in _holders
-                    .Where(entry => time.GetElapsedTime(entry.Value.Renewed, now) >= SlotTimeout)
+                var expiredHolder in _holders
+                    .Where(entry => time.GetElapsedTime(entry.Value.RenewedAt, now) >= SlotTimeout)
                     .Select(entry => entry.Key)
                     .ToList()
             )
             {
-                _holders.Remove(overdue);
+                _holders.Remove(expiredHolder);
             }
 
             foreach (
-                var gone in _waiting
-                    .Where(entry => time.GetElapsedTime(entry.Value.Asked, now) >= WaitTimeout)
+                var expiredWaiter in _waiters
+                    .Where(entry => time.GetElapsedTime(entry.Value.RequestedAt, now) >= WaitTimeout)
                     .Select(entry => entry.Key)
                     .ToList()
             )
             {
-                _waiting.Remove(gone);
+                _waiters.Remove(expiredWaiter);
             }
 
             if (_holders.TryGetValue(cluster, out var slot))
@@ -75,23 +75,23 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                 _holders.Remove(cluster);
             }
 
-            _waiting[cluster] = _waiting.TryGetValue(cluster, out var known)
-                ? known with
+            _waiters[cluster] = _waiters.TryGetValue(cluster, out var waiter)
+                ? waiter with
                 {
-                    Asked = now,
+                    RequestedAt = now,
                     Urgent = urgent,
                 }
                 : new(now, now, urgent);
-            var ahead = _waiting
+            var queuePosition = _waiters
                 .Where(entry => entry.Value.Urgent == urgent)
                 .OrderBy(entry => entry.Value.Since)
                 .ThenBy(entry => entry.Key)
                 .TakeWhile(entry => entry.Key != cluster)
                 .Count();
             var holders = _holders.Where(entry => entry.Value.Urgent == urgent).Select(entry => entry.Key).Order().ToList();
-            if (ahead < limit - holders.Count)
+            if (queuePosition < limit - holders.Count)
             {
-                _waiting.Remove(cluster);
+                _waiters.Remove(cluster);
                 _holders[cluster] = new(now, urgent);
                 return null;
             }
@@ -110,7 +110,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         {
             if (_holders.TryGetValue(cluster, out var slot))
             {
-                _holders[cluster] = slot with { Renewed = time.GetTimestamp() };
+                _holders[cluster] = slot with { RenewedAt = time.GetTimestamp() };
             }
         }
     }
@@ -120,7 +120,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         bool released;
         lock (_lock)
         {
-            released = _holders.Remove(cluster) | _waiting.Remove(cluster);
+            released = _holders.Remove(cluster) | _waiters.Remove(cluster);
         }
 
         if (released)
@@ -129,7 +129,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         }
     }
 
-    private sealed record Slot(long Renewed, bool Urgent);
+    private sealed record Slot(long RenewedAt, bool Urgent);
 
-    private sealed record Waiter(long Since, long Asked, bool Urgent);
+    private sealed record Waiter(long Since, long RequestedAt, bool Urgent);
 }

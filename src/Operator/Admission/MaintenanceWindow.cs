@@ -27,7 +27,7 @@ internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> N
             throw new FormatException($"unknown time zone '{timeZone}'. Specify an IANA time zone name, such as Europe/Berlin");
         }
 
-        if (CronTimes.SplitFields(cron).Length > CronTimes.Fields)
+        if (CronTimes.SplitFields(cron).Length > CronTimes.FieldCount)
         {
             var quartz = new CronExpression(cron, zone);
             return new(after => quartz.GetNextValidTimeAfter(after), duration, zone);
@@ -39,14 +39,14 @@ internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> N
         }
 
         var times = new CronTimes(CronTimes.Normalize(cron));
-        return new(after => times.Next(after, zone), duration, zone);
+        return new(after => times.GetNextOccurrence(after, zone), duration, zone);
     }
 
-    public bool IsAbout(ClusterKey cluster) => ClusterPatterns.Match(Clusters, cluster);
+    public bool AppliesTo(ClusterKey cluster) => ClusterPatterns.Match(Clusters, cluster);
 
     public bool IsOpen(DateTimeOffset now) => NextOpening(now - Duration) <= now;
 
     /// <summary>Formats a timestamp in the window's time zone.</summary>
-    public string Local(DateTimeOffset moment) =>
+    public string FormatLocalTime(DateTimeOffset moment) =>
         string.Create(CultureInfo.InvariantCulture, $"{TimeZoneInfo.ConvertTime(moment, TimeZone):yyyy-MM-dd HH:mm} {TimeZone.Id}");
 }

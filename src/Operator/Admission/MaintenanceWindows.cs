@@ -15,10 +15,10 @@ internal sealed class MaintenanceWindows(IEnumerable<MaintenanceWindow> windows,
     public IEnumerable<string> Patterns => _windows.SelectMany(window => window.Clusters);
 
     /// <returns>The reason to wait, or null if the cluster may be disrupted now.</returns>
-    public Denied? State(ClusterKey cluster)
+    public Denied? FindDenial(ClusterKey cluster)
     {
         var now = time.GetUtcNow();
-        var windows = _windows.Where(window => window.IsAbout(cluster)).ToArray();
+        var windows = _windows.Where(window => window.AppliesTo(cluster)).ToArray();
         if (windows.Length == 0 || windows.Any(window => window.IsOpen(now)))
         {
             return null;
@@ -29,11 +29,11 @@ internal sealed class MaintenanceWindows(IEnumerable<MaintenanceWindow> windows,
             .Where(entry => entry.At is not null)
             .OrderBy(entry => entry.At)
             .FirstOrDefault();
-        return next.Window is { } opens
+        return next.Window is { } nextWindow
             ? new(
                 AdmissionBlockers.MaintenanceWindow,
                 "running members can be restarted, moved or removed only during the maintenance window, "
-                    + $"which opens at {opens.Local(next.At!.Value)}",
+                    + $"which opens at {nextWindow.FormatLocalTime(next.At!.Value)}",
                 "The operator resumes automatically when the window opens"
             )
             : new(

@@ -9,13 +9,13 @@ namespace GitOpsOperator.Operator.Admission;
 /// the concurrency limit. A repair does not wait for a maintenance window, and neither does a change that has already started.
 /// A superseded manifest has the same effect as a closed window.
 /// </summary>
-/// <param name="stopped">Returns the reason why a user stopped the operator, or null if the operator is not stopped.</param>
-/// <param name="windowsOf">Returns the maintenance windows of the cluster's repository, or null if no repository owns the cluster.</param>
+/// <param name="findStop">Returns the reason why a user stopped the operator, or null if the operator is not stopped.</param>
+/// <param name="findWindows">Returns the maintenance windows of the cluster's repository, or null if no repository owns the cluster.</param>
 /// <param name="changes">The signal to notify when a postponed step may be able to run.</param>
 internal sealed class OperatorAdmission(
-    Func<Denied?> stopped,
+    Func<Denied?> findStop,
     DisruptionLimiter limiter,
-    Func<ClusterKey, MaintenanceWindows?> windowsOf,
+    Func<ClusterKey, MaintenanceWindows?> findWindows,
     ChangeSignal changes
 ) : IAdmission
 {
@@ -23,9 +23,9 @@ internal sealed class OperatorAdmission(
 
     public Denied? Admit(StepRequest step)
     {
-        if (stopped() is { } everything)
+        if (findStop() is { } stopDenial)
         {
-            return everything;
+            return stopDenial;
         }
 
         if (!step.Disruptive)
@@ -33,16 +33,16 @@ internal sealed class OperatorAdmission(
             return null;
         }
 
-        var waitsForWindow = !step.Urgent && !(step.HasBegun ?? limiter.IsChanging(step.Cluster));
-        if (waitsForWindow && (step.Superseded ?? windowsOf(step.Cluster)?.State(step.Cluster)) is { } closed)
+        var waitsForWindow = !step.Urgent && !(step.HasStarted ?? limiter.IsChanging(step.Cluster));
+        if (waitsForWindow && (step.Superseded ?? findWindows(step.Cluster)?.FindDenial(step.Cluster)) is { } denial)
         {
-            return closed;
+            return denial;
         }
 
-        return limiter.TryAcquire(step.Cluster, step.Urgent) is { } wait ? new(AdmissionBlockers.TooManyAtOnce, wait, null) : null;
+        return limiter.TryAcquire(step.Cluster, step.Urgent) is { } reason ? new(AdmissionBlockers.TooManyAtOnce, reason, null) : null;
     }
 
-    public void Renew(ClusterKey cluster) => limiter.Renew(cluster);
+    public void RenewSlot(ClusterKey cluster) => limiter.Renew(cluster);
 
-    public void Release(ClusterKey cluster) => limiter.Release(cluster);
+    public void ReleaseSlot(ClusterKey cluster) => limiter.Release(cluster);
 }

@@ -27,14 +27,14 @@ internal sealed class StopSwitch
     /// <param name="changes">The signal to notify when the stop annotation may have been added or removed.</param>
     public StopSwitch(KubernetesCache cache, string @namespace, IEnumerable<string> names, OperatorState state, ChangeSignal changes)
     {
-        var telling = new Lock();
+        var stateLock = new Lock();
         _maps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, PublishState))];
 
         void PublishState()
         {
-            lock (telling)
+            lock (stateLock)
             {
-                state.StoppedBecause = State?.Reason;
+                state.StopReason = State?.Reason;
             }
 
             changes.Notify();
@@ -55,7 +55,7 @@ internal sealed class StopSwitch
                 {
                     return new(
                         AdmissionBlockers.OperatorStopped,
-                        Shown(reason),
+                        FormatMessage(reason),
                         $"Remove the annotation: kubectl -n {map.Namespace} annotate configmap {map.Name} {Annotation}-"
                     );
                 }
@@ -67,10 +67,10 @@ internal sealed class StopSwitch
 
     /// <summary>Returns the status message for a value of the stop annotation.</summary>
     /// <remarks>Do not reword the message. Released CLIs compare the status with this text to confirm a <c>suspend</c> request.</remarks>
-    public static string Shown(string reason)
+    public static string FormatMessage(string reason)
     {
-        var said = string.Concat(reason.Where(character => !char.IsControl(character)).Take(MaxReasonLength));
-        return $"the operator is stopped by hand{(said.Length > 0 ? $": {said}" : "")}";
+        var sanitizedReason = string.Concat(reason.Where(character => !char.IsControl(character)).Take(MaxReasonLength));
+        return $"the operator is stopped by hand{(sanitizedReason.Length > 0 ? $": {sanitizedReason}" : "")}";
     }
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) =>

@@ -9,13 +9,13 @@ namespace GitOpsOperator.Operator.Clusters;
 /// repository is unreadable. Another repository may take over the cluster only after the operator has confirmed that the owner no longer
 /// defines the cluster.
 /// </summary>
-/// <param name="managed">The name of the owning repository for each managed cluster.</param>
-/// <param name="made">The repository URL and file path that are recorded on each cluster in Kubernetes.</param>
+/// <param name="managers">The name of the owning repository for each managed cluster.</param>
+/// <param name="origins">The repository URL and file path that are recorded on each cluster in Kubernetes.</param>
 internal sealed class ClusterOwners(
     RepositoryScopes scopes,
-    IReadOnlyDictionary<ClusterKey, string> managed,
-    IReadOnlyDictionary<ClusterKey, ClusterOrigin> made,
-    ClusterReportStore known
+    IReadOnlyDictionary<ClusterKey, string> managers,
+    IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins,
+    ClusterReportStore reports
 )
 {
     /// <summary>
@@ -24,12 +24,12 @@ internal sealed class ClusterOwners(
     /// <param name="repository">The name of the repository.</param>
     public string? FindOwnershipConflict(ClusterKey cluster, string repository)
     {
-        if (managed.TryGetValue(cluster, out var manager))
+        if (managers.TryGetValue(cluster, out var manager))
         {
-            return manager == repository ? null : BelongsTo(cluster, manager);
+            return manager == repository ? null : DescribeOwner(cluster, manager);
         }
 
-        if (!made.TryGetValue(cluster, out var origin))
+        if (!origins.TryGetValue(cluster, out var origin))
         {
             return null;
         }
@@ -39,21 +39,21 @@ internal sealed class ClusterOwners(
             null => $"{cluster} was created from {origin.Repository}, which is not one of this operator's repositories. "
                 + "If the repository has moved, or if you want to take over the cluster, "
                 + $"add that URL to formerUrls under repository '{repository}' in the operator's configuration",
-            var owner when owner.Name == repository || known.IsCertain(owner.Name) => null,
-            var owner => BelongsTo(cluster, owner.Name),
+            var owner when owner.Name == repository || reports.IsFullyListed(owner.Name) => null,
+            var owner => DescribeOwner(cluster, owner.Name),
         };
     }
 
     /// <summary>Returns true if the cluster has no objects in Kubernetes and no repository manages it.</summary>
-    public bool IsNew(ClusterKey cluster) => !managed.ContainsKey(cluster) && !made.ContainsKey(cluster);
+    public bool IsNew(ClusterKey cluster) => !managers.ContainsKey(cluster) && !origins.ContainsKey(cluster);
 
     /// <summary>Returns the clusters that the repository is not allowed to define, each with the reason and the fix.</summary>
     /// <param name="repository">The name of the repository.</param>
     public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository) =>
         clusters
-            .Select(cluster => (Cluster: cluster, WhyNot: FindOwnershipConflict(cluster, repository)))
-            .Where(asked => asked.WhyNot is not null)
-            .ToDictionary(asked => asked.Cluster, asked => asked.WhyNot!);
+            .Select(cluster => (Cluster: cluster, Reason: FindOwnershipConflict(cluster, repository)))
+            .Where(conflict => conflict.Reason is not null)
+            .ToDictionary(conflict => conflict.Cluster, conflict => conflict.Reason!);
 
     /// <summary>
     /// Returns true if the annotations that record the cluster's repository and manifest file are out of date. The annotations must name
@@ -61,8 +61,8 @@ internal sealed class ClusterOwners(
     /// Application includes the manifest, the annotations must name the file of that Kustomization or Application.
     /// </summary>
     /// <param name="repository">The name of the repository.</param>
-    public bool IsMadeElsewhere(ClusterDocument document, string repository, string url) =>
-        made.TryGetValue(document.Key, out var origin)
+    public bool HasOutdatedOrigin(ClusterDocument document, string repository, string url) =>
+        origins.TryGetValue(document.Key, out var origin)
         && (
             origin.Repository != url
             || scopes.Find(origin)?.Name != repository
@@ -70,7 +70,7 @@ internal sealed class ClusterOwners(
         );
 
     /// <summary>Returns a message that names the owner of a cluster and explains how to transfer ownership.</summary>
-    public static string BelongsTo(ClusterKey cluster, string owner) =>
+    public static string DescribeOwner(ClusterKey cluster, string owner) =>
         $"{cluster} belongs to repository '{owner}'. To transfer the cluster, remove its manifest from '{owner}'. "
         + "The operator accepts the new manifest as soon as it detects the removal";
 }

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Operator.Clusters;
 internal sealed class ClusterSupervisor(
     IEnumerable<IClusterDomain> domains,
     RepositoryScopes scopes,
-    ClusterReportStore known,
+    ClusterReportStore reports,
     Shard shard,
     Action<ClusterEvent> notify
 ) : IAsyncDisposable
@@ -25,17 +25,17 @@ internal sealed class ClusterSupervisor(
     private readonly Dictionary<string, IClusterDomain> _domains = domains.ToDictionary(domain => domain.Domain);
     private readonly Dictionary<ClusterKey, ManagedCluster> _clusters = [];
     private readonly Lock _lock = new();
-    private bool _ended;
+    private bool _isDisposed;
 
     /// <summary>A snapshot of the current owner of each cluster.</summary>
     public ClusterOwners Owners
     {
         get
         {
-            var made = _domains.Values.SelectMany(domain => domain.KnownOrigins).ToDictionary();
+            var origins = _domains.Values.SelectMany(domain => domain.KnownOrigins).ToDictionary();
             lock (_lock)
             {
-                return new(scopes, _clusters.ToDictionary(entry => entry.Key, entry => entry.Value.Repository), made, known);
+                return new(scopes, _clusters.ToDictionary(entry => entry.Key, entry => entry.Value.Repository), origins, reports);
             }
         }
     }
@@ -46,16 +46,16 @@ internal sealed class ClusterSupervisor(
     /// The repository URL and file path to record on the cluster's objects. Null if the recorded values are already correct.
     /// </param>
     /// <returns>False if another repository already manages the cluster.</returns>
-    public bool Desire(string repository, ClusterDocument document, DocumentSource source, ClusterOrigin? origin = null)
+    public bool TrySetDesired(string repository, ClusterDocument document, DocumentSource source, ClusterOrigin? origin = null)
     {
         lock (_lock)
         {
-            if (_ended || !shard.Has(document.Key))
+            if (_isDisposed || !shard.Contains(document.Key))
             {
                 return true;
             }
 
-            if (Take(document.Key, repository) is not { } managed)
+            if (TryManage(document.Key, repository) is not { } managed)
             {
                 return false;
             }
@@ -66,13 +66,13 @@ internal sealed class ClusterSupervisor(
                 managed.Start(token => _domains[document.Key.Domain].TakeOverAsync(document.Key, origin, token));
             }
 
-            if (managed.Control.Desire(document, source))
+            if (managed.Control.SetDesired(document, source))
             {
-                known.MarkReportPending(document.Key);
+                reports.MarkReportPending(document.Key);
             }
 
-            managed.Last = document;
-            managed.IsAsked = true;
+            managed.LastManifest = document;
+            managed.HasDesiredState = true;
             return true;
         }
     }
@@ -87,7 +87,7 @@ internal sealed class ClusterSupervisor(
         {
             return _clusters
                 .Values.Where(cluster => cluster.Repository == repository)
-                .ToDictionary(cluster => cluster.Key, cluster => cluster.Last?.Location.Path);
+                .ToDictionary(cluster => cluster.Key, cluster => cluster.LastManifest?.Location.Path);
         }
     }
 
@@ -99,7 +99,7 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            return _clusters.GetValueOrDefault(cluster)?.Last?.Origin;
+            return _clusters.GetValueOrDefault(cluster)?.LastManifest?.Origin;
         }
     }
 
@@ -107,26 +107,26 @@ internal sealed class ClusterSupervisor(
     /// Returns the running clusters in this shard that were created from the given repository. The result includes clusters whose manifests
     /// have been removed.
     /// </summary>
-    public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningFrom(string repository) =>
-        RunningInAllShardsFrom(repository).Where(running => shard.Has(running.Key));
+    public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> ListRunning(string repository) =>
+        ListRunningInAllShards(repository).Where(entry => shard.Contains(entry.Key));
 
-    public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningInAllShardsFrom(string repository) =>
+    public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> ListRunningInAllShards(string repository) =>
         _domains
             .Values.SelectMany(domain => domain.ManagedClusters)
-            .Where(running => scopes.Find(running.Value, running.Key)?.Name == repository);
+            .Where(entry => scopes.Find(entry.Value, entry.Key)?.Name == repository);
 
     /// <summary>Returns true if this process has found that the repository no longer defines the running cluster.</summary>
-    public bool IsOrphaned(string repository, ClusterKey cluster) => known.Find(repository, cluster) is { Phase: ClusterPhase.Orphaned };
+    public bool IsOrphaned(string repository, ClusterKey cluster) => reports.Find(repository, cluster) is { Phase: ClusterPhase.Orphaned };
 
     /// <summary>Returns true if the cluster is assigned to another shard with the same operator ID.</summary>
-    public bool BelongsToAnotherShard(ClusterKey cluster) => !shard.Has(cluster);
+    public bool BelongsToAnotherShard(ClusterKey cluster) => !shard.Contains(cluster);
 
     /// <summary>Returns the last manifest that a cluster received from this process, or null if it has received none.</summary>
     public ClusterDocument? FindLastManifest(ClusterKey cluster)
     {
         lock (_lock)
         {
-            return _clusters.GetValueOrDefault(cluster)?.Last;
+            return _clusters.GetValueOrDefault(cluster)?.LastManifest;
         }
     }
 
@@ -135,9 +135,9 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            if (_clusters.TryGetValue(document.Key, out var managed) && managed.Last is { } last)
+            if (_clusters.TryGetValue(document.Key, out var managed) && managed.LastManifest is { } lastManifest)
             {
-                return document.DiffersFrom(last);
+                return document.DiffersFrom(lastManifest);
             }
         }
 
@@ -154,13 +154,18 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            if (!_ended && shard.Has(cluster) && _domains.ContainsKey(cluster.Domain) && Take(cluster, repository) is { } managed)
+            if (
+                !_isDisposed
+                && shard.Contains(cluster)
+                && _domains.ContainsKey(cluster.Domain)
+                && TryManage(cluster, repository) is { } managed
+            )
             {
-                managed.IsAsked = managed.Control.KeepAccepted(source);
-                if (managed is { IsAsked: true, Control.IsCurrent: false })
+                managed.HasDesiredState = managed.Control.KeepAccepted(source);
+                if (managed is { HasDesiredState: true, Control.IsCurrent: false })
                 {
                     // The cluster's current report does not mention the unusable manifest yet.
-                    known.MarkReportPending(cluster);
+                    reports.MarkReportPending(cluster);
                 }
             }
         }
@@ -171,29 +176,34 @@ internal sealed class ClusterSupervisor(
     /// cluster uses its last accepted spec. Clusters that were suspended or orphaned before the restart are not reconciled.
     /// </summary>
     /// <param name="error">The reason why the repository cannot be read.</param>
-    /// <param name="leftAlone">
+    /// <param name="inactiveClusters">
     /// The clusters that were suspended or orphaned. If this set is unknown (null), the operator does not reconcile any of the repository's
     /// clusters.
     /// </param>
     /// <param name="source">The repository's URL and settings, which apply to all of its clusters.</param>
-    public void KeepUnread(string repository, string error, IReadOnlySet<ClusterKey>? leftAlone, DocumentSource source)
+    public void KeepAcceptedWhileUnreadable(
+        string repository,
+        string error,
+        IReadOnlySet<ClusterKey>? inactiveClusters,
+        DocumentSource source
+    )
     {
         var reason = $"the operator has not been able to read repository '{repository}' since startup: {error}";
-        var kept = new Blocker(
+        var acceptedBlocker = new Blocker(
             ReconcileBlockers.DocumentUnread,
             reason,
             "Restore the operator's access to the repository. Until then, the operator uses the cluster's last accepted manifest"
         );
-        var untouched = new Blocker(
+        var inactiveBlocker = new Blocker(
             ReconcileBlockers.DocumentUnread,
             reason,
             "Restore the operator's access to the repository. Until then, the operator only renews the cluster's expiring certificates"
         );
-        foreach (var cluster in RunningFrom(repository).Select(running => running.Key).ToList())
+        foreach (var cluster in ListRunning(repository).Select(entry => entry.Key).ToList())
         {
-            if (leftAlone?.Contains(cluster) == false)
+            if (inactiveClusters?.Contains(cluster) == false)
             {
-                KeepAccepted(cluster, repository, source with { Held = kept });
+                KeepAccepted(cluster, repository, source with { HoldReason = acceptedBlocker });
                 continue;
             }
 
@@ -201,11 +211,11 @@ internal sealed class ClusterSupervisor(
             {
                 if (!_clusters.ContainsKey(cluster))
                 {
-                    known.Report(
+                    reports.StoreReport(
                         repository,
-                        ClusterReport.Unseen(cluster, revision: null).Stopped(untouched) with
+                        ClusterReport.CreateUnobserved(cluster, revision: null).WithBlocker(inactiveBlocker) with
                         {
-                            Certificates = known.Find(repository, cluster)?.Certificates ?? [],
+                            Certificates = reports.Find(repository, cluster)?.Certificates ?? [],
                         }
                     );
                 }
@@ -217,46 +227,51 @@ internal sealed class ClusterSupervisor(
     /// Returns the repository's running clusters that are suspended or no longer have a manifest. The operator does not reconcile these
     /// clusters.
     /// </summary>
-    public ImmutableArray<ClusterKey> LeftAlone(string repository)
+    public ImmutableArray<ClusterKey> ListInactive(string repository)
     {
         lock (_lock)
         {
-            return [.. RunningFrom(repository).Select(running => running.Key).Where(IsLeftAlone).Order()];
+            return [.. ListRunning(repository).Select(entry => entry.Key).Where(IsInactive).Order()];
         }
     }
 
-    private bool IsLeftAlone(ClusterKey cluster)
+    private bool IsInactive(ClusterKey cluster)
     {
         if (!_clusters.TryGetValue(cluster, out var managed))
         {
             return true;
         }
 
-        return managed.Last is { } last ? last.IsSwitchedOff : managed.Control.Report is null or { Phase: ClusterPhase.Suspended };
+        return managed.LastManifest is { } lastManifest
+            ? lastManifest.IsSuspended
+            : managed.Control.Report is null or { Phase: ClusterPhase.Suspended };
     }
 
     /// <summary>
-    /// Stops managing the repository's clusters that are not in <paramref name="named"/>. Their reconcile loops stop, and their Kubernetes
+    /// Stops managing the repository's clusters that are not in <paramref name="definedClusters"/>. Their reconcile loops stop, and their Kubernetes
     /// objects are left unchanged.
     /// </summary>
-    public async Task ReleaseOthersAsync(string repository, IReadOnlySet<ClusterKey> named)
+    public async Task ReleaseOthersAsync(string repository, IReadOnlySet<ClusterKey> definedClusters)
     {
-        List<ManagedCluster> released;
+        List<ManagedCluster> releasedClusters;
         lock (_lock)
         {
-            released = [.. _clusters.Values.Where(cluster => cluster.Repository == repository && !named.Contains(cluster.Key))];
-            foreach (var cluster in released)
+            releasedClusters =
+            [
+                .. _clusters.Values.Where(cluster => cluster.Repository == repository && !definedClusters.Contains(cluster.Key)),
+            ];
+            foreach (var cluster in releasedClusters)
             {
                 _clusters.Remove(cluster.Key);
             }
 
-            Settle(repository, released);
+            UpdateOrphans(repository, releasedClusters);
         }
 
-        await ManagedCluster.EndAsync(released);
+        await ManagedCluster.StopAsync(releasedClusters);
         RefreshOrphans(repository);
-        var running = RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
-        foreach (var orphan in released.Select(cluster => cluster.Key).Where(running.Contains))
+        var runningClusters = ListRunning(repository).Select(entry => entry.Key).ToHashSet();
+        foreach (var orphan in releasedClusters.Select(cluster => cluster.Key).Where(runningClusters.Contains))
         {
             notify(
                 new(
@@ -278,9 +293,9 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            if (!_ended && known.IsCertain(repository))
+            if (!_isDisposed && reports.IsFullyListed(repository))
             {
-                Settle(repository, []);
+                UpdateOrphans(repository, []);
             }
         }
     }
@@ -293,7 +308,7 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            return _clusters.GetValueOrDefault(cluster) is { IsAsked: true } managed
+            return _clusters.GetValueOrDefault(cluster) is { HasDesiredState: true } managed
                 ? managed.Control.ReconcileNowAsync()
                 : Task.CompletedTask;
         }
@@ -309,12 +324,12 @@ internal sealed class ClusterSupervisor(
         {
             lock (_lock)
             {
-                return _clusters.Values.All(cluster => !cluster.IsAsked || IsAtRest(cluster.Control.Report));
+                return _clusters.Values.All(cluster => !cluster.HasDesiredState || IsIdleReport(cluster.Control.Report));
             }
         }
     }
 
-    private static bool IsAtRest(ClusterReport? report) =>
+    private static bool IsIdleReport(ClusterReport? report) =>
         report is { Phase: not ClusterPhase.Progressing } && report.Blocker?.Kind != ReconcileBlockers.PassFailed;
 
     /// <summary>
@@ -323,36 +338,36 @@ internal sealed class ClusterSupervisor(
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        List<ManagedCluster> all;
+        List<ManagedCluster> clusters;
         lock (_lock)
         {
-            _ended = true;
-            all = [.. _clusters.Values];
+            _isDisposed = true;
+            clusters = [.. _clusters.Values];
             _clusters.Clear();
         }
 
-        await ManagedCluster.EndAsync(all);
+        await ManagedCluster.StopAsync(clusters);
     }
 
-    private void Settle(string repository, IEnumerable<ManagedCluster> released) =>
-        known.Settle(
+    private void UpdateOrphans(string repository, IEnumerable<ManagedCluster> releasedClusters) =>
+        reports.MarkFullyListed(
             repository,
-            [.. released.Select(cluster => cluster.Key)],
-            [.. RunningFrom(repository).Select(running => running.Key).Where(cluster => !_clusters.ContainsKey(cluster))]
+            [.. releasedClusters.Select(cluster => cluster.Key)],
+            [.. ListRunning(repository).Select(entry => entry.Key).Where(cluster => !_clusters.ContainsKey(cluster))]
         );
 
-    private ManagedCluster? Take(ClusterKey key, string repository)
+    private ManagedCluster? TryManage(ClusterKey key, string repository)
     {
-        if (_clusters.TryGetValue(key, out var taken))
+        if (_clusters.TryGetValue(key, out var existing))
         {
-            return taken.Repository == repository ? taken : null;
+            return existing.Repository == repository ? existing : null;
         }
 
         ManagedCluster? managed = null;
-        var control = _domains[key.Domain].Control(key, () => Report(key, managed));
-        managed = new(key, repository, control, scopes.ServiceAccountOf(repository), new());
+        var control = _domains[key.Domain].CreateControl(key, () => StoreReport(key, managed));
+        managed = new(key, repository, control, scopes.FindServiceAccount(repository), new());
         _clusters[key] = managed;
-        known.Manage(repository, key);
+        reports.MarkManaged(repository, key);
         managed.Start(control.RunAsync);
         return managed;
     }
@@ -361,13 +376,13 @@ internal sealed class ClusterSupervisor(
     /// Stores a cluster's report only if the cluster is still managed. Without this check, a reconcile loop that is shutting down could
     /// store a report after the operator has stopped managing the cluster.
     /// </summary>
-    private void Report(ClusterKey key, ManagedCluster? managed)
+    private void StoreReport(ClusterKey key, ManagedCluster? managed)
     {
         lock (_lock)
         {
             if (managed is not null && _clusters.GetValueOrDefault(key) == managed && managed.Control.Report is { } report)
             {
-                known.Report(managed.Repository, report, managed.Control.IsCurrent);
+                reports.StoreReport(managed.Repository, report, managed.Control.IsCurrent);
             }
         }
     }

@@ -30,19 +30,19 @@ internal sealed class ManagedCluster(
     public ClusterOrigin? Origin { get; set; }
 
     /// <summary>True if the cluster's desired state is known.</summary>
-    public bool IsAsked { get; set; }
+    public bool HasDesiredState { get; set; }
 
     /// <summary>The last accepted manifest, or null if no manifest has been accepted yet.</summary>
-    public ClusterDocument? Last { get; set; }
+    public ClusterDocument? LastManifest { get; set; }
 
-    /// <summary>Starts a task that impersonates the repository's service account. The task is canceled by <see cref="EndAsync"/>.</summary>
+    /// <summary>Starts a task that impersonates the repository's service account. The task is canceled by <see cref="StopAsync"/>.</summary>
     public void Start(Func<CancellationToken, Task> work)
     {
         var token = _stop.Token;
         _loop = Task.WhenAll(_loop, Task.Run(() => Impersonation.RunAsync(account, () => work(token)), CancellationToken.None));
     }
 
-    public static async Task EndAsync(IReadOnlyCollection<ManagedCluster> clusters)
+    public static async Task StopAsync(IReadOnlyCollection<ManagedCluster> clusters)
     {
         foreach (var cluster in clusters)
         {

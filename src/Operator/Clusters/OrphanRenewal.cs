@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Clusters;
 internal sealed partial class OrphanRenewal(
     IEnumerable<IClusterDomain> domains,
     RepositoryScopes scopes,
-    ClusterReportStore known,
+    ClusterReportStore reports,
     TimeProvider time,
     ILogger<OrphanRenewal> logger
 )
@@ -20,7 +20,7 @@ internal sealed partial class OrphanRenewal(
     /// How often the certificates of an orphaned cluster are checked. The shortest-lived certificates are valid for one hour and must be
     /// renewed in the last 20 minutes of that hour.
     /// </summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// How often to check for newly orphaned clusters. The interval is short so that certificate checks start soon after a manifest is
@@ -30,20 +30,20 @@ internal sealed partial class OrphanRenewal(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var last = new Dictionary<Orphan, long>();
+        var lastChecks = new Dictionary<Orphan, long>();
         while (true)
         {
-            var orphans = known.Orphans;
-            foreach (var gone in last.Keys.Except(orphans).ToList())
+            var orphans = reports.Orphans;
+            foreach (var formerOrphan in lastChecks.Keys.Except(orphans).ToList())
             {
-                last.Remove(gone);
+                lastChecks.Remove(formerOrphan);
             }
 
             foreach (var orphan in orphans)
             {
-                if (!last.TryGetValue(orphan, out var before) || time.GetElapsedTime(before) >= Pause)
+                if (!lastChecks.TryGetValue(orphan, out var checkedAt) || time.GetElapsedTime(checkedAt) >= CheckInterval)
                 {
-                    last[orphan] = time.GetTimestamp();
+                    lastChecks[orphan] = time.GetTimestamp();
                     await RenewAsync(orphan, cancellationToken);
                 }
             }
@@ -58,8 +58,8 @@ internal sealed partial class OrphanRenewal(
         try
         {
             await Impersonation.RunAsync(
-                scopes.ServiceAccountOf(orphan.Repository),
-                async () => known.Renewed(orphan, await domain.RenewAsync(orphan.Cluster, cancellationToken))
+                scopes.FindServiceAccount(orphan.Repository),
+                async () => reports.UpdateOrphanCertificates(orphan, await domain.RenewCertificatesAsync(orphan.Cluster, cancellationToken))
             );
         }
 #pragma warning disable CA1031 // A failure must not block the other orphans. This orphan is retried later.

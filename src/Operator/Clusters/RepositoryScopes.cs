@@ -16,7 +16,7 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     private readonly ConcurrentDictionary<string, ImmutableArray<RepositoryScope>> _byUrl = [];
 
     /// <summary>Returns the service account that manages a repository's clusters. Null means the operator's own account.</summary>
-    public string? ServiceAccountOf(string repository) => _scopes.FirstOrDefault(scope => scope.Name == repository)?.ServiceAccount;
+    public string? FindServiceAccount(string repository) => _scopes.FirstOrDefault(scope => scope.Name == repository)?.ServiceAccount;
 
     /// <summary>
     /// Returns the configured repository whose folder contains the cluster's manifest. If folders are nested, the innermost folder wins. If
@@ -29,16 +29,16 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     /// </param>
     public RepositoryScope? Find(ClusterOrigin origin, ClusterKey? cluster = null)
     {
-        var ofRepository = _byUrl.GetOrAdd(origin.Repository, Following);
-        return ofRepository.Where(scope => scope.Contains(origin.Path)).MaxBy(scope => (scope.Path.Length, Reaches(scope)))
-            ?? ofRepository.FirstOrDefault();
+        var candidates = _byUrl.GetOrAdd(origin.Repository, ListByUrl);
+        return candidates.Where(scope => scope.Contains(origin.Path)).MaxBy(scope => (scope.Path.Length, AllowsCluster(scope)))
+            ?? candidates.FirstOrDefault();
 
-        bool Reaches(RepositoryScope scope) => cluster is { } key && scope.Policy.Reaches(key.Namespace);
+        bool AllowsCluster(RepositoryScope scope) => cluster is { } key && scope.Policy.AllowsNamespace(key.Namespace);
     }
 
-    private ImmutableArray<RepositoryScope> Following(string url)
+    private ImmutableArray<RepositoryScope> ListByUrl(string url)
     {
-        var identity = RepositoryUrl.IdentityOf(url);
-        return [.. _scopes.Where(scope => scope.FormerUrls.Prepend(scope.Url).Any(own => RepositoryUrl.IdentityOf(own) == identity))];
+        var identity = RepositoryUrl.GetIdentity(url);
+        return [.. _scopes.Where(scope => scope.FormerUrls.Prepend(scope.Url).Any(alias => RepositoryUrl.GetIdentity(alias) == identity))];
     }
 }

@@ -15,56 +15,56 @@ namespace GitOpsOperator.Operator.Clusters;
 /// <param name="Of">The total number of shards.</param>
 public readonly record struct Shard(int Index, int Of)
 {
-    private const string HolderEnding = " shards";
+    private const string HolderSuffix = " shards";
 
     /// <summary>
     /// The maximum number of shards. With more shards, the additional Kubernetes watches would make sharding slower than a single operator.
     /// </summary>
-    public const int Most = 32;
+    public const int MaxCount = 32;
 
     /// <summary>The only shard of an operator that does not use sharding. This shard contains all clusters.</summary>
-    public static readonly Shard Whole = new(0, 1);
+    public static readonly Shard Unsharded = new(0, 1);
 
-    public bool IsWhole => Of == 1;
+    public bool IsUnsharded => Of == 1;
 
     /// <summary>
     /// The <c>holderIdentity</c> that all shards write to their shared Lease. The identity contains the shard count, so an operator with a
     /// different shard count cannot acquire the Lease.
     /// </summary>
-    public string CommonHolder => string.Create(CultureInfo.InvariantCulture, $"{Of}{HolderEnding}");
+    public string CommonHolder => string.Create(CultureInfo.InvariantCulture, $"{Of}{HolderSuffix}");
 
     /// <summary>
-    /// Lists the operator's shards, based on the shard count in the shared Lease's holder identity. Returns only <c>Whole</c> if the holder
+    /// Lists the operator's shards, based on the shard count in the shared Lease's holder identity. Returns only <c>Unsharded</c> if the holder
     /// is a replica of an unsharded operator.
     /// </summary>
     /// <param name="holder">The Lease's <c>holderIdentity</c>.</param>
-    public static IEnumerable<Shard> HoldingLease(string? holder) =>
-        holder?.EndsWith(HolderEnding, StringComparison.Ordinal) == true
-        && int.TryParse(holder[..^HolderEnding.Length], NumberStyles.None, CultureInfo.InvariantCulture, out var of)
-            ? Enumerable.Range(0, of).Select(index => new Shard(index, of))
-            : [Whole];
+    public static IEnumerable<Shard> ListFromHolder(string? holder) =>
+        holder?.EndsWith(HolderSuffix, StringComparison.Ordinal) == true
+        && int.TryParse(holder[..^HolderSuffix.Length], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+            ? Enumerable.Range(0, count).Select(index => new Shard(index, count))
+            : [Unsharded];
 
     /// <summary>Returns this shard's ID, such as <c>default-shard-1</c>. Without sharding, returns the operator ID.</summary>
-    public string InstanceOf(string operatorId) =>
-        IsWhole ? operatorId : string.Create(CultureInfo.InvariantCulture, $"{operatorId}-shard-{Index}");
+    public string GetInstanceName(string operatorId) =>
+        IsUnsharded ? operatorId : string.Create(CultureInfo.InvariantCulture, $"{operatorId}-shard-{Index}");
 
-    public bool Has(ClusterKey cluster)
+    public bool Contains(ClusterKey cluster)
     {
-        if (IsWhole)
+        if (IsUnsharded)
         {
             return true;
         }
 
-        var best = 0UL;
-        var at = 0;
+        var maxHash = 0UL;
+        var owner = 0;
         for (var index = 0; index < Of; index++)
         {
             var text = string.Create(CultureInfo.InvariantCulture, $"{index} {cluster}");
-            var number = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-            (best, at) = number > best ? (number, index) : (best, at);
+            var hash = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+            (maxHash, owner) = hash > maxHash ? (hash, index) : (maxHash, owner);
         }
 
-        return at == Index;
+        return owner == Index;
     }
 
     /// <summary>Parses the <c>INDEX/OF</c> format of the <c>GITOPS_OPERATOR_SHARD</c> environment variable.</summary>
@@ -72,15 +72,15 @@ public readonly record struct Shard(int Index, int Of)
     {
         shard = default;
         if (
-            text?.Split('/') is not [var index, var of]
-            || !int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var at)
-            || !int.TryParse(of, NumberStyles.None, CultureInfo.InvariantCulture, out var all)
+            text?.Split('/') is not [var index, var countText]
+            || !int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var shardIndex)
+            || !int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
         )
         {
             return false;
         }
 
-        shard = new(at, all);
+        shard = new(shardIndex, count);
         return true;
     }
 }

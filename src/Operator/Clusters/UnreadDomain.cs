@@ -12,8 +12,8 @@ namespace GitOpsOperator.Operator.Clusters;
 /// Replaces the implementation of a workload type, such as Alertmanager, if the user lacks the permission to read the Secrets that it
 /// needs. Every operation on a cluster of that type throws an exception.
 /// </summary>
-/// <param name="why">The reason from <see cref="DomainServices.SecretsDenied"/>.</param>
-internal sealed class UnreadDomain(string domain, string why) : IClusterDomain
+/// <param name="reason">The reason from <see cref="DomainServices.SecretsDenied"/>.</param>
+internal sealed class UnreadDomain(string domain, string reason) : IClusterDomain
 {
     public string Domain => domain;
 
@@ -25,18 +25,19 @@ internal sealed class UnreadDomain(string domain, string why) : IClusterDomain
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<ImmutableArray<DriftEntry>> DriftsAsync(
+    public Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
         ClusterDocument document,
         DocumentSource source,
         CancellationToken cancellationToken
-    ) => throw Denied(document.Key);
+    ) => throw CreateException(document.Key);
 
     public Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        throw Denied(document.Key);
+        throw CreateException(document.Key);
 
-    public IClusterControl Control(ClusterKey cluster, Action changed) => throw Denied(cluster);
+    public IClusterControl CreateControl(ClusterKey cluster, Action onChanged) => throw CreateException(cluster);
 
-    public Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken) => throw Denied(cluster);
+    public Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken) =>
+        throw CreateException(cluster);
 
-    private SecretsDeniedException Denied(ClusterKey cluster) => new(cluster, "its configuration is", why);
+    private SecretsDeniedException CreateException(ClusterKey cluster) => new(cluster, "its configuration is", reason);
 }

@@ -45,7 +45,7 @@ internal static class CommandLine
             return await parsed.InvokeAsync(invocation);
         }
 
-        await invocation.Output.WriteAsync(ProgramName.In(await FormatHelpAsync(parsed, invocation.Error), ProgramName.Current));
+        await invocation.Output.WriteAsync(ProgramName.ReplaceIn(await FormatHelpAsync(parsed, invocation.Error), ProgramName.Current));
         return (int)ExitCode.Success;
     }
 

@@ -27,17 +27,17 @@ internal static class CommonOptions
         option.AcceptOnlyFromAmong("always", "never", "auto");
         command.OpenTerminal = parsed => new(parsed.InvocationConfiguration) { Colors = new(IsEnabled(parsed.GetRequiredValue(option))) };
 
-        static bool IsEnabled(string when) =>
-            when == "auto" ? AreColorsWanted(!Console.IsOutputRedirected, Environment.GetEnvironmentVariable) : when == "always";
+        static bool IsEnabled(string mode) =>
+            mode == "auto" ? ShouldUseColors(!Console.IsOutputRedirected, Environment.GetEnvironmentVariable) : mode == "always";
     }
 
     /// <summary>
     /// Returns whether <c>--color auto</c> enables colors. The terminal must support colors, and the <c>NO_COLOR</c> variable must be empty
     /// or unset (https://no-color.org).
     /// </summary>
-    /// <param name="variable">Returns the value of an environment variable.</param>
-    public static bool AreColorsWanted(bool isTerminal, Func<string, string?> variable) =>
-        isTerminal && string.IsNullOrEmpty(variable("NO_COLOR")) && variable("TERM") != "dumb";
+    /// <param name="getVariable">Returns the value of an environment variable.</param>
+    public static bool ShouldUseColors(bool isTerminal, Func<string, string?> getVariable) =>
+        isTerminal && string.IsNullOrEmpty(getVariable("NO_COLOR")) && getVariable("TERM") != "dumb";
 
     /// <summary>
     /// Adds <c>--kubeconfig</c>, unless another group of options has added it. If the flag is omitted, the value is null and the caller
@@ -58,9 +58,9 @@ internal static class CommonOptions
         command.AddTimeout(KubernetesAccess.Timeout, "How long to wait for a response");
 
     /// <summary>Adds <c>--timeout</c>, which accepts a number of seconds or a duration.</summary>
-    public static Option<TimeSpan> AddTimeout(this Command command, TimeSpan otherwise, string meaning)
+    public static Option<TimeSpan> AddTimeout(this Command command, TimeSpan defaultTimeout, string description)
     {
-        var option = command.AddOption<TimeSpan>("--timeout", $"{meaning}, in seconds or as a duration such as 90s or 15m");
+        var option = command.AddOption<TimeSpan>("--timeout", $"{description}, in seconds or as a duration such as 90s or 15m");
         option.CustomParser = result =>
         {
             var text = result.Tokens[0].Value;
@@ -73,7 +73,7 @@ internal static class CommonOptions
 
             return timeout;
         };
-        return option.WithDefault(() => otherwise);
+        return option.WithDefault(() => defaultTimeout);
     }
 
     private static Option<string?> FindOrAdd(this Command command, string name, string description) =>

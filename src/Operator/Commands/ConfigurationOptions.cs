@@ -21,48 +21,53 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
 
     private static string? PathInEnvironment => EnvironmentSetting.Read("GITOPS_OPERATOR_CONFIG");
 
-    public string PathIn(ParseResult parsed) => parsed.GetRequiredValue(_config);
+    public string GetPath(ParseResult parsed) => parsed.GetRequiredValue(_config);
 
     /// <param name="isOutside">
     /// True if the command runs outside the operator's pod, where mounted files may be missing. See <see cref="ConfigurationReader"/>.
     /// </param>
     public OperatorConfiguration Read(ParseResult parsed, bool isOutside = false) =>
-        ConfigurationReader.Read(PathIn(parsed), Environment.GetEnvironmentVariable, OverridesIn(parsed), modules, isOutside);
+        ConfigurationReader.Read(GetPath(parsed), Environment.GetEnvironmentVariable, GetOverrides(parsed), modules, isOutside);
 
     /// <summary>
     /// Reads an optional configuration file. Uses the defaults if no file is specified and the default file does not exist.
     /// </summary>
     /// <inheritdoc cref="Read"/>
-    public OperatorConfiguration ReadIfThere(ParseResult parsed, bool isOutside) =>
-        IsThere(parsed) ? Read(parsed, isOutside) : ReadOver(parsed, "", []);
+    public OperatorConfiguration ReadIfExists(ParseResult parsed, bool isOutside) =>
+        HasFile(parsed) ? Read(parsed, isOutside) : ReadWithFallback(parsed, "", []);
 
     /// <summary>Reads an optional configuration file and uses fallback settings for the options that the file omits.</summary>
     /// <param name="settings">
-    /// The fallback settings. See <see cref="ConfigurationReader.ReadOver"/> for this parameter and for <paramref name="differing"/>.
+    /// The fallback settings. See <see cref="ConfigurationReader.ReadWithFallback"/> for this parameter and for <paramref name="differingKeys"/>.
     /// </param>
-    /// <param name="isWhole">True to validate the merged configuration, so that a missing required option is an error.</param>
-    public OperatorConfiguration ReadOver(ParseResult parsed, string settings, ICollection<string> differing, bool isWhole = true) =>
-        ConfigurationReader.ReadOver(
-            IsThere(parsed) ? PathIn(parsed) : null,
+    /// <param name="requireComplete">True to validate the merged configuration, so that a missing required option is an error.</param>
+    public OperatorConfiguration ReadWithFallback(
+        ParseResult parsed,
+        string settings,
+        ICollection<string> differingKeys,
+        bool requireComplete = true
+    ) =>
+        ConfigurationReader.ReadWithFallback(
+            HasFile(parsed) ? GetPath(parsed) : null,
             settings,
-            differing,
+            differingKeys,
             Environment.GetEnvironmentVariable,
-            OverridesIn(parsed),
+            GetOverrides(parsed),
             modules,
-            isWhole
+            requireComplete
         );
 
     /// <summary>Returns whether a flag or an environment variable specifies a configuration file.</summary>
-    public bool IsNamed(ParseResult parsed) => parsed.GetResult(_config) is { Implicit: false } || PathInEnvironment is not null;
+    public bool IsSpecified(ParseResult parsed) => parsed.GetResult(_config) is { Implicit: false } || PathInEnvironment is not null;
 
     /// <summary>Returns whether a configuration file is specified or exists at the default path.</summary>
-    public bool IsThere(ParseResult parsed) => IsNamed(parsed) || File.Exists(PathIn(parsed));
+    public bool HasFile(ParseResult parsed) => IsSpecified(parsed) || File.Exists(GetPath(parsed));
 
     /// <summary>Returns whether a configuration file exists and contains the given section.</summary>
     public bool HasConfiguredSection(ParseResult parsed, string section) =>
-        IsThere(parsed) && ConfigurationReader.Load(PathIn(parsed), modules).FileContent?[section] is YamlMapping;
+        HasFile(parsed) && ConfigurationReader.Load(GetPath(parsed), modules).FileContent?[section] is YamlMapping;
 
-    private Action<OperatorConfiguration> OverridesIn(ParseResult parsed) =>
+    private Action<OperatorConfiguration> GetOverrides(ParseResult parsed) =>
         configuration =>
         {
             configuration.Kubeconfig = parsed.GetValue(_kubeconfig) ?? configuration.Kubeconfig;

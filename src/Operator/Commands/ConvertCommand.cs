@@ -19,8 +19,8 @@ internal static class ConvertCommand
             "convert",
             "Convert the manifests of another operator or a Helm release. Like validate, this command reports unsupported fields.\n\n"
                 + string.Join("\n\n", converters.Select(converter => converter.Help)),
-            OperatorCommand.Exit(ExitCode.Success, "all manifests were converted"),
-            OperatorCommand.Exit(ExitCode.Blocked, "at least one manifest has errors")
+            OperatorCommand.DescribeExit(ExitCode.Success, "all manifests were converted"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "at least one manifest has errors")
         );
         var path = command.AddArgument<string?>("file", "YAML file to convert, or - for standard input", isOptional: true);
         converters.SelectMany(converter => converter.Options).ToList().ForEach(command.Options.Add);
@@ -29,7 +29,7 @@ internal static class ConvertCommand
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                var file = parsed.GetValue(path) is { } named ? await ReadAsync(named, cancellationToken) : null;
+                var file = parsed.GetValue(path) is { } fileName ? await ReadAsync(fileName, cancellationToken) : null;
                 var request = new ConversionRequest(file, parsed, terminal, program, parsed.GetValue(kubeconfig), parsed.GetValue(context));
                 foreach (var converter in converters)
                 {
@@ -62,6 +62,6 @@ internal static class ConvertCommand
         var length = await input.ReadAtLeastAsync(content, content.Length, throwOnEndOfStream: false, cancellationToken);
         return length > MaxInput
             ? throw new CommandException($"{name} is too large for a manifest file (more than {MaxInput} bytes)")
-            : new(name, "", content.AsMemory(0, length)) { IsNamed = isPiped };
+            : new(name, "", content.AsMemory(0, length)) { IsExplicit = isPiped };
     }
 }

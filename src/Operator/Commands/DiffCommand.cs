@@ -17,10 +17,10 @@ internal static class DiffCommand
             By default, the command queries the running operator. If you specify a configuration file, the command
             inspects the clusters directly. Settings in the file override the operator's settings.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no differences were found"),
-            OperatorCommand.Exit(ExitCode.Changes, "differences were found"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the latest commit is still being applied, or a comparison could not run"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
+            OperatorCommand.DescribeExit(ExitCode.Success, "no differences were found"),
+            OperatorCommand.DescribeExit(ExitCode.Changes, "differences were found"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the latest commit is still being applied, or a comparison could not run"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
         );
         var output = command.AddOutput("markdown", "json-list");
         command.AddColor();
@@ -29,7 +29,7 @@ internal static class DiffCommand
             async (parsed, terminal, cancellationToken) =>
             {
                 var result = new CommandResult { IsDiff = true };
-                await options.AddNewestAsync(parsed, result, loss: null, cancellationToken);
+                await options.AddLatestResultsAsync(parsed, result, loss: null, cancellationToken);
                 return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
             }
         );

@@ -9,8 +9,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Implements <c>explain</c>, which shows why a cluster is in its current state.</summary>
-/// <param name="named">The name of the cluster as the user specified it.</param>
-internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal terminal)
+/// <param name="clusterName">The name of the cluster as the user specified it.</param>
+internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Terminal terminal)
 {
     private ImmutableArray<Finding> _findings = [];
 
@@ -30,29 +30,29 @@ internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal 
             Kubernetes cluster nor a configuration file, but it works only for some kinds of cluster. For a
             cluster that routes alerts, the output shows the routes and the receivers of each alerting rule.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the explanation was printed"),
-            OperatorCommand.Exit(ExitCode.Blocked, "the manifests do not produce a valid configuration")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the explanation was printed"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "the manifests do not produce a valid configuration")
         );
-        var explained = modules();
+        var allModules = modules();
         var cluster = command.AddArgument<string>(ClusterArgument.Name, ClusterArgument.Syntax);
         var path = command.AddArgument<string?>("path", "Folder or file with the manifests to explain offline", isOptional: true);
         var output = command.AddOutput();
         var render = command.AddOption(new RenderOption());
         command.AddColor();
         var options = new PlanningOptions(command, modules);
-        explained.SelectMany(module => module.Explainer?.Options ?? []).ToList().ForEach(command.Options.Add);
+        allModules.SelectMany(module => module.Explainer?.Options ?? []).ToList().ForEach(command.Options.Add);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                var named = parsed.GetRequiredValue(cluster);
+                var clusterName = parsed.GetRequiredValue(cluster);
                 var isJson = parsed.GetValue(output) == "json";
-                var run = new ExplainCommand(named, parsed, terminal);
+                var run = new ExplainCommand(clusterName, parsed, terminal);
                 var (text, isUsable) = parsed.GetValue(path) is { } folder
-                    ? await run.ExplainManifestAsync(explained, new(folder, explained, render.Read(parsed)), cancellationToken)
+                    ? await run.ExplainManifestAsync(allModules, new(folder, allModules, render.Read(parsed)), cancellationToken)
                     : (await run.ExplainClusterAsync(options, isJson ? TerminalColors.Disabled : terminal.Colors, cancellationToken), true);
                 if (isJson)
                 {
-                    terminal.PrintJson(ResultJson.Write(run._findings, ("cluster", named), ("explanation", text.TrimEnd('\n'))));
+                    terminal.PrintJson(ResultJson.Write(run._findings, ("cluster", clusterName), ("explanation", text.TrimEnd('\n'))));
                 }
                 else
                 {
@@ -71,27 +71,27 @@ internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal 
     )
     {
         var state = folder.Read().Interpret(new(modules.SelectMany(module => module.Kinds)));
-        Report(state.Findings);
-        if (state.Documents.FirstOrDefault(document => IsNamed(document.Key)) is not { } found)
+        ReportFindings(state.Findings);
+        if (state.Documents.FirstOrDefault(document => IsNamed(document.Key)) is not { } manifest)
         {
-            var there = string.Join(", ", state.Documents.Select(document => document.Key));
-            var hint = there.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {there}";
-            throw new CommandException($"Cannot find {named} in {folder.Path}. {hint}");
+            var clusterNames = string.Join(", ", state.Documents.Select(document => document.Key));
+            var hint = clusterNames.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {clusterNames}";
+            throw new CommandException($"Cannot find {clusterName} in {folder.Path}. {hint}");
         }
 
-        if (found.AwaitsSpec)
+        if (manifest.AwaitsSpec)
         {
-            throw new CommandException($"Cannot explain {named} offline, because its spec comes from Kubernetes. Omit the path");
+            throw new CommandException($"Cannot explain {clusterName} offline, because its spec comes from Kubernetes. Omit the path");
         }
 
         var explainer =
-            FindExplainer(found)
+            FindExplainer(manifest)
             ?? throw new CommandException(
-                $"Cannot explain {named} offline, because this kind of cluster must be inspected live. Omit the path, or run "
+                $"Cannot explain {clusterName} offline, because this kind of cluster must be inspected live. Omit the path, or run "
                     + $"gitops-operator validate {folder.Path} to check the manifest"
             );
-        var explanation = await explainer.ExplainAsync(found, parsed, cancellationToken);
-        if ((explainer as IOfflineAlertRouter)?.ReadRoutes(found, parsed) is not { } routes)
+        var explanation = await explainer.ExplainAsync(manifest, parsed, cancellationToken);
+        if ((explainer as IOfflineAlertRouter)?.ReadRoutes(manifest, parsed) is not { } routes)
         {
             return (explanation.Text, explanation.IsUsable);
         }
@@ -102,7 +102,7 @@ internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal 
             where source is not null
             select (document.Key, source.ReadRules(document));
         return (
-            $"{explanation.Text}\n\n{await OfflineRouting.DescribeAsync(found.Key, routes, sources, cancellationToken)}",
+            $"{explanation.Text}\n\n{await OfflineRouting.DescribeAsync(manifest.Key, routes, sources, cancellationToken)}",
             explanation.IsUsable
         );
 
@@ -116,35 +116,35 @@ internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal 
     /// </summary>
     private async Task<string> ExplainClusterAsync(PlanningOptions options, TerminalColors colors, CancellationToken cancellationToken)
     {
-        var selection = ClusterSelection.Parse(named, @namespace: null);
+        var selection = ClusterSelection.Parse(clusterName, @namespace: null);
         var cluster = selection.Cluster!.Value;
-        using var running = (await options.FindAsync(parsed, [cluster], cancellationToken))[0].Operator;
+        using var shards = (await options.GroupByOperatorAsync(parsed, [cluster], cancellationToken))[0].Operator;
         try
         {
-            var shard = await running.FindAsync(cluster, cancellationToken);
+            var shard = await shards.FindShardAsync(cluster, cancellationToken);
             var status = await shard.ReadAsync(cancellationToken);
             var report = selection.Select(status).Single();
             var explanation = WithoutFindings($"{await shard.ExplainAsync(cluster, cancellationToken)}", report.Findings ?? []);
             return $"{StatusText.Format(status, report, colors, showWarnings: true)}\n{explanation}";
         }
-        catch (CommandException unanswered) when (options.HasFile(parsed))
+        catch (CommandException exception) when (options.HasFile(parsed))
         {
-            terminal.Warn($"{unanswered.Message}. Inspecting the cluster directly instead");
+            terminal.Warn($"{exception.Message}. Inspecting the cluster directly instead");
         }
 
-        var configuration = await options.ReadAsync(parsed, running, cancellationToken);
+        var configuration = await options.ReadAsync(parsed, shards, cancellationToken);
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
-        var read = await session.ReadRepositoriesAsync(cancellationToken);
-        Report(read.Findings);
-        return read.Documents.FirstOrDefault(found => found.Cluster == cluster) is var (document, source)
+        var revision = await session.ReadRepositoriesAsync(cancellationToken);
+        ReportFindings(revision.Findings);
+        return revision.Documents.FirstOrDefault(entry => entry.Cluster == cluster) is var (document, source)
             ? await session.Domains[cluster.Domain].ExplainAsync(document, source, cancellationToken)
             : throw new CommandException(
-                $"Cannot find a manifest for {named} in the configured repositories. Use a name such as etcd/orders"
+                $"Cannot find a manifest for {clusterName} in the configured repositories. Use a name such as etcd/orders"
             );
     }
 
     /// <summary>Prints the findings immediately, because an invalid manifest may be the reason why the cluster is not found.</summary>
-    private void Report(ImmutableArray<Finding> findings)
+    private void ReportFindings(ImmutableArray<Finding> findings)
     {
         _findings = findings;
         terminal.Warn(findings.Select(finding => finding.ToString()));
@@ -156,9 +156,10 @@ internal sealed class ExplainCommand(string named, ParseResult parsed, Terminal 
     /// </summary>
     internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
     {
-        var shown = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();
-        return string.Join('\n', explanation.Split('\n').Where(line => !shown.Contains(line.TrimStart().TrimEnd('.'))));
+        var printedLines = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();
+        return string.Join('\n', explanation.Split('\n').Where(line => !printedLines.Contains(line.TrimStart().TrimEnd('.'))));
     }
 
-    private bool IsNamed(ClusterKey key) => named == $"{key.Domain}/{key.Name}" || named == $"{key.Domain}/{key.Namespace}/{key.Name}";
+    private bool IsNamed(ClusterKey key) =>
+        clusterName == $"{key.Domain}/{key.Name}" || clusterName == $"{key.Domain}/{key.Namespace}/{key.Name}";
 }

@@ -30,14 +30,14 @@ internal static class IgnoredManifests
     public static IEnumerable<Finding> FindOutside(
         ImmutableArray<SourceFile> files,
         IEnumerable<DocumentKind> kinds,
-        FolderLocation place
-    ) => Find(files, kinds, OutsideRule, $"only {place.Followed} is read from this repository");
+        FolderLocation location
+    ) => Find(files, kinds, OutsideRule, $"only {location.TrackedFolders} is read from this repository");
 
     private static IEnumerable<Finding> Find(ImmutableArray<SourceFile> files, IEnumerable<DocumentKind> kinds, Rule rule, string reason)
     {
         var state = new DocumentReader(kinds).Read(files);
         var message = $"the operator ignores this manifest, because {reason}";
-        return from document in state.Documents.Concat(state.Parts)
+        return from document in state.Documents.Concat(state.Resources)
             select new Finding(FindingSeverity.Warning, document.Location, "", message, rule.Id, document.Key);
     }
 }

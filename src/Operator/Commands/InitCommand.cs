@@ -19,7 +19,7 @@ internal static partial class InitCommand
             """
             Print starter manifests, with comments, for a new cluster. The output is ready to commit to Git.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the manifests were printed")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the manifests were printed")
         );
         var cluster = command.AddArgument<string>(
             "cluster",
@@ -28,7 +28,7 @@ internal static partial class InitCommand
         return command.WithOutput(parsed =>
         {
             var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
-            var template = Find(Templates(modules), key.Domain);
+            var template = GetTemplate(ListTemplates(modules), key.Domain);
             var text = Regex.Replace(template.Text(), $@"\b{Regex.Escape(template.Name)}\b", _ => key.Name);
             text = Namespace().Replace(text, $"namespace: {key.Namespace}");
             ThrowIfRefused(text, modules());
@@ -46,16 +46,16 @@ internal static partial class InitCommand
             To use the schema with the YAML language server, add this comment as the first line of the manifest:
             `# yaml-language-server: $schema=FILE`
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the schema was printed")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the schema was printed")
         );
-        var templates = Templates(modules);
+        var templates = ListTemplates(modules);
         var kind = command.AddArgument<string>("kind", $"Kind of cluster, such as {templates[0].Domain}");
         return command.WithOutput(parsed =>
         {
-            var named = parsed.GetRequiredValue(kind);
-            return Find(templates, named).Schema?.Invoke()
+            var kindName = parsed.GetRequiredValue(kind);
+            return GetTemplate(templates, kindName).Schema?.Invoke()
                 ?? throw new CommandException(
-                    $"No schema is available for {named}, because these manifests use another operator's format. Download the schema "
+                    $"No schema is available for {kindName}, because these manifests use another operator's format. Download the schema "
                         + "from that operator's project, or check the manifests with gitops-operator validate"
                 );
         });
@@ -72,13 +72,13 @@ internal static partial class InitCommand
         }
     }
 
-    private static ImmutableArray<DocumentTemplate> Templates(ModuleFactory modules) =>
+    private static ImmutableArray<DocumentTemplate> ListTemplates(ModuleFactory modules) =>
         [.. modules().Select(module => module.Template).OfType<DocumentTemplate>()];
 
-    private static DocumentTemplate Find(ImmutableArray<DocumentTemplate> templates, string domain) =>
+    private static DocumentTemplate GetTemplate(ImmutableArray<DocumentTemplate> templates, string domain) =>
         templates.FirstOrDefault(template => template.Domain == domain)
         ?? throw new CommandException(
-            $"Unknown kind '{domain}'. Supported kinds: {string.Join(", ", templates.Select(one => one.Domain))}"
+            $"Unknown kind '{domain}'. Supported kinds: {string.Join(", ", templates.Select(template => template.Domain))}"
         );
 
     [GeneratedRegex("(?<=^  )namespace: .*$", RegexOptions.Multiline)]

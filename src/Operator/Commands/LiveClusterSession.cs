@@ -52,15 +52,15 @@ internal sealed class LiveClusterSession : IAsyncDisposable
             configuration.Namespaces,
             cancellationToken
         );
-        var look = new LiveClusterSession(configuration);
+        var session = new LiveClusterSession(configuration);
         try
         {
-            await look._services.GetRequiredService<BackgroundWork>().StartWithinAsync(KubernetesAccess.Timeout, cancellationToken);
-            return look;
+            await session._services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);
+            return session;
         }
         catch
         {
-            await look.DisposeAsync();
+            await session.DisposeAsync();
             throw;
         }
     }
@@ -68,22 +68,22 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     /// <summary>Fetches the configured repositories and returns their current manifests.</summary>
     public async Task<RevisionDocuments> ReadRepositoriesAsync(CancellationToken cancellationToken)
     {
-        var all = new List<RevisionDocuments>();
+        var revisions = new List<RevisionDocuments>();
         foreach (var repository in _services.GetByRepository<RepositoryFollower>().Values)
         {
             try
             {
-                var read = await repository.ReadWithoutApplyingAsync(cancellationToken);
-                Commits = Commits.Add($"repository {repository.Name}: at {PlanText.ShortCommit(read.Revision!)}, the newest commit");
-                all.Add(read);
+                var newest = await repository.ReadWithoutApplyingAsync(cancellationToken);
+                Commits = Commits.Add($"repository {repository.Name}: at {PlanText.ShortenCommit(newest.Revision!)}, the newest commit");
+                revisions.Add(newest);
             }
-            catch (IOException unread)
+            catch (IOException exception)
             {
-                throw new IOException($"repository {repository.Name}: {unread.Message}", unread);
+                throw new IOException($"repository {repository.Name}: {exception.Message}", exception);
             }
         }
 
-        return new([.. all.SelectMany(one => one.Documents)], [.. all.SelectMany(one => one.Findings)]);
+        return new([.. revisions.SelectMany(revision => revision.Documents)], [.. revisions.SelectMany(revision => revision.Findings)]);
     }
 
     public async ValueTask DisposeAsync()

@@ -20,10 +20,10 @@ namespace GitOpsOperator.Operator.Commands;
 internal sealed class LiveResults(LiveClusterSession session, CommandResult result, Loss? loss)
 {
     /// <summary>The location of the local folder that contains the manifests. Null if the location is unknown.</summary>
-    public FolderLocation? Place { get; init; }
+    public FolderLocation? Location { get; init; }
 
     /// <summary>Adds the results for the current manifests of the configured repositories.</summary>
-    public async Task AddRepositoriesAsync(OperatorShards running, CancellationToken cancellationToken)
+    public async Task AddRepositoriesAsync(OperatorShards shards, CancellationToken cancellationToken)
     {
         var (documents, findings) = await session.ReadRepositoriesAsync(cancellationToken);
         result.Commits.AddRange(session.Commits);
@@ -33,7 +33,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             result.Problems.Add(Problem.NothingDefined);
         }
 
-        var status = result.IsDiff ? null : await running.ReadAsync(cancellationToken).NullIfUnansweredAsync();
+        var status = result.IsDiff ? null : await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync();
         await AddAsync(documents, status?.Reports ?? [], cancellationToken);
     }
 
@@ -44,43 +44,52 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         CancellationToken cancellationToken
     )
     {
-        var known = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        var ordered = documents.OrderBy(entry => entry.Cluster).ToList();
-        var defined = ordered.Select(entry => entry.Cluster).ToHashSet();
-        foreach (var (document, source) in ordered)
+        var byCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var entries = documents.OrderBy(entry => entry.Cluster).ToList();
+        var definedClusters = entries.Select(entry => entry.Cluster).ToHashSet();
+        foreach (var (document, source) in entries)
         {
             try
             {
                 await (result.IsDiff ? AddDriftAsync(document, source, cancellationToken) : AddPlanAsync(document, source));
             }
-            catch (SecretsDeniedException denied)
+            catch (SecretsDeniedException exception)
             {
-                result.Problems.Add(new(Verdict.Unknown, denied.Message));
+                result.Problems.Add(new(Verdict.Unknown, exception.Message));
             }
         }
 
         if (!result.IsDiff && loss is null)
         {
-            var previewed = ordered.Select(entry => new PreviewedCluster(entry.Document, Former: null));
-            result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => previewed, cancellationToken));
+            var clusters = entries.Select(entry => new PreviewedCluster(entry.Document, Former: null));
+            result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
         }
 
         async Task AddPlanAsync(ClusterDocument document, DocumentSource source)
         {
             var domain = session.Domains[document.Key.Domain];
-            var origins = domain.KnownOrigins.Where(made => !source.IsDraft || made.Key == document.Key || IsInFile(made.Value, document));
-            if (RenamedClusters.FormerOf(document, defined, origins.ToDictionary()) is { } former)
+            var origins = domain.KnownOrigins.Where(origin =>
+                !source.IsDraft || origin.Key == document.Key || IsInFile(origin.Value, document)
+            );
+            if (RenamedClusters.FindReplacedCluster(document, definedClusters, origins.ToDictionary()) is { } former)
             {
-                source = source with { Note = RenamedClusters.Explain(document.Key, former) };
-                if (source.IsDraft && known.GetValueOrDefault(former)?.Phase != ClusterPhase.Orphaned)
+                source = source with { Note = RenamedClusters.DescribeRename(document.Key, former) };
+                if (source.IsDraft && byCluster.GetValueOrDefault(former)?.Phase != ClusterPhase.Orphaned)
                 {
                     result.AddUnmanaged(former);
                 }
             }
 
-            IEnumerable<PlanView> plans = loss is { } lost
-                ? await domain.PlanAfterAsync(lost, document, source, cancellationToken)
-                : [WithBlocker(await domain.PlanAsync(document, source, cancellationToken), source, known.GetValueOrDefault(document.Key))];
+            IEnumerable<PlanView> plans = loss is { } simulatedLoss
+                ? await domain.PlanAfterLossAsync(simulatedLoss, document, source, cancellationToken)
+                :
+                [
+                    WithBlocker(
+                        await domain.PlanAsync(document, source, cancellationToken),
+                        source,
+                        byCluster.GetValueOrDefault(document.Key)
+                    ),
+                ];
             foreach (var plan in plans)
             {
                 result.Add(source.IsDraft ? WithLocalPath(plan, document, source) : plan);
@@ -99,7 +108,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             return true;
         }
 
-        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit || drifts.Any(entry => entry.Fact.IsUnderWay))
+        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit || drifts.Any(entry => entry.Fact.IsInProgress))
         {
             return false;
         }
@@ -113,9 +122,9 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     /// with the same name, so the repository and the full path must both match.
     /// </summary>
     private bool IsInFile(ClusterOrigin origin, ClusterDocument document) =>
-        Place is { } place
-        && origin.Path == place.PathInRepository(document.Entry.Path)
-        && new RepositoryScopes(place.Repositories.Select(repository => repository.Scope)).Find(origin) is not null;
+        Location is { } location
+        && origin.Path == location.ToRepositoryPath(document.Entry.Path)
+        && new RepositoryScopes(location.Repositories.Select(repository => repository.Scope)).Find(origin) is not null;
 
     private async Task AddDriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
@@ -129,14 +138,14 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             return;
         }
 
-        var drifts = await domain.DriftsAsync(document, source, cancellationToken);
+        var drifts = await domain.FindDriftsAsync(document, source, cancellationToken);
         var isApplied = IsApplied(plan, domain.IsChange(document), drifts);
-        result.Add(document.Key, CommandRoutes.DriftOf(document.Key, drifts, isApplied));
-        result.Problems.AddRange(plan.LeftOut.Select(Problem.Skipped));
-        if (!isApplied && !document.IsSwitchedOff && plan.Verdict != PlanVerdict.Suspended)
+        result.Add(document.Key, CommandRoutes.RenderDrift(document.Key, drifts, isApplied));
+        result.Problems.AddRange(plan.Skipped.Select(Problem.FromSkipped));
+        if (!isApplied && !document.IsSuspended && plan.Verdict != PlanVerdict.Suspended)
         {
             const string Activity = "run gitops-operator plan to see the remaining steps";
-            result.Problems.Add(Problem.Unapplied(document.Key, plan.Stop, plan.Verdict == PlanVerdict.Refused, Activity));
+            result.Problems.Add(Problem.DescribeUnapplied(document.Key, plan.Stop, plan.Verdict == PlanVerdict.Refused, Activity));
         }
     }
 
@@ -146,8 +155,8 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     /// </summary>
     private static PlanView WithLocalPath(PlanView plan, ClusterDocument document, DocumentSource source)
     {
-        var local = plan.Forecast with { Source = $"{document.Entry.Path}:{document.Entry.Line}", Commit = source.Commit };
-        return PlanView.Create(local, source with { Note = null });
+        var forecast = plan.Forecast with { Source = $"{document.Entry.Path}:{document.Entry.Line}", Commit = source.Commit };
+        return PlanView.Create(forecast, source with { Note = null });
     }
 
     /// <summary>
@@ -160,14 +169,14 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }
             || report.Revision != source.Commit
             || plan.Verdict == PlanVerdict.Unknown
-            || AdmissionBlockers.IsOne(blocker.Rule)
+            || AdmissionBlockers.Contains(blocker.Rule)
         )
         {
             return plan;
         }
 
-        return plan.StoppedBy(
-            report.BlockedSince is { } since ? blocker with { Reason = $"{blocker.Reason} (since {DriftTime.Shown(since)})" } : blocker,
+        return plan.WithBlocker(
+            report.BlockedSince is { } since ? blocker with { Reason = $"{blocker.Reason} (since {DriftTime.ToText(since)})" } : blocker,
             report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits
         );
     }

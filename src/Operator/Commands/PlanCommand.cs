@@ -31,11 +31,11 @@ internal static class PlanCommand
             printed to standard error. With json output, it also appears in the "warnings" field.
             The warning does not affect the exit code.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no changes are needed"),
-            OperatorCommand.Exit(ExitCode.Changes, "changes are planned"),
-            OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or an approval is missing"),
-            OperatorCommand.Exit(ExitCode.Unmanaged, "a cluster is no longer managed")
+            OperatorCommand.DescribeExit(ExitCode.Success, "no changes are needed"),
+            OperatorCommand.DescribeExit(ExitCode.Changes, "changes are planned"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "a cluster is still progressing"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid or an approval is missing"),
+            OperatorCommand.DescribeExit(ExitCode.Unmanaged, "a cluster is no longer managed")
         );
         var path = command.AddArgument<string?>(
             "path",
@@ -67,42 +67,42 @@ internal static class PlanCommand
         command.AddColor();
         var options = new PlanningOptions(command, modules);
         command.Reject(
-            has => !has(revision) && (has(repository) || has(documentsOnly)),
+            isSet => !isSet(revision) && (isSet(repository) || isSet(documentsOnly)),
             "--repository and --documents-only require --revision"
         );
-        command.Reject(has => has(revision) && has(path), "specify either a folder or --revision, but not both");
+        command.Reject(isSet => isSet(revision) && isSet(path), "specify either a folder or --revision, but not both");
         command.Reject(
-            has => has(revision) && has(whatIf),
+            isSet => isSet(revision) && isSet(whatIf),
             "cannot combine --what-if with --revision. Use --what-if with the current commit or a folder"
         );
-        command.Reject(has => has(chartOutput) && !has(path), "--chart-output requires a folder");
-        command.Reject(has => has(render) && !has(path), "--render requires a folder");
+        command.Reject(isSet => isSet(chartOutput) && !isSet(path), "--chart-output requires a folder");
+        command.Reject(isSet => isSet(render) && !isSet(path), "--render requires a folder");
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
                 var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
-                var loss = parsed.GetValue(whatIf) is { } lost ? Losses[lost] : (Loss?)null;
-                if (parsed.GetValue(revision) is { } proposed)
+                var loss = parsed.GetValue(whatIf) is { } lossName ? Losses[lossName] : (Loss?)null;
+                if (parsed.GetValue(revision) is { } proposedRef)
                 {
                     var isLive = !parsed.GetValue(documentsOnly);
-                    using var running = options.Find(parsed);
+                    using var shards = options.FindOperator(parsed);
                     var settings = isLive
-                        ? await options.ReadAsync(parsed, running, cancellationToken)
+                        ? await options.ReadAsync(parsed, shards, cancellationToken)
                         : options.ReadWithoutOperator(parsed);
                     var plan = new RevisionPlan(settings, parsed.GetValue(repository), result);
-                    await plan.AddAsync(proposed, isLive, terminal, cancellationToken);
+                    await plan.AddAsync(proposedRef, isLive, terminal, cancellationToken);
                 }
                 else if (parsed.GetValue(path) is { } folder)
                 {
-                    var local = new LocalFolder(folder, modules(), render.Read(parsed));
+                    var localFolder = new LocalFolder(folder, modules(), render.Read(parsed));
                     var chart = parsed.GetValue(chartOutput) is { } file
                         ? Modules.ReadChartOutput(await ConvertCommand.ReadAsync(file, cancellationToken))
                         : null;
-                    await new FolderPlan(local, result, loss, terminal, chart).AddAsync(options, parsed, cancellationToken);
+                    await new FolderPlan(localFolder, result, loss, terminal, chart).AddAsync(options, parsed, cancellationToken);
                 }
                 else
                 {
-                    await options.AddNewestAsync(parsed, result, loss, cancellationToken);
+                    await options.AddLatestResultsAsync(parsed, result, loss, cancellationToken);
                 }
 
                 return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);

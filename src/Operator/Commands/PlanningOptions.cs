@@ -17,10 +17,10 @@ namespace GitOpsOperator.Operator.Commands;
 internal sealed class PlanningOptions(Command command, ModuleFactory modules)
 {
     private readonly ConfigurationOptions _configuration = new(command, modules);
-    private readonly OperatorOptions _operator = new(command);
+    private readonly OperatorConnectionOptions _operator = new(command);
 
     /// <summary>Returns whether a configuration file is specified or exists at the operator's default path.</summary>
-    public bool HasFile(ParseResult parsed) => _configuration.IsThere(parsed);
+    public bool HasFile(ParseResult parsed) => _configuration.HasFile(parsed);
 
     /// <summary>
     /// Returns a client for the operator to query. The flags take precedence over the configuration file. The default is the operator that
@@ -30,16 +30,16 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// The operator ID to use if the user did not specify an operator. This operator must run in <c>gitops-operator-system</c>. Null means
     /// the ID <c>default</c>.
     /// </param>
-    public OperatorShards Find(ParseResult parsed, string? id = null)
+    public OperatorShards FindOperator(ParseResult parsed, string? id = null)
     {
         if (!HasFile(parsed))
         {
-            return _operator.Find(parsed, id);
+            return _operator.CreateClient(parsed, id);
         }
 
-        var configuration = _configuration.ReadOver(parsed, "", [], isWhole: false);
-        return _operator.IsNamed(parsed)
-            ? _operator.Find(parsed, id, configuration.Kubeconfig)
+        var configuration = _configuration.ReadWithFallback(parsed, "", [], requireComplete: false);
+        return _operator.IsOperatorSpecified(parsed)
+            ? _operator.CreateClient(parsed, id, configuration.Kubeconfig)
             : new(OperatorClient.FromConfiguration(configuration));
     }
 
@@ -47,88 +47,93 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// Groups clusters by the operator that manages them. A new cluster is assigned to the operator that the flags or the configuration
     /// file specify. If neither specifies an operator, the default operator is used.
     /// </summary>
-    public async Task<IReadOnlyList<(OperatorShards Operator, IReadOnlySet<ClusterKey> Clusters)>> FindAsync(
+    public async Task<IReadOnlyList<(OperatorShards Operator, IReadOnlySet<ClusterKey> Clusters)>> GroupByOperatorAsync(
         ParseResult parsed,
         IReadOnlyCollection<ClusterKey> clusters,
         CancellationToken cancellationToken
     )
     {
-        if (HasFile(parsed) || _operator.IsNamed(parsed))
+        if (HasFile(parsed) || _operator.IsOperatorSpecified(parsed))
         {
-            return [(Find(parsed), clusters.ToHashSet())];
+            return [(FindOperator(parsed), clusters.ToHashSet())];
         }
 
-        using var usual = _operator.Find(parsed);
-        await ApiServerProbe.QueryAsync(usual.Named.Client, TimeProvider.System, cancellationToken);
-        var owners = await ObjectOwners.FindAsync(usual.Named.Client, OperatorOptions.Namespace, clusters, cancellationToken);
+        using var defaultOperator = _operator.CreateClient(parsed);
+        await ApiServerProbe.GetVersionAsync(defaultOperator.SharedClient.Client, TimeProvider.System, cancellationToken);
+        var owners = await ObjectOwners.FindAsync(
+            defaultOperator.SharedClient.Client,
+            OperatorConnectionOptions.Namespace,
+            clusters,
+            cancellationToken
+        );
         var groups = clusters.GroupBy(cluster => owners.GetValueOrDefault(cluster)).ToList();
 
         // If all existing clusters belong to one operator, assign the new clusters to that operator too.
         return groups.Count(group => group.Key is not null) <= 1
-            ? [(Find(parsed, owners.Values.FirstOrDefault()), clusters.ToHashSet())]
-            : [.. groups.Select(group => (Find(parsed, group.Key), (IReadOnlySet<ClusterKey>)group.ToHashSet()))];
+            ? [(FindOperator(parsed, owners.Values.FirstOrDefault()), clusters.ToHashSet())]
+            : [.. groups.Select(group => (FindOperator(parsed, group.Key), (IReadOnlySet<ClusterKey>)group.ToHashSet()))];
     }
 
     /// <summary>
     /// Adds the results for the newest commit. Uses the running operator's results, unless a configuration file or a simulated failure
     /// requires the command to observe the clusters directly.
     /// </summary>
-    public async Task AddNewestAsync(ParseResult parsed, CommandResult result, Loss? loss, CancellationToken cancellationToken)
+    public async Task AddLatestResultsAsync(ParseResult parsed, CommandResult result, Loss? loss, CancellationToken cancellationToken)
     {
-        using var running = Find(parsed);
+        using var shards = FindOperator(parsed);
         if (!HasFile(parsed) && loss is null)
         {
-            await OperatorQueries.AddAsync(running, result, cancellationToken);
+            await OperatorQueries.AddResultsAsync(shards, result, cancellationToken);
             return;
         }
 
-        var configuration = await ReadAsync(parsed, running, cancellationToken);
+        var configuration = await ReadAsync(parsed, shards, cancellationToken);
         await using var session = await LiveClusterSession.BeginAsync(
             configuration,
             new(parsed.InvocationConfiguration),
             cancellationToken
         );
-        await new LiveResults(session, result, loss).AddRepositoriesAsync(running, cancellationToken);
+        await new LiveResults(session, result, loss).AddRepositoriesAsync(shards, cancellationToken);
     }
 
     /// <summary>
     /// Reads the settings for planning. Prints a warning to standard error if the configuration file differs from the running operator's
     /// settings. Also prints a warning if the command must assume values for missing settings.
     /// </summary>
-    public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards running, CancellationToken cancellationToken)
+    public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards shards, CancellationToken cancellationToken)
     {
         // Validate the operator's name first. Otherwise, an invalid name would look like an unresponsive operator, and the command would
         // continue with assumed settings.
-        var (id, name) = (running.Named.Id, running.Named.Name);
+        var (id, name) = (shards.SharedClient.Id, shards.SharedClient.Name);
         var terminal = new Terminal(parsed.InvocationConfiguration);
         string? settings = null;
-        var missing = $"Cannot read the settings of operator {name}, because the operator is older than this CLI";
+        var reason = $"Cannot read the settings of operator {name}, because the operator is older than this CLI";
         try
         {
             // All shards have the same settings.
-            settings = await (await running.FindAllAsync(cancellationToken))[0].ReadSettingsAsync(cancellationToken);
+            settings = await (await shards.ListShardsAsync(cancellationToken))[0].ReadSettingsAsync(cancellationToken);
         }
-        catch (CommandException unanswered)
+        catch (CommandException exception)
         {
-            missing = unanswered.Message.TrimEnd('.');
+            reason = exception.Message.TrimEnd('.');
         }
 
         if (settings is null)
         {
-            var assumed = FindAssumed(parsed);
-            var options = assumed.SelectMany(section => section.Assumed.Select(option => $"{section.Section}.{option}: true"));
-            terminal.Warn(assumed.Count == 0 ? null : $"{missing}. Assuming these settings: {string.Join(", ", options)}");
+            var sections = FindAssumedSections(parsed);
+            var options = sections.SelectMany(section => section.AssumedEnabled.Select(option => $"{section.Section}.{option}: true"));
+            terminal.Warn(sections.Count == 0 ? null : $"{reason}. Assuming these settings: {string.Join(", ", options)}");
 
             // Include the operator ID, because the objects of managed clusters are labeled with that ID.
-            return _configuration.ReadOver(parsed, $"operatorId: \"{id}\"\n{AsYaml(assumed)}", differing: []);
+            return _configuration.ReadWithFallback(parsed, $"operatorId: \"{id}\"\n{ToYaml(sections)}", differingKeys: []);
         }
 
-        var differing = new List<string>();
-        var configuration = _configuration.ReadOver(parsed, settings, differing);
-        if (differing.Count > 0)
+        var differingKeys = new List<string>();
+        var configuration = _configuration.ReadWithFallback(parsed, settings, differingKeys);
+        if (differingKeys.Count > 0)
         {
             terminal.Warn(
-                $"{configuration.File} and operator {name} have different values for {string.Join(", ", differing)}. "
+                $"{configuration.File} and operator {name} have different values for {string.Join(", ", differingKeys)}. "
                     + "The values in the file take precedence"
             );
         }
@@ -138,15 +143,15 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
 
     /// <summary>Reads the settings for validating manifests without contacting the operator.</summary>
     public OperatorConfiguration ReadWithoutOperator(ParseResult parsed) =>
-        _configuration.ReadOver(parsed, AsYaml(FindAssumed(parsed)), differing: []);
+        _configuration.ReadWithFallback(parsed, ToYaml(FindAssumedSections(parsed)), differingKeys: []);
 
     /// <summary>
     /// Returns the workload sections, such as <c>prometheus</c>, that are missing from the configuration file and need assumed values. A
     /// file at the operator's default path is treated as complete.
     /// </summary>
-    private List<DomainOptions> FindAssumed(ParseResult parsed)
+    private List<DomainOptions> FindAssumedSections(ParseResult parsed)
     {
-        if (HasFile(parsed) && !_configuration.IsNamed(parsed))
+        if (HasFile(parsed) && !_configuration.IsSpecified(parsed))
         {
             return [];
         }
@@ -156,12 +161,14 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
             .. modules()
                 .Select(module => module.Options)
                 .OfType<DomainOptions>()
-                .Where(section => !section.Assumed.IsEmpty && !_configuration.HasConfiguredSection(parsed, section.Section)),
+                .Where(section => !section.AssumedEnabled.IsEmpty && !_configuration.HasConfiguredSection(parsed, section.Section)),
         ];
     }
 
-    private static string AsYaml(IEnumerable<DomainOptions> assumed) =>
+    private static string ToYaml(IEnumerable<DomainOptions> sections) =>
         string.Concat(
-            assumed.Select(section => $"{section.Section}: {{{string.Join(", ", section.Assumed.Select(option => $"{option}: true"))}}}\n")
+            sections.Select(section =>
+                $"{section.Section}: {{{string.Join(", ", section.AssumedEnabled.Select(option => $"{option}: true"))}}}\n"
+            )
         );
 }

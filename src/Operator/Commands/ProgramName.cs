@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal static partial class ProgramName
 {
-    public const string Own = "gitops-operator";
+    public const string Default = "gitops-operator";
 
     private const string PluginFile = "kubectl-gitops";
     private const string Plugin = "kubectl gitops";
@@ -18,14 +18,16 @@ internal static partial class ProgramName
     /// arguments. If the executable was renamed, the name is in the process path.
     /// </summary>
     public static string Current { get; } =
-        CalledAs().Append(Environment.ProcessPath).Any(path => Path.GetFileNameWithoutExtension(path) == PluginFile) ? Plugin : Own;
+        ReadInvokedPath().Append(Environment.ProcessPath).Any(path => Path.GetFileNameWithoutExtension(path) == PluginFile)
+            ? Plugin
+            : Default;
 
     /// <summary>
     /// Replaces the program's default name in the text with the command that the user must type, such as the kubectl plugin's name.
     /// </summary>
-    public static string In(string text, string name) => name == Own ? text : Command().Replace(text, name);
+    public static string ReplaceIn(string text, string name) => name == Default ? text : Command().Replace(text, name);
 
-    private static IEnumerable<string?> CalledAs() =>
+    private static IEnumerable<string?> ReadInvokedPath() =>
         File.Exists("/proc/self/cmdline") ? File.ReadAllText("/proc/self/cmdline").Split('\0').Take(1) : [];
 
     /// <summary>Matches the program's name, except where it is part of a path, an image reference or a longer name.</summary>

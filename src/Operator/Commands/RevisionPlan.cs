@@ -29,7 +29,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     private const string UnknownHolds =
         "whether a cluster in an earlier wave holds the rollout. The operator's comment on the pull request includes this check";
 
-    private readonly RepositoryConfiguration _chosen = Choose(configuration, repository);
+    private readonly RepositoryConfiguration _repository = SelectRepository(configuration, repository);
 
     /// <param name="isLive">False to validate the manifests without reading the live state.</param>
     public async Task AddAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
@@ -37,7 +37,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         using var scratch = new ScratchFolder();
         var time = TimeProvider.System;
         using var network = new GitNetwork(time);
-        using var mirror = configuration.OpenMirror(_chosen, scratch.Mirror, _chosen.OpenRemote(time), network, time);
+        using var mirror = configuration.OpenMirror(_repository, scratch.Mirror, _repository.OpenRemote(time), network, time);
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
         {
             throw new IOException(failed.Error.Message);
@@ -49,41 +49,41 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var (clusters, rollout) = session is null ? (new NoClusters(), null) : await ObserveAsync(session, mirror, cancellationToken);
 
         using var loggers = OperatorLogging.Create(LogLevel.Warning);
-        var proposals = new Proposals(mirror, configuration.KindsOf(_chosen), configuration.PolicyOf(_chosen));
+        var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
         var proposal = proposals.Compare(mirror.Revision!, proposed);
         var reviewer = new Reviewer(
-            _chosen.Url,
-            _chosen.Mode,
-            new(_chosen.Windows, TimeProvider.System),
+            _repository.Url,
+            _repository.Mode,
+            new(_repository.Windows, TimeProvider.System),
             new(configuration.Limits.ClustersChangedAtOnce),
-            new(_chosen.InWaves, proposals.FindAt, rollout),
+            new(_repository.RolloutWaves, proposals.FindManifests, rollout),
             clusters,
             loggers.CreateLogger<Reviewer>()
         );
         var review = await reviewer.ReviewAsync(proposal, isLive ? null : "--documents-only was specified", cancellationToken);
         if (session is not null)
         {
-            var previewer = new ProposalPreviewer(session.Previewer, proposals.FindAt, clusters, account: null);
+            var previewer = new ProposalPreviewer(session.Previewer, proposals.FindManifests, clusters, account: null);
             review = review with { Alerts = await previewer.PreviewAsync(proposal, cancellationToken) };
         }
 
-        var hasWaves = isLive && !_chosen.InWaves.IsEmpty && !review.Clusters.IsEmpty;
+        var hasWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
         result.Add(hasWaves ? review with { NotChecked = review.NotChecked.Add(UnknownHolds) } : review);
         result.Findings.AddRange(FindIgnored(mirror, proposal));
     }
 
     /// <summary>Returns the repository that <c>--repository</c> names. Without that flag, returns the only configured repository.</summary>
-    public static RepositoryConfiguration Choose(OperatorConfiguration configuration, string? name) =>
+    public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? name) =>
         (name, configuration.Repositories) switch
         {
-            (null, [var only]) => only,
-            (null, var several) => throw new ConfigurationException([
-                $"--revision requires a single repository, but {several.Count} are configured. Select a repository with --repository",
+            (null, [var onlyRepository]) => onlyRepository,
+            (null, var repositories) => throw new ConfigurationException([
+                $"--revision requires a single repository, but {repositories.Count} are configured. Select a repository with --repository",
             ]),
-            (_, var all) => all.FirstOrDefault(repository => repository.Name == name)
+            (_, var repositories) => repositories.FirstOrDefault(repository => repository.Name == name)
                 ?? throw new ConfigurationException([
                     $"--repository: unknown repository {name}. Configured repositories: "
-                        + string.Join(", ", all.Select(repository => repository.Name)),
+                        + string.Join(", ", repositories.Select(repository => repository.Name)),
                 ]),
         };
 
@@ -94,9 +94,9 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         CancellationToken cancellationToken
     )
     {
-        var (services, name) = (session.Services.GetRequiredService<RepositoryServiceScopes>()[_chosen.Name], _chosen.Name);
+        var (services, name) = (session.Services.GetRequiredService<RepositoryServiceScopes>()[_repository.Name], _repository.Name);
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
-        await services.Create<RenderChoice>(mirror).DecideAsync(mirror.Revision!, cancellationToken);
+        await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
         var clusters = new LiveClusters(session.Domains.Values, supervisor, services.GetRequiredService<OperatorState>(), name);
         return (clusters, new(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.IsChange));
     }
@@ -112,20 +112,20 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         }
 
         var before = (mirror.ReadFiles(proposal.Target) as RevisionFiles.Read)?.Files.Select(file => (file.Path, file.BlobId)).ToHashSet();
-        var changed = head.Files.Where(file => before?.Contains((file.Path, file.BlobId)) != true);
-        return [.. IgnoredManifests.FindDisabled([.. changed], configuration.Modules)];
+        var changedFiles = head.Files.Where(file => before?.Contains((file.Path, file.BlobId)) != true);
+        return [.. IgnoredManifests.FindDisabled([.. changedFiles], configuration.Modules)];
     }
 
     /// <summary>A stub for reviews that must not read any live cluster.</summary>
     private sealed class NoClusters : ILiveClusters
     {
-        public Task<ImmutableArray<DriftFact>> DriftAsync(
+        public Task<ImmutableArray<DriftFact>> FindDriftAsync(
             ClusterDocument document,
             DocumentSource source,
             CancellationToken cancellationToken
         ) => throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
-        public string? Followed => null;
+        public string? AppliedRevision => null;
 
         public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");
@@ -133,9 +133,9 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         public Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
-        public Task<string?> FindHeldAtAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+        public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
-        public ClusterReport? Report(ClusterKey cluster) => null;
+        public ClusterReport? FindReport(ClusterKey cluster) => null;
 
         public bool BelongsToAnotherShard(ClusterKey cluster) => false;
     }

@@ -14,22 +14,22 @@ internal static class RootCommandFactory
     /// <summary>Creates the root command with the built-in commands and the commands that are specific to each workload type.</summary>
     public static RootCommand Create(ModuleFactory modules)
     {
-        var root = Own(modules);
+        var root = CreateBuiltIn(modules);
         var program = new ProgramAccess(
             (kubeconfig, context) =>
                 ApiConnection.Open(
-                    KubernetesAccess.Configuration(kubeconfig ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? "", context),
+                    KubernetesAccess.LoadConfiguration(kubeconfig ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? "", context),
                     new CacheOptions().MaxAge,
                     TimeProvider.System
                 ),
             () => OperatorLogging.Create(LogLevel.Warning)
         );
         root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
-        modules().SelectMany(module => module.Commands(program)).ToList().ForEach(root.Subcommands.Add);
+        modules().SelectMany(module => module.CreateCommands(program)).ToList().ForEach(root.Subcommands.Add);
         return root;
     }
 
-    private static RootCommand Own(ModuleFactory modules) =>
+    private static RootCommand CreateBuiltIn(ModuleFactory modules) =>
         new(
             """
             Manage etcd, Prometheus and Alertmanager on Kubernetes from a Git repository.
@@ -54,8 +54,8 @@ internal static class RootCommandFactory
             WaitCommand.Create(),
             ReconcileCommand.Create(),
             RestartCommand.Create(),
-            SuspendCommands.Suspend(),
-            SuspendCommands.Resume(),
+            SuspendCommands.CreateSuspend(),
+            SuspendCommands.CreateResume(),
             EventsCommand.Create(),
             LogsCommand.Create(),
             CheckCommand.Create(modules),

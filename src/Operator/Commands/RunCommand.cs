@@ -18,14 +18,14 @@ internal static class RunCommand
 
             On SIGTERM, the operator finishes the current step and exits. It is also safe to kill the process.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the operator shut down normally")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the operator shut down normally")
         );
         var options = new ConfigurationOptions(command, modules);
         return command.WithAction(
             async (parsed, _, cancellationToken) =>
             {
                 var configuration = options.Read(parsed);
-                StringDeduplicator.Share();
+                StringDeduplicator.Enable();
                 configuration.PodNamespace = LeaderElectionConfiguration.FindPodNamespace(configuration.Kubeconfig);
                 using var host = OperatorHost.Build(configuration);
                 await host.RunAsync(cancellationToken);

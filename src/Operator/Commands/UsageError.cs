@@ -13,16 +13,16 @@ internal static partial class UsageError
     public static string? Find(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var unknown = MisspeltOption(parsed) ?? (parsed.UnmatchedTokens is [var first, ..] ? first : null);
-        if (parsed.Action is not ParseErrorAction && (unknown is null || parsed.Action != command.Action))
+        var unknownToken = FindUnknownOption(parsed) ?? (parsed.UnmatchedTokens is [var first, ..] ? first : null);
+        if (parsed.Action is not ParseErrorAction && (unknownToken is null || parsed.Action != command.Action))
         {
             return null;
         }
 
         var name = command is RootCommand ? ProgramName.Current : $"{ProgramName.Current} {command.Name}";
-        var message = unknown is not null
-            ? Unknown(command, unknown)
-            : string.Join("; ", parsed.Errors.Select(error => Blank().Replace(error.Message, " ").Trim())).TrimEnd('.');
+        var message = unknownToken is not null
+            ? DescribeUnknownToken(command, unknownToken)
+            : string.Join("; ", parsed.Errors.Select(error => WhitespaceRegex().Replace(error.Message, " ").Trim())).TrimEnd('.');
         return $"{name}: {message}{(message.EndsWith('?') ? "" : ".")} See {name} --help";
     }
 
@@ -30,26 +30,26 @@ internal static partial class UsageError
     /// Returns an unknown option that the parser treated as a positional argument. The check is skipped if the command line contains the
     /// <c>--</c> separator, because arguments after the separator may start with dashes.
     /// </summary>
-    private static string? MisspeltOption(ParseResult parsed) =>
+    private static string? FindUnknownOption(ParseResult parsed) =>
         parsed
             .CommandResult.Children.OfType<ArgumentResult>()
             .SelectMany(argument => argument.Tokens.Select(token => token.Value))
             .FirstOrDefault(token =>
-                token.StartsWith("--", StringComparison.Ordinal) && parsed.Tokens.All(one => one.Type != TokenType.DoubleDash)
+                token.StartsWith("--", StringComparison.Ordinal) && parsed.Tokens.All(other => other.Type != TokenType.DoubleDash)
             );
 
-    private static string Unknown(Command command, string token)
+    private static string DescribeUnknownToken(Command command, string token)
     {
         var isOption = token.StartsWith('-');
-        var known = isOption
+        var validNames = isOption
             ? command.Options.SelectMany(option => option.Aliases.Append(option.Name))
-            : command.Subcommands.Where(one => !one.Hidden).Select(one => one.Name);
-        var positional = command.Subcommands.Count > 0 ? "command" : "argument";
-        var what = isOption ? "option" : positional;
-        return $"unknown {what} '{token}'"
-            + (NearestName.Find(token, [.. known]) is { Length: > 0 } nearest ? $". Did you mean {nearest}?" : "");
+            : command.Subcommands.Where(subcommand => !subcommand.Hidden).Select(subcommand => subcommand.Name);
+        var positionalKind = command.Subcommands.Count > 0 ? "command" : "argument";
+        var tokenKind = isOption ? "option" : positionalKind;
+        return $"unknown {tokenKind} '{token}'"
+            + (NearestName.Find(token, [.. validNames]) is { Length: > 0 } nearest ? $". Did you mean {nearest}?" : "");
     }
 
     [GeneratedRegex(@"\s+")]
-    private static partial Regex Blank();
+    private static partial Regex WhitespaceRegex();
 }

@@ -26,18 +26,18 @@ internal static class ValidateCommand
             A file that is empty or contains only manifests for other tools is valid, so a pre-commit hook can check any
             YAML file. If a folder contains no supported manifests, the exit code is 2, because the path is probably wrong.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
+            OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid")
         );
-        var known = factory();
-        var checks = known.Select(module => module.Check).OfType<IDocumentCheck>().ToList();
+        var allModules = factory();
+        var checks = allModules.Select(module => module.Check).OfType<IDocumentCheck>().ToList();
         var pathArgument = command.AddArgument<string>("path", "Folder or file with the manifests to validate");
         var alsoRead = command.AddOption<string[]>(
             "--also-read",
             "Another operator's API group whose manifests should also be validated. Same as the alsoRead setting"
         );
         alsoRead.HelpName = "GROUP";
-        alsoRead.AcceptOnlyFromAmong([.. Modules.GroupsOfOthers(known)]);
+        alsoRead.AcceptOnlyFromAmong([.. Modules.ListForeignGroups(allModules)]);
         var configOption = command.AddOption<string?>(
             "--config",
             "Operator configuration file to validate against. Manifests that it forbids are errors, and manifests that it "
@@ -62,12 +62,12 @@ internal static class ValidateCommand
         var verbose = command.AddOption<bool>("--verbose", "List each warning, instead of one warning for each cause");
         command.AddColor();
         checks.SelectMany(check => check.Options).ToList().ForEach(command.Options.Add);
-        command.Reject(has => has(repositoryOption) && !has(configOption), "--repository requires --config");
+        command.Reject(isSet => isSet(repositoryOption) && !isSet(configOption), "--repository requires --config");
         return command.WithAction(RunAsync);
 
         async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
         {
-            var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), known, render.Read(parsed))
+            var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), allModules, render.Read(parsed))
             {
                 Identity = new([.. parsed.GetValue(urls) ?? []], Ref: null) { ArgoDestinations = parsed.GetValue(destinations) ?? [] },
             };
@@ -78,39 +78,41 @@ internal static class ValidateCommand
             var modules = configuration.Modules;
             if (repository is not null)
             {
-                configuration.Repositories = [RevisionPlan.Choose(configuration, repository)];
+                configuration.Repositories = [RevisionPlan.SelectRepository(configuration, repository)];
             }
 
             // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a
             // type that the file does not mention.
-            var written = configuration.FileContent;
-            var kinds = Modules.KindsOf([
-                .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
+            var settings = configuration.FileContent;
+            var kinds = Modules.ListKinds([
+                .. modules.Where(module => module.IsEnabled || !SettingsTree.HasOption(settings, $"{module.Options?.Section}", "enabled")),
             ]);
-            var place = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
-            var (read, outside) = FolderDocuments.Divide(folder.Read(configuration, place), place, [.. kinds]);
-            if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
+            var location = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
+            var (manifests, pathWarnings) = FolderDocuments.SplitByTrackedPath(folder.Read(configuration, location), location, [.. kinds]);
+            if (repository is not null && manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
             {
                 throw new ConfigurationException([
-                    $"--repository {repository}: {path} has no manifests under {place!.Followed}, the repository's configured path",
+                    $"--repository {repository}: {path} has no manifests under {location!.TrackedFolders}, the repository's configured path",
                 ]);
             }
 
             // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
-            outside = repository is null ? outside : [];
-            var foreign = Modules.KindsOfOthers(modules, parsed.GetValue(alsoRead) ?? []);
-            var judged = read.Validate([.. kinds, .. foreign], configuration, place);
-            var state = judged.State;
-            var results = await Task.WhenAll(checks.Select(check => check.CheckAsync(state, read.Files, parsed, cancellationToken)));
-            var added = results.SelectMany(result => result.Findings).ToList();
-            var replaced = added.Select(finding => finding with { Severity = FindingSeverity.Warning }).ToHashSet();
-            var findings = state.Findings.RemoveAll(replaced.Contains).AddRange(added);
-            findings = config is null ? findings : [.. findings, .. outside, .. IgnoredManifests.FindDisabled(read.Files, modules)];
+            pathWarnings = repository is null ? pathWarnings : [];
+            var foreignKinds = Modules.ListForeignKinds(modules, parsed.GetValue(alsoRead) ?? []);
+            var validation = manifests.Validate([.. kinds, .. foreignKinds], configuration, location);
+            var state = validation.State;
+            var results = await Task.WhenAll(checks.Select(check => check.CheckAsync(state, manifests.Files, parsed, cancellationToken)));
+            var checkFindings = results.SelectMany(result => result.Findings).ToList();
+            var replacedWarnings = checkFindings.Select(finding => finding with { Severity = FindingSeverity.Warning }).ToHashSet();
+            var findings = state.Findings.RemoveAll(replacedWarnings.Contains).AddRange(checkFindings);
+            findings = config is null
+                ? findings
+                : [.. findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(manifests.Files, modules)];
             findings = parsed.GetValue(verbose) ? [.. WarningGroups.Split(findings)] : findings;
-            var summary = new ValidationSummary(state, read.Files, findings, kinds);
+            var summary = new ValidationSummary(state, manifests.Files, findings, kinds);
             string[] notChecked =
             [
-                .. results.Select(result => result.Unread).OfType<string>(),
+                .. results.Select(result => result.SkippedChecks).OfType<string>(),
                 .. summary.ListNotChecked(),
                 .. from document in state.Documents
                 where document.AwaitsSpec
@@ -121,18 +123,18 @@ internal static class ValidateCommand
                 terminal.PrintJson(
                     ResultJson.Write(
                         findings,
-                        ("clusters", ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()))),
+                        ("clusters", ResultJson.ToArray(state.Documents.Select(document => document.Key.ToString()))),
                         ("counts", summary.ToJson()),
-                        ("notChecked", ResultJson.Texts(notChecked)),
-                        ("repositories", ResultJson.Texts(judged.Repositories)),
-                        ("repositoryGuessed", judged.IsGuessed)
+                        ("notChecked", ResultJson.ToArray(notChecked)),
+                        ("repositories", ResultJson.ToArray(validation.Repositories)),
+                        ("repositoryGuessed", validation.IsGuessed)
                     )
                 );
             }
             else
             {
                 terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
-                terminal.Print([.. notChecked, judged.Describe(), summary.ToText()]);
+                terminal.Print([.. notChecked, validation.Describe(), summary.ToText()]);
             }
 
             // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
@@ -142,9 +144,9 @@ internal static class ValidateCommand
                 throw new CommandException($"cannot validate {path}: {cause}");
             }
 
-            return read.Files.IsEmpty && !outside.IsEmpty
+            return manifests.Files.IsEmpty && !pathWarnings.IsEmpty
                 ? throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads")
-                : Verdicts.Combine(findings.Select(Verdicts.Of));
+                : Verdicts.Combine(findings.Select(Verdicts.From));
         }
     }
 }

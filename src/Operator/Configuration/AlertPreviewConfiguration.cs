@@ -30,7 +30,7 @@ public sealed class AlertPreviewConfiguration
 
     internal AlertPreviewSettings Settings => new(Enabled, new(MaxQueries, QueryTimeout, Timeout), RefreshInterval);
 
-    internal IEnumerable<string> Errors()
+    internal IEnumerable<string> Validate()
     {
         if (MaxQueries < 0)
         {

@@ -69,7 +69,7 @@ public sealed class AllowConfiguration
             ImportFrom = ImportFrom is { } servers ? [.. servers] : null,
         };
 
-    internal IEnumerable<string> Errors(string where, ImmutableArray<DocumentKind> kinds)
+    internal IEnumerable<string> Validate(string path, ImmutableArray<DocumentKind> kinds)
     {
         (string Name, IList<string>? Allowed)[] lists =
         [
@@ -78,47 +78,47 @@ public sealed class AllowConfiguration
             ("images", Images),
             ("serviceAccounts", ServiceAccounts),
         ];
-        foreach (var (name, allowed) in lists)
+        foreach (var (name, values) in lists)
         {
-            if (allowed is not { Count: > 0 })
+            if (values is not { Count: > 0 })
             {
-                yield return $"{where}.{name}: an empty list would reject every manifest. To allow all values, omit the option";
+                yield return $"{path}.{name}: an empty list would reject every manifest. To allow all values, omit the option";
             }
-            else if (allowed.Any(string.IsNullOrWhiteSpace))
+            else if (values.Any(string.IsNullOrWhiteSpace))
             {
-                yield return $"{where}.{name}: the list contains an empty entry";
+                yield return $"{path}.{name}: the list contains an empty entry";
             }
         }
 
         if (ImportFrom?.Any(string.IsNullOrWhiteSpace) == true)
         {
-            yield return $"{where}.importFrom: the list contains an empty entry";
+            yield return $"{path}.importFrom: the list contains an empty entry";
         }
 
         foreach (var server in (ImportFrom ?? []).Where(server => server?.Contains('/', StringComparison.Ordinal) == true))
         {
-            yield return $"{where}.importFrom: '{server}' must not contain '/'. Use HOST or HOST:PORT, such as old-client.shop.svc:2379";
+            yield return $"{path}.importFrom: '{server}' must not contain '/'. Use HOST or HOST:PORT, such as old-client.shop.svc:2379";
         }
 
         foreach (
             var kind in (Kinds ?? []).Where(kind =>
-                !kind.Contains('*', StringComparison.Ordinal) && !kinds.Any(known => known.Name == kind)
+                !kind.Contains('*', StringComparison.Ordinal) && !kinds.Any(knownKind => knownKind.Name == kind)
             )
         )
         {
-            yield return $"{where}.kinds: unknown kind '{kind}'. Valid kinds: "
-                + string.Join(", ", kinds.Select(known => known.Name).Distinct());
+            yield return $"{path}.kinds: unknown kind '{kind}'. Valid kinds: "
+                + string.Join(", ", kinds.Select(knownKind => knownKind.Name).Distinct());
         }
 
         foreach (var privilege in (Privileges ?? []).Where(name => name != "*" && !PodPrivileges.Names.ContainsKey(name)))
         {
-            yield return $"{where}.privileges: unknown privilege '{privilege}'. Valid privileges: "
+            yield return $"{path}.privileges: unknown privilege '{privilege}'. Valid privileges: "
                 + string.Join(", ", PodPrivileges.Names.Keys);
         }
 
         foreach (var image in (Images ?? []).Where(image => image != "*" && image.Contains('*', StringComparison.Ordinal)))
         {
-            yield return $"{where}.images: '{image}' must not contain '*'. "
+            yield return $"{path}.images: '{image}' must not contain '*'. "
                 + "To allow all images under a prefix, specify only the registry or registry path";
         }
     }

@@ -47,10 +47,10 @@ internal sealed class ConfigurationBinder
     {
         var options = ListOptions(section.GetType());
         var workloads = (section as OperatorConfiguration)?.WorkloadSections ?? [];
-        string[] known = [.. options.Keys.Concat(workloads.Keys).Order(StringComparer.Ordinal)];
+        string[] validKeys = [.. options.Keys.Concat(workloads.Keys).Order(StringComparer.Ordinal)];
         if (node is not (null or YamlMapping) && !IsEmpty(node))
         {
-            Reject(node, field, $"Specify a mapping with any of these keys: {string.Join(", ", known)}");
+            RejectValue(node, field, $"Specify a mapping with any of these keys: {string.Join(", ", validKeys)}");
         }
 
         foreach (var (key, value) in (node as YamlMapping)?.Entries ?? [])
@@ -61,12 +61,12 @@ internal sealed class ConfigurationBinder
             }
             else if (options.TryGetValue(key.Text, out var option))
             {
-                BindOption(value, option, section, FindingList.Below(field, key.Text));
+                BindOption(value, option, section, FindingList.JoinPath(field, key.Text));
             }
             else if (_isStrict)
             {
                 var hasEquivalent = ForeignNames.TryGetValue(key.Text, out var equivalent) && options.ContainsKey(equivalent);
-                var hint = hasEquivalent ? $". Use '{equivalent}' instead" : $": {NearestName.Hint(key.Text, known)}";
+                var hint = hasEquivalent ? $". Use '{equivalent}' instead" : $": {NearestName.FormatHint(key.Text, validKeys)}";
                 _errors.Add($"{key.Location}: unknown option '{DisplayText.Shorten(key.Text)}'{hint}");
             }
         }
@@ -81,24 +81,24 @@ internal sealed class ConfigurationBinder
         {
             option.SetValue(section, Activator.CreateInstance(option.PropertyType));
         }
-        else if (Read(node, option.PropertyType, field) is { } value)
+        else if (ReadValue(node, option.PropertyType, field) is { } value)
         {
             option.SetValue(section, value);
         }
     }
 
     /// <returns>The value, or null if the node is empty or invalid.</returns>
-    private object? Read(YamlNode node, Type type, string field) =>
+    private object? ReadValue(YamlNode node, Type type, string field) =>
         node switch
         {
             _ when IsEmpty(node) => null,
             _ when type.IsValueType || type == typeof(string) => ReadScalar(node, Nullable.GetUnderlyingType(type) ?? type, field),
             _ when type == typeof(IDictionary<string, string>) => node is YamlMapping map
-                ? map.Entries.ToDictionary(entry => entry.Key.Text, entry => (string?)Read(entry.Value, typeof(string), field))
-                : Reject(node, field, "Specify a mapping of names to values"),
+                ? map.Entries.ToDictionary(entry => entry.Key.Text, entry => (string?)ReadValue(entry.Value, typeof(string), field))
+                : RejectValue(node, field, "Specify a mapping of names to values"),
             _ when !type.IsAssignableTo(typeof(IEnumerable)) => BindSection(node, Activator.CreateInstance(type)!, field),
             YamlSequence list => ReadList(list, type, field),
-            _ => Reject(node, field, "Specify a list"),
+            _ => RejectValue(node, field, "Specify a list"),
         };
 
     private IList ReadList(YamlSequence sequence, Type type, string field)
@@ -109,10 +109,10 @@ internal sealed class ConfigurationBinder
         {
             if (IsEmpty(item))
             {
-                Report(item, $"{field}[{index}]", "the list entry is empty. Remove the entry or specify a value");
+                AddError(item, $"{field}[{index}]", "the list entry is empty. Remove the entry or specify a value");
             }
 
-            list.Add(Read(item, itemType, $"{field}[{index}]"));
+            list.Add(ReadValue(item, itemType, $"{field}[{index}]"));
         }
 
         return list;
@@ -122,14 +122,14 @@ internal sealed class ConfigurationBinder
     {
         if (node is not YamlScalar { Text: var text })
         {
-            return Reject(node, field, DescribeValues(type));
+            return RejectValue(node, field, DescribeValues(type));
         }
 
         if (type == typeof(TimeSpan))
         {
             return Duration.TryParse(text, out var duration)
                 ? duration
-                : Report(node, field, $"invalid duration '{DisplayText.Shorten(text)}'. Use a value such as 500ms, 10s, 5m or 1h30m");
+                : AddError(node, field, $"invalid duration '{DisplayText.Shorten(text)}'. Use a value such as 500ms, 10s, 5m or 1h30m");
         }
 
         try
@@ -139,23 +139,23 @@ internal sealed class ConfigurationBinder
         }
         catch (YamlException)
         {
-            return Reject(node, field, DescribeValues(type));
+            return RejectValue(node, field, DescribeValues(type));
         }
     }
 
-    private object? Reject(YamlNode node, string field, string advice)
+    private object? RejectValue(YamlNode node, string field, string advice)
     {
         var problem = node switch
         {
-            YamlScalar scalar => $"invalid value {DisplayText.Quoted(scalar.Text)}",
+            YamlScalar scalar => $"invalid value {DisplayText.Quote(scalar.Text)}",
             YamlSequence => "unexpected list",
             _ => "unexpected mapping",
         };
-        return Report(node, field, $"{problem}. {advice}");
+        return AddError(node, field, $"{problem}. {advice}");
     }
 
     /// <returns>Always null, which stands for the invalid value.</returns>
-    private object? Report(YamlNode node, string field, string message)
+    private object? AddError(YamlNode node, string field, string message)
     {
         _errors.Add(field.Length == 0 ? $"{node.Location}: {message}" : $"{node.Location}: {field}: {message}");
         return null;

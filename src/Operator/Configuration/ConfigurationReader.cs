@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 public static class ConfigurationReader
 {
-    private const int MaxFile = 256 * 1024;
+    private const int MaxFileBytes = 256 * 1024;
 
     private static readonly ReadingLimits Limits = new() { NodesPerDocument = 1_000_000 };
 
@@ -21,7 +21,7 @@ public static class ConfigurationReader
         Read(path, environment, @override, Modules.Create);
 
     /// <param name="modules">Creates the module for each workload type. Each module may have its own section in the file.</param>
-    /// <param name="isOutside">
+    /// <param name="isOutsidePod">
     /// True if the caller runs outside the operator's pod. Such a caller may not have the files that are mounted into the pod.
     /// </param>
     internal static OperatorConfiguration Read(
@@ -29,13 +29,13 @@ public static class ConfigurationReader
         Func<string, string?> environment,
         Action<OperatorConfiguration> @override,
         ModuleFactory modules,
-        bool isOutside = false
-    ) => Finish(Load(path, modules), path, environment, @override, mayBeMissing: file => isOutside && file.IsMountedInPod);
+        bool isOutsidePod = false
+    ) => OverrideAndValidate(Load(path, modules), path, environment, @override, mayBeMissing: file => isOutsidePod && file.IsMountedInPod);
 
     /// <summary>Reads the configuration for an offline command. Referenced files, such as tokens and keys, do not have to exist.</summary>
     /// <exception cref="ConfigurationException">The configuration has an error other than a missing file.</exception>
     internal static OperatorConfiguration ReadWithoutCredentials(string path, Func<string, string?> environment, ModuleFactory modules) =>
-        Finish(Load(path, modules), path, environment, _ => { }, mayBeMissing: _ => true);
+        OverrideAndValidate(Load(path, modules), path, environment, _ => { }, mayBeMissing: _ => true);
 
     /// <summary>
     /// Works like <see cref="Read(string, Func{string, string?}, Action{OperatorConfiguration})"/>, but uses fallback settings for the
@@ -43,35 +43,35 @@ public static class ConfigurationReader
     /// </summary>
     /// <param name="path">The configuration file, or null if there is no file.</param>
     /// <param name="settings">The fallback settings, as YAML in the format of the file. Unknown options are ignored.</param>
-    /// <param name="differing">Receives the paths of the options whose values differ between the file and the fallback settings.</param>
-    /// <param name="isWhole">True to validate the merged configuration, so that a missing required option is an error.</param>
-    internal static OperatorConfiguration ReadOver(
+    /// <param name="differingPaths">Receives the paths of the options whose values differ between the file and the fallback settings.</param>
+    /// <param name="validates">True to validate the merged configuration, so that a missing required option is an error.</param>
+    internal static OperatorConfiguration ReadWithFallback(
         string? path,
         string settings,
-        ICollection<string> differing,
+        ICollection<string> differingPaths,
         Func<string, string?> environment,
         Action<OperatorConfiguration> @override,
         ModuleFactory modules,
-        bool isWhole = true
+        bool validates = true
     )
     {
         // Only the fallback settings may have unknown options, so the file is first checked on its own.
         var file = path is null ? null : Load(path, modules).FileContent;
-        var below = Parse("the operator's settings", settings) as YamlMapping;
-        var merged = file is null || below is null ? file ?? below : SettingsTree.Lay(file, below, differing);
+        var fallback = Parse("the operator's settings", settings) as YamlMapping;
+        var merged = file is null || fallback is null ? file ?? fallback : SettingsTree.Merge(file, fallback, differingPaths);
         var configuration = ConfigurationBinder.Bind(merged, modules, isStrict: false);
-        if (path is not null && isWhole)
+        if (path is not null && validates)
         {
-            return Finish(configuration, path, environment, @override, mayBeMissing: file => file.IsMountedInPod);
+            return OverrideAndValidate(configuration, path, environment, @override, mayBeMissing: file => file.IsMountedInPod);
         }
 
-        Override(configuration, environment);
+        ApplyEnvironment(configuration, environment);
         @override(configuration);
         return configuration;
     }
 
     /// <summary>Applies environment variables and flags, and then validates the resulting configuration.</summary>
-    private static OperatorConfiguration Finish(
+    private static OperatorConfiguration OverrideAndValidate(
         OperatorConfiguration configuration,
         string path,
         Func<string, string?> environment,
@@ -80,11 +80,11 @@ public static class ConfigurationReader
     )
     {
         configuration.File = path;
-        Override(configuration, environment);
+        ApplyEnvironment(configuration, environment);
         @override(configuration);
 
         var errors = ConfigurationValidation
-            .Errors(configuration)
+            .Validate(configuration)
             .Concat(ReferencedFile.FindMissing(configuration).Where(file => !mayBeMissing(file)).Select(file => file.MissingError))
             .Select(error => $"{path}: {error}")
             .ToList();
@@ -92,20 +92,20 @@ public static class ConfigurationReader
     }
 
     /// <summary>Applies the environment variables to a configuration.</summary>
-    internal static void Override(OperatorConfiguration configuration, Func<string, string?> environment)
+    internal static void ApplyEnvironment(OperatorConfiguration configuration, Func<string, string?> environment)
     {
-        configuration.OperatorId = Read("GITOPS_OPERATOR_ID") ?? configuration.OperatorId;
-        configuration.Kubeconfig = Read("GITOPS_OPERATOR_KUBECONFIG") ?? configuration.Kubeconfig;
-        configuration.StateDirectory = Read("GITOPS_OPERATOR_STATE_DIRECTORY") ?? configuration.StateDirectory;
-        configuration.Http.Address = Read("GITOPS_OPERATOR_ADDRESS") ?? configuration.Http.Address;
-        if (Read("GITOPS_OPERATOR_SHARD") is { } text)
+        configuration.OperatorId = ReadVariable("GITOPS_OPERATOR_ID") ?? configuration.OperatorId;
+        configuration.Kubeconfig = ReadVariable("GITOPS_OPERATOR_KUBECONFIG") ?? configuration.Kubeconfig;
+        configuration.StateDirectory = ReadVariable("GITOPS_OPERATOR_STATE_DIRECTORY") ?? configuration.StateDirectory;
+        configuration.Http.Address = ReadVariable("GITOPS_OPERATOR_ADDRESS") ?? configuration.Http.Address;
+        if (ReadVariable("GITOPS_OPERATOR_SHARD") is { } text)
         {
             configuration.Shard = Shard.TryParse(text, out var shard)
                 ? new() { Index = shard.Index, Of = shard.Of }
                 : throw new ConfigurationException([$"GITOPS_OPERATOR_SHARD: invalid value '{text}'. Use INDEX/OF, such as 0/3"]);
         }
 
-        string? Read(string name) => EnvironmentSetting.NonEmpty(environment(name));
+        string? ReadVariable(string name) => EnvironmentSetting.ToNullIfEmpty(environment(name));
     }
 
     /// <summary>Reads only the file, without environment variables and without validating the values.</summary>
@@ -118,9 +118,9 @@ public static class ConfigurationReader
             throw new ConfigurationException([$"{path} does not exist. Specify the configuration file with --config"]);
         }
 
-        if (file.Length > MaxFile)
+        if (file.Length > MaxFileBytes)
         {
-            throw new ConfigurationException([$"{path} is too large ({file.Length} bytes). The limit is {MaxFile} bytes"]);
+            throw new ConfigurationException([$"{path} is too large ({file.Length} bytes). The limit is {MaxFileBytes} bytes"]);
         }
 
         var root = Parse(path, File.ReadAllText(path));
@@ -133,7 +133,7 @@ public static class ConfigurationReader
     {
         var document = YamlDocument.ReadConfiguration(path, text, Limits);
         var errors = document
-            .Findings.Take(null, Limits.FindingsPerDocument)
+            .Findings.ListFindings(null, Limits.FindingsPerDocument)
             .Select(finding => $"{finding.Location}: {finding.Message}")
             .ToList();
         if (DocumentSplitter.Split(text) is [_, var second, ..])

@@ -10,17 +10,17 @@ namespace GitOpsOperator.Operator.Configuration;
 /// <summary>Collects all errors in a configuration, so that the user can fix them in one edit.</summary>
 internal static partial class ConfigurationValidation
 {
-    private static readonly TimeSpan SettleFloor = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinSettle = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The minimum for <c>timing.staleness</c>. If the value were below the API server's normal response time, the operator would
     /// intermittently pause all clusters.
     /// </summary>
-    private static readonly TimeSpan StalenessFloor = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MinStaleness = TimeSpan.FromSeconds(3);
 
-    public static IEnumerable<string> Errors(OperatorConfiguration configuration)
+    public static IEnumerable<string> Validate(OperatorConfiguration configuration)
     {
-        if (!IsName(configuration.OperatorId))
+        if (!IsValidName(configuration.OperatorId))
         {
             yield return $"operatorId: invalid ID '{configuration.OperatorId}'. Use at most 63 lowercase letters, digits or hyphens";
         }
@@ -33,7 +33,7 @@ internal static partial class ConfigurationValidation
             }
         }
 
-        foreach (var error in configuration.AlertPreview.Errors())
+        foreach (var error in configuration.AlertPreview.Validate())
         {
             yield return error;
         }
@@ -49,18 +49,18 @@ internal static partial class ConfigurationValidation
         }
 
         foreach (
-            var same in configuration
+            var entries in configuration
                 .Repositories.Where(repository => repository.WriteBack)
-                .GroupBy(repository => (RepositoryUrl.IdentityOf(repository.Url), configuration.StatusIdOf(repository)))
+                .GroupBy(repository => (RepositoryUrl.GetIdentity(repository.Url), configuration.GetStatusId(repository)))
                 .Where(group => group.Count() > 1)
         )
         {
-            yield return $"repositories: {string.Join(" and ", same.Select(repository => $"'{repository.Name}'"))} refer to the same "
-                + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{same.Key.Item2}. "
-                + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{same.Last().Name}";
+            yield return $"repositories: {string.Join(" and ", entries.Select(repository => $"'{repository.Name}'"))} refer to the same "
+                + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{entries.Key.Item2}. "
+                + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{entries.Last().Name}";
         }
 
-        foreach (var name in configuration.Namespaces.Where(name => !IsName(name ?? "")))
+        foreach (var name in configuration.Namespaces.Where(name => !IsValidName(name ?? "")))
         {
             yield return $"namespaces: invalid namespace name '{name}'. Use at most 63 lowercase letters, digits or hyphens";
         }
@@ -74,8 +74,8 @@ internal static partial class ConfigurationValidation
             var error in configuration.Repositories.SelectMany(
                 (repository, index) =>
                     RepositoryValidation
-                        .Errors(repository, $"repositories[{index}]", configuration.Modules)
-                        .Concat(repository.Webhook?.Errors($"repositories[{index}].webhook", configuration.Http) ?? [])
+                        .Validate(repository, $"repositories[{index}]", configuration.Modules)
+                        .Concat(repository.Webhook?.Validate($"repositories[{index}].webhook", configuration.Http) ?? [])
             )
         )
         {
@@ -120,7 +120,8 @@ internal static partial class ConfigurationValidation
 
         foreach (
             var error in configuration.Http.Viewers.SelectMany(
-                (viewer, index) => viewer.Errors($"http.viewers[{index}]", configuration.Repositories.Select(repository => repository.Name))
+                (viewer, index) =>
+                    viewer.Validate($"http.viewers[{index}]", configuration.Repositories.Select(repository => repository.Name))
             )
         )
         {
@@ -158,41 +159,41 @@ internal static partial class ConfigurationValidation
             }
         }
 
-        foreach (var error in configuration.Shard.Errors(configuration))
+        foreach (var error in configuration.Shard.Validate(configuration))
         {
             yield return error;
         }
 
-        foreach (var error in Errors(configuration.Timing).Concat(Errors(configuration.LeaderElection)))
+        foreach (var error in Validate(configuration.Timing).Concat(Validate(configuration.LeaderElection)))
         {
             yield return error;
         }
     }
 
-    private static IEnumerable<string> Errors(TimingConfiguration timing) =>
+    private static IEnumerable<string> Validate(TimingConfiguration timing) =>
         [
-            .. AtLeast("timing.statusWindow", timing.StatusWindow, TimeSpan.Zero),
-            .. AtLeast("timing.grace", timing.Grace, SettleFloor),
-            .. AtLeast("timing.settle", timing.Settle, SettleFloor),
-            .. AtLeast("timing.staleness", timing.Staleness, StalenessFloor),
-            .. AtLeast("timing.resync", timing.Resync, TimeSpan.FromSeconds(1)),
+            .. ValidateMinimum("timing.statusWindow", timing.StatusWindow, TimeSpan.Zero),
+            .. ValidateMinimum("timing.grace", timing.Grace, MinSettle),
+            .. ValidateMinimum("timing.settle", timing.Settle, MinSettle),
+            .. ValidateMinimum("timing.staleness", timing.Staleness, MinStaleness),
+            .. ValidateMinimum("timing.resync", timing.Resync, TimeSpan.FromSeconds(1)),
         ];
 
-    private static IEnumerable<string> Errors(LeaderElectionConfiguration election) =>
+    private static IEnumerable<string> Validate(LeaderElectionConfiguration election) =>
         [
-            .. Name("leaderElection.namespace", election.Namespace),
-            .. Name("leaderElection.name", election.Name),
-            .. AtLeast("leaderElection.renewDeadline", election.RenewDeadline, TimeSpan.FromSeconds(2)),
-            .. AtLeast("leaderElection.retryPeriod", election.RetryPeriod, TimeSpan.FromMilliseconds(100)),
-            .. election.LeaseDuration - election.RenewDeadline >= LeaseOptions.LeastMargin
+            .. ValidateName("leaderElection.namespace", election.Namespace),
+            .. ValidateName("leaderElection.name", election.Name),
+            .. ValidateMinimum("leaderElection.renewDeadline", election.RenewDeadline, TimeSpan.FromSeconds(2)),
+            .. ValidateMinimum("leaderElection.retryPeriod", election.RetryPeriod, TimeSpan.FromMilliseconds(100)),
+            .. election.LeaseDuration - election.RenewDeadline >= LeaseOptions.MinMargin
                 ? (string[])[]
                 :
                 [
                     $"leaderElection.leaseDuration: {election.LeaseDuration.TotalSeconds} s is too short. The duration must be at least "
-                        + $"{LeaseOptions.LeastMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
+                        + $"{LeaseOptions.MinMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
                         + "so that in-flight requests can finish before the Lease expires",
                 ],
-            .. election.RetryPeriod <= election.LongestRetryPeriod
+            .. election.RetryPeriod <= election.MaxRetryPeriod
                 ? (string[])[]
                 :
                 [
@@ -201,13 +202,15 @@ internal static partial class ConfigurationValidation
                 ],
         ];
 
-    private static IEnumerable<string> Name(string where, string value) =>
-        value.Length == 0 || IsName(value) ? [] : [$"{where}: invalid name '{value}'. Use at most 63 lowercase letters, digits or hyphens"];
+    private static IEnumerable<string> ValidateName(string path, string value) =>
+        value.Length == 0 || IsValidName(value)
+            ? []
+            : [$"{path}: invalid name '{value}'. Use at most 63 lowercase letters, digits or hyphens"];
 
-    internal static IEnumerable<string> AtLeast(string where, TimeSpan value, TimeSpan floor) =>
-        value >= floor ? [] : [$"{where}: {value.TotalSeconds} s is too short. The minimum is {floor.TotalSeconds} s"];
+    internal static IEnumerable<string> ValidateMinimum(string path, TimeSpan value, TimeSpan minimum) =>
+        value >= minimum ? [] : [$"{path}: {value.TotalSeconds} s is too short. The minimum is {minimum.TotalSeconds} s"];
 
-    internal static bool IsName(string text) => NamePattern().IsMatch(text);
+    internal static bool IsValidName(string text) => NamePattern().IsMatch(text);
 
     [GeneratedRegex(@"\A[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?\z")]
     private static partial Regex NamePattern();

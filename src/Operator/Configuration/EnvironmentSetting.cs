@@ -6,8 +6,8 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 internal static class EnvironmentSetting
 {
-    public static string? Read(string name) => NonEmpty(Environment.GetEnvironmentVariable(name));
+    public static string? Read(string name) => ToNullIfEmpty(Environment.GetEnvironmentVariable(name));
 
     /// <summary>Returns the text, or null if it is empty.</summary>
-    public static string? NonEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;
+    public static string? ToNullIfEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;
 }

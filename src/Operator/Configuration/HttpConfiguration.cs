@@ -47,7 +47,7 @@ public sealed class HttpConfiguration
     /// <summary>The endpoint for metrics and the web UI. Null if <see cref="Listen"/> is empty or invalid.</summary>
     internal IPEndPoint? Endpoint =>
         IPEndPoint.TryParse(
-            (Listen is ['*', .. var port] ? port : Listen) is [':', >= '0' and <= '9', ..] everywhere ? "[::]" + everywhere : Listen,
+            (Listen is ['*', .. var port] ? port : Listen) is [':', >= '0' and <= '9', ..] portSuffix ? "[::]" + portSuffix : Listen,
             out var endpoint
         ) && Listen.Contains(':', StringComparison.Ordinal)
             ? endpoint
@@ -66,19 +66,19 @@ public sealed class HttpConfiguration
                 return null;
             }
 
-            var next = endpoint.Port == 0 ? 0 : endpoint.Port + 1;
-            var port = HealthPort != 0 ? HealthPort : next;
+            var defaultPort = endpoint.Port == 0 ? 0 : endpoint.Port + 1;
+            var port = HealthPort != 0 ? HealthPort : defaultPort;
             return port is >= 0 and <= IPEndPoint.MaxPort ? new(endpoint.Address, port) : null;
         }
     }
 
-    /// <param name="bound">The address that the server is bound to, with the actual port.</param>
+    /// <param name="boundUrl">The address that the server is bound to, with the actual port.</param>
     /// <returns>The URL of the web UI for other replicas, or null if this replica has no specific IP address to advertise.</returns>
-    internal Uri? PageAt(Uri bound)
+    internal Uri? GetPageUrl(Uri boundUrl)
     {
-        var host = Address.Length > 0 ? Address : bound.Host.Trim('[', ']');
+        var host = Address.Length > 0 ? Address : boundUrl.Host.Trim('[', ']');
         return IPAddress.TryParse(host, out var address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
-            ? new UriBuilder(Uri.UriSchemeHttp, host, bound.Port).Uri
+            ? new UriBuilder(Uri.UriSchemeHttp, host, boundUrl.Port).Uri
             : null;
     }
 }

@@ -10,10 +10,10 @@ namespace GitOpsOperator.Operator.Configuration;
 internal static class KubeconfigFiles
 {
     /// <summary>The paths at which a kubeconfig file may exist, in order of precedence.</summary>
-    public static ImmutableArray<string> Places =>
-        EnvironmentSetting.Read("KUBECONFIG")?.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } listed
-            ? [.. listed]
+    public static ImmutableArray<string> CandidatePaths =>
+        EnvironmentSetting.Read("KUBECONFIG")?.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } paths
+            ? [.. paths]
             : [KubernetesClientConfiguration.KubeConfigDefaultLocation];
 
-    public static ImmutableArray<string> Existing => [.. Places.Where(File.Exists)];
+    public static ImmutableArray<string> Existing => [.. CandidatePaths.Where(File.Exists)];
 }

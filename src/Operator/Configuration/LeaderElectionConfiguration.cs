@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// <summary>Configures leader election. If the operator has several replicas, only the replica that holds the Lease is active.</summary>
 public sealed class LeaderElectionConfiguration
 {
-    private static readonly TimeSpan UsualRetryPeriod = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DefaultRetryPeriod = TimeSpan.FromSeconds(2);
 
     private TimeSpan? _retryPeriod;
 
@@ -39,34 +39,34 @@ public sealed class LeaderElectionConfiguration
     /// </summary>
     public TimeSpan RetryPeriod
     {
-        get => _retryPeriod ?? (LongestRetryPeriod < UsualRetryPeriod ? LongestRetryPeriod : UsualRetryPeriod);
+        get => _retryPeriod ?? (MaxRetryPeriod < DefaultRetryPeriod ? MaxRetryPeriod : DefaultRetryPeriod);
         set => _retryPeriod = value;
     }
 
-    internal TimeSpan LongestRetryPeriod => RenewDeadline / 2;
+    internal TimeSpan MaxRetryPeriod => RenewDeadline / 2;
 
     /// <summary>
     /// Returns the namespace and name of the Lease that an operator's replicas share. The ConfigMap with the stop annotation has the same
     /// namespace and name.
     /// </summary>
     /// <param name="shard">The shard that the replicas manage. Null selects the objects that all shards share.</param>
-    internal (string Namespace, string Name) SharedObject(string operatorId, string kubeconfig, Shard? shard = null) =>
+    internal (string Namespace, string Name) GetLeaseKey(string operatorId, string kubeconfig, Shard? shard = null) =>
         (
             Namespace.Length > 0 ? Namespace : FindPodNamespace(kubeconfig) ?? "default",
-            (shard ?? Shard.Whole).InstanceOf(Name.Length > 0 ? Name : $"gitops-operator-{operatorId}")
+            (shard ?? Shard.Unsharded).GetInstanceName(Name.Length > 0 ? Name : $"gitops-operator-{operatorId}")
         );
 
     internal bool IsEnabled(string kubeconfig) => Enabled ?? IsInPod(kubeconfig);
 
     /// <returns>The Lease settings, or null if leader election is disabled.</returns>
-    internal LeaseOptions? Terms(string operatorId, string kubeconfig, Shard? shard = null)
+    internal LeaseOptions? CreateLeaseOptions(string operatorId, string kubeconfig, Shard? shard = null)
     {
         if (!IsEnabled(kubeconfig))
         {
             return null;
         }
 
-        var (@namespace, name) = SharedObject(operatorId, kubeconfig, shard);
+        var (@namespace, name) = GetLeaseKey(operatorId, kubeconfig, shard);
         return new(
             @namespace,
             name,

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 public sealed class MaintenanceWindowConfiguration
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(7);
 
     /// <summary>
     /// When the window opens, as a five-field CronJob schedule such as <c>0 22 * * MON-FRI</c>. A schedule with six or seven fields is
@@ -31,30 +31,30 @@ public sealed class MaintenanceWindowConfiguration
 
     internal MaintenanceWindow Window => MaintenanceWindow.Parse(Cron, Duration, TimeZone) with { Clusters = [.. Clusters] };
 
-    internal IEnumerable<string> Errors(string where)
+    internal IEnumerable<string> Validate(string path)
     {
-        foreach (var error in ConfigurationValidation.AtLeast($"{where}.duration", Duration, Shortest))
+        foreach (var error in ConfigurationValidation.ValidateMinimum($"{path}.duration", Duration, MinDuration))
         {
             yield return error;
         }
 
-        if (Duration > Longest)
+        if (Duration > MaxDuration)
         {
-            yield return $"{where}.duration: {Duration.TotalDays} days is too long. The maximum is {Longest.TotalDays} days";
+            yield return $"{path}.duration: {Duration.TotalDays} days is too long. The maximum is {MaxDuration.TotalDays} days";
         }
 
         if (Clusters is not { Count: > 0 })
         {
-            yield return $"{where}.clusters: the list is empty. To select all clusters in the repository, omit the option";
+            yield return $"{path}.clusters: the list is empty. To select all clusters in the repository, omit the option";
         }
 
-        if (Malformed() is { } malformed)
+        if (FindScheduleError() is { } scheduleError)
         {
-            yield return $"{where}: {malformed}";
+            yield return $"{path}: {scheduleError}";
         }
     }
 
-    private string? Malformed()
+    private string? FindScheduleError()
     {
         try
         {

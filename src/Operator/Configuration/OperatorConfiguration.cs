@@ -109,8 +109,8 @@ public sealed class OperatorConfiguration
     public ImmutableArray<DocumentKind> Kinds => [.. Modules.Where(module => module.IsEnabled).SelectMany(module => module.Kinds)];
 
     /// <summary>Returns the manifest kinds that the operator reads from a repository.</summary>
-    internal ImmutableArray<DocumentKind> KindsOf(RepositoryConfiguration repository) =>
-        [.. Kinds, .. Operator.Modules.KindsOfOthers(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
+    internal ImmutableArray<DocumentKind> GetKinds(RepositoryConfiguration repository) =>
+        [.. Kinds, .. Operator.Modules.ListForeignKinds(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
 
     /// <summary>Opens the local Git mirror of a repository, using the repository's configured folder and render mode.</summary>
     internal GitMirror OpenMirror(
@@ -119,13 +119,13 @@ public sealed class OperatorConfiguration
         RepositoryOptions remote,
         GitNetwork network,
         TimeProvider time
-    ) => GitMirror.Open(directory, remote, network, new(Operator.Modules.EveryKindOf(Modules), time), repository.Render);
+    ) => GitMirror.Open(directory, remote, network, new(Operator.Modules.ListReadableKinds(Modules), time), repository.Render);
 
     /// <summary>
     /// Returns the policy for a repository's manifests. It combines the repository's <c>allow</c> section with the namespaces that the
     /// operator watches.
     /// </summary>
-    internal DocumentPolicy PolicyOf(RepositoryConfiguration repository) =>
+    internal DocumentPolicy GetPolicy(RepositoryConfiguration repository) =>
         repository.Allow.Policy with
         {
             VisibleNamespaces = [.. Namespaces],
@@ -135,27 +135,28 @@ public sealed class OperatorConfiguration
     /// The ID of this shard, which is used in the Lease name, the status branch and HTTP responses. Managed objects are labeled with
     /// <see cref="OperatorId"/> instead of this ID, so that a cluster can move between shards.
     /// </summary>
-    internal string InstanceId => Shard.Shard.InstanceOf(OperatorId);
+    internal string InstanceId => Shard.Shard.GetInstanceName(OperatorId);
 
     /// <summary>
     /// The namespace and name of the Lease that this operator's replicas share. The operator's ConfigMaps are named after this Lease.
     /// </summary>
-    internal (string Namespace, string Name) SharedObject => LeaderElection.SharedObject(OperatorId, Kubeconfig, Shard.Shard);
+    internal (string Namespace, string Name) LeaseKey => LeaderElection.GetLeaseKey(OperatorId, Kubeconfig, Shard.Shard);
 
     /// <summary>
     /// Returns the pull request settings for a repository, or null if this operator does not review its pull requests. The first shard
     /// reviews pull requests on behalf of all shards.
     /// </summary>
-    internal PullRequestConfiguration? ReviewsOf(RepositoryConfiguration repository) => Shard.Index == 0 ? repository.PullRequests : null;
+    internal PullRequestConfiguration? FindReviewSettings(RepositoryConfiguration repository) =>
+        Shard.Index == 0 ? repository.PullRequests : null;
 
     /// <summary>
     /// Returns the ID that identifies this operator in the status branch name, pull request comments and commit statuses. The ID prevents
     /// conflicts if several operators track the same repository.
     /// </summary>
-    internal string StatusIdOf(RepositoryConfiguration repository) =>
+    internal string GetStatusId(RepositoryConfiguration repository) =>
         repository.StatusBranch.Length > 0 ? repository.StatusBranch[(repository.StatusBranch.IndexOf('/') + 1)..] : InstanceId;
 
     /// <summary>Returns the path of a repository's subdirectory in the state directory.</summary>
-    internal string FolderOf(RepositoryConfiguration repository, string folder) =>
+    internal string GetStateFolder(RepositoryConfiguration repository, string folder) =>
         Path.Combine(StateDirectory, "repositories", repository.Name, folder);
 }

@@ -43,18 +43,18 @@ internal static class PlanSettings
     ];
 
     /// <summary>Writes the settings as YAML.</summary>
-    /// <param name="shows">Returns whether the viewer may see the repository with the given name.</param>
+    /// <param name="isVisible">Returns whether the viewer may see the repository with the given name.</param>
     /// <param name="namespaces">The namespaces in which the viewer can see clusters. Null if the viewer can see all repositories.</param>
-    public static string Write(OperatorConfiguration configuration, Predicate<string> shows, IReadOnlySet<string>? namespaces = null)
+    public static string Write(OperatorConfiguration configuration, Predicate<string> isVisible, IReadOnlySet<string>? namespaces = null)
     {
-        var repositories = configuration.Repositories.Where(repository => shows(repository.Name)).ToList();
-        var shown = new OperatorConfiguration(configuration.Modules)
+        var repositories = configuration.Repositories.Where(repository => isVisible(repository.Name)).ToList();
+        var visibleSettings = new OperatorConfiguration(configuration.Modules)
         {
             OperatorId = configuration.OperatorId,
             Namespaces =
             [
                 .. configuration.Namespaces.Where(name =>
-                    namespaces is null || namespaces.Contains(name) || repositories.Any(repository => IsNamedBy(repository, name))
+                    namespaces is null || namespaces.Contains(name) || repositories.Any(repository => IsExplicitlyAllowed(repository, name))
                 ),
             ],
             Timing = configuration.Timing,
@@ -63,9 +63,9 @@ internal static class PlanSettings
             Repositories = repositories,
 
             // These options locate the ConfigMap in which the operator records its rollouts.
-            LeaderElection = new() { Namespace = configuration.SharedObject.Namespace, Name = configuration.LeaderElection.Name },
+            LeaderElection = new() { Namespace = configuration.LeaseKey.Namespace, Name = configuration.LeaderElection.Name },
         };
-        var root = ExportSection(shown);
+        var root = ExportSection(visibleSettings);
         foreach (var (name, options) in configuration.WorkloadSections)
         {
             root.Add(name, ExportSection(options));
@@ -78,7 +78,7 @@ internal static class PlanSettings
     /// Returns true if a pattern in the repository's <c>allow.namespaces</c> matches the namespace. The catch-all pattern <c>*</c> is
     /// ignored.
     /// </summary>
-    private static bool IsNamedBy(RepositoryConfiguration repository, string @namespace) =>
+    private static bool IsExplicitlyAllowed(RepositoryConfiguration repository, string @namespace) =>
         repository.Allow.Namespaces.Any(pattern =>
             pattern.Trim('*').Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, @namespace, ignoreCase: false)
         );
@@ -90,7 +90,7 @@ internal static class PlanSettings
         {
             if (IsExported(section, name) && option.GetValue(section) is { } value)
             {
-                mapping.Add(name, Export(value));
+                mapping.Add(name, ExportValue(value));
             }
         }
 
@@ -108,16 +108,16 @@ internal static class PlanSettings
             _ => true,
         };
 
-    private static ConfigNode Export(object value) =>
+    private static ConfigNode ExportValue(object value) =>
         value switch
         {
             string text => text,
             bool flag => flag,
-            TimeSpan duration => Duration.Write(duration),
+            TimeSpan duration => Duration.Format(duration),
             Enum choice => ConfigurationBinder.ToCamelCase($"{choice}"),
             IFormattable number => new ConfigScalar(number.ToString(null, CultureInfo.InvariantCulture), isText: false),
             IDictionary<string, string> labels => ConfigMapping.FromTexts(labels),
-            IEnumerable list => new ConfigSequence(list.Cast<object>().Select(Export)),
+            IEnumerable list => new ConfigSequence(list.Cast<object>().Select(ExportValue)),
             _ => ExportSection(value),
         };
 }

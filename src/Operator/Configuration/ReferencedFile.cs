@@ -14,7 +14,7 @@ internal sealed record ReferencedFile(string Option, string Path)
         ReferencedFile[] files =
         [
             new("kubeconfig", configuration.Kubeconfig),
-            .. configuration.Repositories.SelectMany((repository, index) => List(repository, $"repositories[{index}]")),
+            .. configuration.Repositories.SelectMany((repository, index) => ListFiles(repository, $"repositories[{index}]")),
             .. configuration.Http.Viewers.Select(
                 (viewer, index) => new ReferencedFile($"http.viewers[{index}].tokenFile", viewer.TokenFile)
             ),
@@ -22,18 +22,18 @@ internal sealed record ReferencedFile(string Option, string Path)
         return files.Where(file => file.Path.Length > 0 && !File.Exists(file.Path));
     }
 
-    private static ReferencedFile[] List(RepositoryConfiguration repository, string where) =>
+    private static ReferencedFile[] ListFiles(RepositoryConfiguration repository, string path) =>
         [
-            new($"{where}.tokenFile", repository.TokenFile),
-            new($"{where}.sshKeyFile", repository.SshKeyFile),
-            new($"{where}.knownHostsFile", repository.KnownHostsFile),
-            new($"{where}.caFile", repository.CaFile),
-            new($"{where}.statusAuthor.signingKeyFile", repository.StatusAuthor.SigningKeyFile),
-            new($"{where}.verify.keys", repository.Verify?.Keys ?? ""),
-            new($"{where}.verify.openPgpKeys", repository.Verify?.OpenPgpKeys ?? ""),
-            new($"{where}.webhook.secretFile", repository.Webhook?.SecretFile ?? ""),
+            new($"{path}.tokenFile", repository.TokenFile),
+            new($"{path}.sshKeyFile", repository.SshKeyFile),
+            new($"{path}.knownHostsFile", repository.KnownHostsFile),
+            new($"{path}.caFile", repository.CaFile),
+            new($"{path}.statusAuthor.signingKeyFile", repository.StatusAuthor.SigningKeyFile),
+            new($"{path}.verify.keys", repository.Verify?.Keys ?? ""),
+            new($"{path}.verify.openPgpKeys", repository.Verify?.OpenPgpKeys ?? ""),
+            new($"{path}.webhook.secretFile", repository.Webhook?.SecretFile ?? ""),
             repository.PullRequests?.App is { } app
-                ? new($"{where}.pullRequests.app.privateKeyFile", app.PrivateKeyFile)
-                : new($"{where}.pullRequests.tokenFile", repository.PullRequests?.TokenFile ?? ""),
+                ? new($"{path}.pullRequests.app.privateKeyFile", app.PrivateKeyFile)
+                : new($"{path}.pullRequests.tokenFile", repository.PullRequests?.TokenFile ?? ""),
         ];
 }

@@ -183,7 +183,7 @@ public sealed class RepositoryConfiguration
 
     internal TimeSpan MaxReadTime => TimeSpan.FromSeconds(Limits.MaxReadSeconds);
 
-    internal Waves InWaves => new(Waves.Select(wave => wave.Wave), StopAfterFailures);
+    internal Waves RolloutWaves => new(Waves.Select(wave => wave.Wave), StopAfterFailures);
 
     internal IEnumerable<MaintenanceWindow> Windows => MaintenanceWindows.Select(window => window.Window);
 
@@ -192,7 +192,7 @@ public sealed class RepositoryConfiguration
     /// from the GitHub App.
     /// </summary>
     internal RepositoryOptions OpenRemote(TimeProvider time) =>
-        PullRequests is { App.UseForGit: true } pulls && PullRequestValidation.Options(this, pulls) is { } forge
+        PullRequests is { App.UseForGit: true } settings && PullRequestValidation.CreateOptions(this, settings) is { } forge
             ? Remote with
             {
                 Tokens = ForgeFactory.OpenAppTokens(forge, time),

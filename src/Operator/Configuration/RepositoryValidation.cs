@@ -7,27 +7,27 @@ namespace GitOpsOperator.Operator.Configuration;
 /// <summary>Validates the configuration of one repository.</summary>
 internal static class RepositoryValidation
 {
-    public static IEnumerable<string> Errors(RepositoryConfiguration repository, string where, ImmutableArray<IDomainModule> modules)
+    public static IEnumerable<string> Validate(RepositoryConfiguration repository, string path, ImmutableArray<IDomainModule> modules)
     {
-        if (!ConfigurationValidation.IsName(repository.Name))
+        if (!ConfigurationValidation.IsValidName(repository.Name))
         {
-            yield return $"{where}.name: invalid name '{repository.Name}'. Use at most 63 lowercase letters, digits or hyphens";
+            yield return $"{path}.name: invalid name '{repository.Name}'. Use at most 63 lowercase letters, digits or hyphens";
         }
 
         foreach (var error in repository.Remote.Validate())
         {
-            yield return $"{where}.{error}";
+            yield return $"{path}.{error}";
         }
 
         if (
             repository.StatusBranch.Length > 0
             && !(
                 repository.StatusBranch.StartsWith(StatusBranch.Prefix, StringComparison.Ordinal)
-                && ConfigurationValidation.IsName(repository.StatusBranch[StatusBranch.Prefix.Length..])
+                && ConfigurationValidation.IsValidName(repository.StatusBranch[StatusBranch.Prefix.Length..])
             )
         )
         {
-            yield return $"{where}.statusBranch: invalid branch name '{repository.StatusBranch}'. Use {StatusBranch.Prefix}NAME, "
+            yield return $"{path}.statusBranch: invalid branch name '{repository.StatusBranch}'. Use {StatusBranch.Prefix}NAME, "
                 + "where NAME consists of lowercase letters, digits and hyphens";
         }
 
@@ -35,67 +35,67 @@ internal static class RepositoryValidation
             repository.Impersonate.Length > 0
             && !(
                 repository.Impersonate.Split('/') is [var @namespace, var account]
-                && ConfigurationValidation.IsName(@namespace)
-                && ConfigurationValidation.IsName(account)
+                && ConfigurationValidation.IsValidName(@namespace)
+                && ConfigurationValidation.IsValidName(account)
             )
         )
         {
-            yield return $"{where}.impersonate: invalid service account '{repository.Impersonate}'. Use NAMESPACE/NAME";
+            yield return $"{path}.impersonate: invalid service account '{repository.Impersonate}'. Use NAMESPACE/NAME";
         }
 
-        foreach (var former in repository.FormerUrls.Where(former => former is not { Length: > 0 }))
+        foreach (var formerUrl in repository.FormerUrls.Where(formerUrl => formerUrl is not { Length: > 0 }))
         {
-            yield return $"{where}.formerUrls: invalid URL '{former}'";
+            yield return $"{path}.formerUrls: invalid URL '{formerUrl}'";
         }
 
         foreach (
-            var error in repository.PullRequests is { } pulls
-                ? PullRequestValidation.Errors(repository, pulls, $"{where}.pullRequests")
+            var error in repository.PullRequests is { } pullRequests
+                ? PullRequestValidation.Validate(repository, pullRequests, $"{path}.pullRequests")
                 : []
         )
         {
             yield return error;
         }
 
-        foreach (var error in repository.Allow.Errors($"{where}.allow", Modules.KindsOf(modules)))
+        foreach (var error in repository.Allow.Validate($"{path}.allow", Modules.ListKinds(modules)))
         {
             yield return error;
         }
 
-        var groups = Modules.GroupsOfOthers(modules);
+        var groups = Modules.ListForeignGroups(modules);
         foreach (var group in repository.AlsoRead.Where(group => !groups.Contains(group)))
         {
-            yield return $"{where}.alsoRead: unsupported API group '{group}'. Supported groups: {string.Join(", ", groups)}";
+            yield return $"{path}.alsoRead: unsupported API group '{group}'. Supported groups: {string.Join(", ", groups)}";
         }
 
-        foreach (var error in repository.Waves.SelectMany((wave, index) => wave.Errors($"{where}.waves[{index}]")))
+        foreach (var error in repository.Waves.SelectMany((wave, index) => wave.Validate($"{path}.waves[{index}]")))
         {
             yield return error;
         }
 
-        foreach (var same in repository.Waves.GroupBy(wave => wave.Name).Where(group => group.Count() > 1))
+        foreach (var waves in repository.Waves.GroupBy(wave => wave.Name).Where(group => group.Count() > 1))
         {
-            yield return $"{where}.waves: the name '{same.Key}' is used {same.Count()} times. Wave names must be unique";
+            yield return $"{path}.waves: the name '{waves.Key}' is used {waves.Count()} times. Wave names must be unique";
         }
 
         if (repository.StopAfterFailures < 1)
         {
-            yield return $"{where}.stopAfterFailures: must be at least 1, but is {repository.StopAfterFailures}";
+            yield return $"{path}.stopAfterFailures: must be at least 1, but is {repository.StopAfterFailures}";
         }
 
         foreach (
-            var error in repository.MaintenanceWindows.SelectMany((window, index) => window.Errors($"{where}.maintenanceWindows[{index}]"))
+            var error in repository.MaintenanceWindows.SelectMany((window, index) => window.Validate($"{path}.maintenanceWindows[{index}]"))
         )
         {
             yield return error;
         }
 
-        foreach (var error in ConfigurationValidation.AtLeast($"{where}.interval", repository.Interval, TimeSpan.FromSeconds(1)))
+        foreach (var error in ConfigurationValidation.ValidateMinimum($"{path}.interval", repository.Interval, TimeSpan.FromSeconds(1)))
         {
             yield return error;
         }
 
-        foreach (var error in ConfigurationValidation.AtLeast($"{where}.timeout", repository.Timeout, TimeSpan.FromSeconds(1)))
+        foreach (var error in ConfigurationValidation.ValidateMinimum($"{path}.timeout", repository.Timeout, TimeSpan.FromSeconds(1)))
         {
             yield return error;
         }

@@ -15,45 +15,49 @@ internal static class SettingsTree
     private const string FormerUrls = "formerUrls";
 
     /// <summary>Returns true if the given option has a non-empty value in the given section.</summary>
-    public static bool Has(YamlMapping? root, string section, string option) =>
-        root?[section] is YamlMapping options && TextOf(options, option) is { Length: > 0 };
+    public static bool HasOption(YamlMapping? root, string section, string option) =>
+        root?[section] is YamlMapping options && GetText(options, option) is { Length: > 0 };
 
-    /// <param name="differing">Receives the paths of the options whose values differ between the file and the operator.</param>
-    public static YamlMapping Lay(YamlMapping file, YamlMapping running, ICollection<string> differing)
+    /// <param name="differingPaths">Receives the paths of the options whose values differ between the file and the operator.</param>
+    public static YamlMapping Merge(YamlMapping file, YamlMapping fallback, ICollection<string> differingPaths)
     {
-        var merged = Lay(file, running, "", differing);
-        if (file[Repositories] is YamlSequence own)
+        var merged = Merge(file, fallback, "", differingPaths);
+        if (file[Repositories] is YamlSequence fileEntries)
         {
-            var known = ItemsOf(running, Repositories).OfType<YamlMapping>().ToList();
-            SetList(merged, Repositories, own.Items.OfType<YamlMapping>().Select(repository => WithKnown(repository, known, differing)));
+            var entries = GetItems(fallback, Repositories).OfType<YamlMapping>().ToList();
+            SetList(
+                merged,
+                Repositories,
+                fileEntries.Items.OfType<YamlMapping>().Select(repository => MergeRepository(repository, entries, differingPaths))
+            );
         }
 
         return merged;
     }
 
-    private static YamlMapping Lay(YamlMapping file, YamlMapping running, string where, ICollection<string> differing)
+    private static YamlMapping Merge(YamlMapping file, YamlMapping fallback, string prefix, ICollection<string> differingPaths)
     {
         var merged = new YamlMapping(file.Location);
-        merged.Entries.AddRange(running.Entries);
+        merged.Entries.AddRange(fallback.Entries);
         foreach (var (key, value) in file.Entries)
         {
-            var (path, other) = ($"{where}{key.Text}", running[key.Text]);
-            if (value is YamlMapping section && other is YamlMapping below)
+            var (path, fallbackValue) = ($"{prefix}{key.Text}", fallback[key.Text]);
+            if (value is YamlMapping section && fallbackValue is YamlMapping fallbackSection)
             {
-                Set(merged, key.Text, Lay(section, below, $"{path}.", differing));
+                SetEntry(merged, key.Text, Merge(section, fallbackSection, $"{path}.", differingPaths));
                 continue;
             }
 
             // An empty value in the file counts as omitted, so the running operator's value is kept.
-            if (value is YamlScalar { Text: "" } && other is not null)
+            if (value is YamlScalar { Text: "" } && fallbackValue is not null)
             {
                 continue;
             }
 
-            Set(merged, key.Text, value);
-            if (path != Repositories && other is not null && !AreEqual(other, value))
+            SetEntry(merged, key.Text, value);
+            if (path != Repositories && fallbackValue is not null && !AreEqual(fallbackValue, value))
             {
-                differing.Add(path);
+                differingPaths.Add(path);
             }
         }
 
@@ -61,30 +65,30 @@ internal static class SettingsTree
     }
 
     /// <summary>Merges a repository entry from the file with the operator's entry for the same repository.</summary>
-    private static YamlMapping WithKnown(YamlMapping repository, List<YamlMapping> known, ICollection<string> differing)
+    private static YamlMapping MergeRepository(YamlMapping repository, List<YamlMapping> entries, ICollection<string> differingPaths)
     {
-        if (FindSame(repository, known) is not { } same)
+        if (FindMatchingRepository(repository, entries) is not { } match)
         {
-            if (known.Find(other => HasSameName(other, repository)) is { } namesake)
+            if (entries.Find(other => HasSameName(other, repository)) is { } sameName)
             {
-                differing.Add(
-                    $"{Repositories}.{TextOf(repository, Name)}.{Url} (the URLs differ, so the operator's settings for this repository "
-                        + $"are not used. If both URLs refer to the same repository, add {TextOf(namesake, Url)} to {FormerUrls})"
+                differingPaths.Add(
+                    $"{Repositories}.{GetText(repository, Name)}.{Url} (the URLs differ, so the operator's settings for this repository "
+                        + $"are not used. If both URLs refer to the same repository, add {GetText(sameName, Url)} to {FormerUrls})"
                 );
             }
 
             return repository;
         }
 
-        var merged = Lay(repository, same, $"{Repositories}.", []);
-        if (IdentityOf(same) != IdentityOf(merged))
+        var merged = Merge(repository, match, $"{Repositories}.", []);
+        if (GetIdentity(match) != GetIdentity(merged))
         {
-            differing.Add($"{Repositories}.{TextOf(merged, Name)}.{Url}");
+            differingPaths.Add($"{Repositories}.{GetText(merged, Name)}.{Url}");
 
             // Running clusters are annotated with the repository URL from the operator's settings. Add that URL to formerUrls so that the
             // clusters still belong to this repository.
-            YamlNode?[] former = [same[Url], .. ItemsOf(same, FormerUrls), .. ItemsOf(repository, FormerUrls)];
-            SetList(merged, FormerUrls, former.OfType<YamlScalar>().DistinctBy(url => url.Text));
+            YamlNode?[] formerUrls = [match[Url], .. GetItems(match, FormerUrls), .. GetItems(repository, FormerUrls)];
+            SetList(merged, FormerUrls, formerUrls.OfType<YamlScalar>().DistinctBy(url => url.Text));
         }
 
         return merged;
@@ -94,54 +98,55 @@ internal static class SettingsTree
     /// For a repository in the configuration file, finds the matching repository in the running operator's settings. Repositories are
     /// matched by URL, because different repositories may have the same name. An entry without a URL is matched by name.
     /// </summary>
-    private static YamlMapping? FindSame(YamlMapping repository, List<YamlMapping> known)
+    private static YamlMapping? FindMatchingRepository(YamlMapping repository, List<YamlMapping> entries)
     {
         if (repository[Url] is null)
         {
-            return known.Find(other => HasSameName(other, repository));
+            return entries.Find(other => HasSameName(other, repository));
         }
 
-        var sameUrl = known.Where(other => IdentityOf(other) == IdentityOf(repository)).ToList();
+        var sameUrl = entries.Where(other => GetIdentity(other) == GetIdentity(repository)).ToList();
         if (sameUrl.Count == 0)
         {
-            sameUrl = [.. known.Where(other => IdentitiesOf(other).Intersect(IdentitiesOf(repository)).Any())];
+            sameUrl = [.. entries.Where(other => ListIdentities(other).Intersect(ListIdentities(repository)).Any())];
         }
 
         return sameUrl.Find(other => HasSameName(other, repository))
             ?? (sameUrl.Count == 1 ? sameUrl[0] : null)
-            ?? known.Find(other => HasSameName(other, repository) && IsMirror(IdentityOf(other), IdentityOf(repository)));
+            ?? entries.Find(other => HasSameName(other, repository) && IsMirror(GetIdentity(other), GetIdentity(repository)));
     }
 
     /// <summary>Returns whether two URLs have the same path on different hosts. One of the paths may have an additional prefix.</summary>
-    private static bool IsMirror(string one, string other)
+    private static bool IsMirror(string first, string other)
     {
-        var (host, path) = Split(one);
-        var (otherHost, otherPath) = Split(other);
+        var (host, path) = SplitIdentity(first);
+        var (otherHost, otherPath) = SplitIdentity(other);
         return host != otherHost
             && (path.EndsWith(otherPath, StringComparison.Ordinal) || otherPath.EndsWith(path, StringComparison.Ordinal));
 
-        static (string Host, string Path) Split(string identity)
+        static (string Host, string Path) SplitIdentity(string identity)
         {
             var slash = identity.IndexOf('/', StringComparison.Ordinal);
             return (identity[..slash], identity[slash..]);
         }
     }
 
-    private static bool HasSameName(YamlMapping one, YamlMapping other) => TextOf(one, Name) is { } name && name == TextOf(other, Name);
+    private static bool HasSameName(YamlMapping first, YamlMapping other) =>
+        GetText(first, Name) is { } name && name == GetText(other, Name);
 
-    private static string IdentityOf(YamlMapping repository) =>
-        TextOf(repository, Url) is { Length: > 0 } url ? RepositoryUrl.IdentityOf(url) : "/";
+    private static string GetIdentity(YamlMapping repository) =>
+        GetText(repository, Url) is { Length: > 0 } url ? RepositoryUrl.GetIdentity(url) : "/";
 
     /// <summary>Returns a repository's current and former URLs in normalized form.</summary>
-    private static IEnumerable<string> IdentitiesOf(YamlMapping repository) =>
-        ItemsOf(repository, FormerUrls)
+    private static IEnumerable<string> ListIdentities(YamlMapping repository) =>
+        GetItems(repository, FormerUrls)
             .OfType<YamlScalar>()
-            .Select(former => RepositoryUrl.IdentityOf(former.Text))
-            .Append(IdentityOf(repository));
+            .Select(url => RepositoryUrl.GetIdentity(url.Text))
+            .Append(GetIdentity(repository));
 
     /// <summary>Compares scalars and lists of scalars. No other values occur outside the list of repositories.</summary>
-    private static bool AreEqual(YamlNode one, YamlNode other) =>
-        (one, other) switch
+    private static bool AreEqual(YamlNode first, YamlNode other) =>
+        (first, other) switch
         {
             (YamlScalar left, YamlScalar right) => left.Text == right.Text,
             (YamlSequence left, YamlSequence right) => left.Items.Count == right.Items.Count
@@ -149,18 +154,18 @@ internal static class SettingsTree
             _ => false,
         };
 
-    private static string? TextOf(YamlMapping mapping, string key) => (mapping[key] as YamlScalar)?.Text;
+    private static string? GetText(YamlMapping mapping, string key) => (mapping[key] as YamlScalar)?.Text;
 
-    private static List<YamlNode> ItemsOf(YamlMapping mapping, string key) => (mapping[key] as YamlSequence)?.Items ?? [];
+    private static List<YamlNode> GetItems(YamlMapping mapping, string key) => (mapping[key] as YamlSequence)?.Items ?? [];
 
     private static void SetList(YamlMapping mapping, string key, IEnumerable<YamlNode> items)
     {
         var list = new YamlSequence(mapping.Location);
         list.Items.AddRange(items);
-        Set(mapping, key, list);
+        SetEntry(mapping, key, list);
     }
 
-    private static void Set(YamlMapping mapping, string key, YamlNode value)
+    private static void SetEntry(YamlMapping mapping, string key, YamlNode value)
     {
         mapping.Entries.RemoveAll(entry => entry.Key.Text == key);
         mapping.Entries.Add(new(new(value.Location, key, plain: true), value));

@@ -13,11 +13,11 @@ public sealed class ShardConfiguration
 
     internal Shard Shard => new(Index, Of);
 
-    internal IEnumerable<string> Errors(OperatorConfiguration configuration)
+    internal IEnumerable<string> Validate(OperatorConfiguration configuration)
     {
-        if (Of is < 1 or > Shard.Most)
+        if (Of is < 1 or > Shard.MaxCount)
         {
-            yield return $"shard.of: must be between 1 and {Shard.Most}, but is {Of}";
+            yield return $"shard.of: must be between 1 and {Shard.MaxCount}, but is {Of}";
         }
         else if (Index < 0 || Index >= Of)
         {

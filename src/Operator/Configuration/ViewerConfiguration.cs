@@ -21,16 +21,16 @@ public sealed class ViewerConfiguration
 
     internal Viewer Viewer => new(TokenFile, Repositories is null ? null : [.. Repositories]);
 
-    internal IEnumerable<string> Errors(string where, IEnumerable<string> repositories)
+    internal IEnumerable<string> Validate(string path, IEnumerable<string> repositories)
     {
         if (TokenFile.Length == 0)
         {
-            yield return $"{where}.tokenFile: missing token file. Each viewer needs a token to access the web UI";
+            yield return $"{path}.tokenFile: missing token file. Each viewer needs a token to access the web UI";
         }
 
-        foreach (var unknown in (Repositories ?? []).Except(repositories))
+        foreach (var unknownName in (Repositories ?? []).Except(repositories))
         {
-            yield return $"{where}.repositories: unknown repository '{unknown}'. Specify the name of a configured repository, "
+            yield return $"{path}.repositories: unknown repository '{unknownName}'. Specify the name of a configured repository, "
                 + "or omit the option to allow all repositories";
         }
     }

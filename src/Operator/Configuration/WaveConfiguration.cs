@@ -10,7 +10,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 public sealed class WaveConfiguration
 {
-    private static readonly TimeSpan LongestSoak = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MaxSoak = TimeSpan.FromDays(30);
 
     /// <summary>The name shown in status and plans, such as <c>canary</c>.</summary>
     public string Name { get; set; } = "";
@@ -35,30 +35,30 @@ public sealed class WaveConfiguration
 
     internal Wave Wave => new(Name, Selector?.Selector, [.. Clusters], Soak, AtOnce);
 
-    internal IEnumerable<string> Errors(string where)
+    internal IEnumerable<string> Validate(string path)
     {
         if (string.IsNullOrWhiteSpace(Name) || Name == Waves.Rest || Name.Any(char.IsControl))
         {
-            yield return $"{where}.name: invalid wave name '{Name}'. Specify a name such as canary"
+            yield return $"{path}.name: invalid wave name '{Name}'. Specify a name such as canary"
                 + (Name == Waves.Rest ? $". The name '{Waves.Rest}' is reserved for clusters that do not match any wave" : "");
         }
 
         if (Clusters is not { Count: > 0 })
         {
-            yield return $"{where}.clusters: the list is empty. To match clusters by label selector only, omit the option";
+            yield return $"{path}.clusters: the list is empty. To match clusters by label selector only, omit the option";
         }
 
-        if (Soak < TimeSpan.Zero || Soak > LongestSoak)
+        if (Soak < TimeSpan.Zero || Soak > MaxSoak)
         {
-            yield return $"{where}.soak: must be between 0 and {LongestSoak.TotalDays} days, but is {Soak}";
+            yield return $"{path}.soak: must be between 0 and {MaxSoak.TotalDays} days, but is {Soak}";
         }
 
         if (AtOnce < 0)
         {
-            yield return $"{where}.atOnce: {AtOnce} is negative. Specify a number of clusters, or 0 for no limit";
+            yield return $"{path}.atOnce: {AtOnce} is negative. Specify a number of clusters, or 0 for no limit";
         }
 
-        foreach (var error in Selector?.Errors($"{where}.selector") ?? [])
+        foreach (var error in Selector?.Validate($"{path}.selector") ?? [])
         {
             yield return error;
         }
@@ -76,16 +76,16 @@ public sealed class LabelSelectorConfiguration
 
     internal LabelSelector Selector => new(new(JsonSerializer.SerializeToElement(this, JsonSerializerOptions.Web)));
 
-    internal IEnumerable<string> Errors(string where)
+    internal IEnumerable<string> Validate(string path)
     {
         if (MatchLabels.Count + MatchExpressions.Count == 0)
         {
-            yield return $"{where}: the selector is empty. To match clusters regardless of their labels, omit the selector";
+            yield return $"{path}: the selector is empty. To match clusters regardless of their labels, omit the selector";
         }
 
         foreach (var (condition, index) in MatchExpressions.Select((condition, index) => (condition, index)))
         {
-            foreach (var error in condition.Errors($"{where}.matchExpressions[{index}]"))
+            foreach (var error in condition.Validate($"{path}.matchExpressions[{index}]"))
             {
                 yield return error;
             }
@@ -96,8 +96,8 @@ public sealed class LabelSelectorConfiguration
 /// <summary>A requirement for one label.</summary>
 public sealed class LabelConditionConfiguration
 {
-    private static readonly string[] WithValues = ["In", "NotIn"];
-    private static readonly string[] WithoutValues = ["Exists", "DoesNotExist"];
+    private static readonly string[] ValueOperators = ["In", "NotIn"];
+    private static readonly string[] ExistenceOperators = ["Exists", "DoesNotExist"];
 
     /// <summary>Name of the label.</summary>
     public string Key { get; set; } = "";
@@ -108,23 +108,23 @@ public sealed class LabelConditionConfiguration
     /// <summary>Values to compare the label with. Required for <c>In</c> and <c>NotIn</c>, and not allowed otherwise.</summary>
     public IList<string> Values { get; set; } = [];
 
-    internal IEnumerable<string> Errors(string where)
+    internal IEnumerable<string> Validate(string path)
     {
         if (Key.Length == 0)
         {
-            yield return $"{where}.key: missing label key";
+            yield return $"{path}.key: missing label key";
         }
 
-        if (!WithValues.Contains(Operator) && !WithoutValues.Contains(Operator))
+        if (!ValueOperators.Contains(Operator) && !ExistenceOperators.Contains(Operator))
         {
-            yield return $"{where}.operator: unknown selector operator '{Operator}'. Valid values: "
-                + string.Join(", ", WithValues.Concat(WithoutValues));
+            yield return $"{path}.operator: unknown selector operator '{Operator}'. Valid values: "
+                + string.Join(", ", ValueOperators.Concat(ExistenceOperators));
         }
-        else if (WithValues.Contains(Operator) != Values.Count > 0)
+        else if (ValueOperators.Contains(Operator) != Values.Count > 0)
         {
-            yield return WithValues.Contains(Operator)
-                ? $"{where}.values: the '{Operator}' operator requires at least one value"
-                : $"{where}.values: the '{Operator}' operator does not accept values. Remove the values";
+            yield return ValueOperators.Contains(Operator)
+                ? $"{path}.values: the '{Operator}' operator requires at least one value"
+                : $"{path}.values: the '{Operator}' operator does not accept values. Remove the values";
         }
     }
 }

@@ -21,28 +21,28 @@ public sealed class WebhookConfiguration
     public string SecretFile { get; set; } = "";
 
     /// <summary>Returns the signature scheme of the configured Git provider, or null if the provider is unknown.</summary>
-    internal WebhookSignature? Signature(PullRequestConfiguration? pulls)
+    internal WebhookSignature? FindSignatureScheme(PullRequestConfiguration? pullRequests)
     {
-        var forge = Forge.Length > 0 ? Forge : (pulls ?? new()).Forge;
+        var forge = Forge.Length > 0 ? Forge : (pullRequests ?? new()).Forge;
         return WebhookSignature.All.FirstOrDefault(signature => signature.Forge == forge);
     }
 
-    internal IEnumerable<string> Errors(string where, HttpConfiguration http)
+    internal IEnumerable<string> Validate(string path, HttpConfiguration http)
     {
-        if (Forge.Length > 0 && Signature(null) is null)
+        if (Forge.Length > 0 && FindSignatureScheme(null) is null)
         {
-            yield return $"{where}.forge: unknown Git provider '{Forge}'. Supported providers: "
+            yield return $"{path}.forge: unknown Git provider '{Forge}'. Supported providers: "
                 + string.Join(", ", WebhookSignature.All.Select(signature => signature.Forge));
         }
 
         if (SecretFile.Length == 0)
         {
-            yield return $"{where}.secretFile: missing secret file. The operator needs a secret to authenticate webhook requests";
+            yield return $"{path}.secretFile: missing secret file. The operator needs a secret to authenticate webhook requests";
         }
 
         if (http.Listen.Length == 0)
         {
-            yield return $"{where}: cannot receive webhooks, because http.listen is empty. Set http.listen to an address such as *:8080";
+            yield return $"{path}: cannot receive webhooks, because http.listen is empty. Set http.listen to an address such as *:8080";
         }
     }
 }

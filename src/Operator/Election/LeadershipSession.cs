@@ -5,14 +5,14 @@ namespace GitOpsOperator.Operator.Election;
 /// <summary>Acquires a set of Leases and renews them until the session is disposed.</summary>
 internal sealed class LeadershipSession : IAsyncDisposable
 {
-    private static readonly TimeSpan ReleaseLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ImmutableArray<LeaseElection> _elections;
     private readonly CancellationTokenSource _stop;
-    private int _ended;
+    private int _disposed;
 
-    private LeadershipSession(ImmutableArray<LeaseElection> elections, Task lost, CancellationTokenSource stop) =>
-        (_elections, Lost, _stop) = (elections, lost, stop);
+    private LeadershipSession(ImmutableArray<LeaseElection> elections, Task leaseLost, CancellationTokenSource stop) =>
+        (_elections, Lost, _stop) = (elections, leaseLost, stop);
 
     /// <summary>
     /// A task that completes when another process acquires one of the Leases. The task is canceled when this process releases the Leases.
@@ -27,21 +27,22 @@ internal sealed class LeadershipSession : IAsyncDisposable
         var stop = new CancellationTokenSource();
         try
         {
-            await using var cancelled = cancellationToken.UnsafeRegister(_ => stop.Cancel(), null);
-            var acquired = elections.Select(election => election.AcquireAsync(stop.Token)).ToArray();
+            await using var registration = cancellationToken.UnsafeRegister(_ => stop.Cancel(), null);
+            var acquisitions = elections.Select(election => election.AcquireAsync(stop.Token)).ToArray();
 
             // Renew each acquired Lease while waiting for the remaining Leases.
-            var lost = elections.IsEmpty
+            var leaseLost = elections.IsEmpty
                 ? Task.Delay(Timeout.Infinite, stop.Token)
-                : Task.WhenAny(elections.Zip(acquired, (election, taken) => KeepAsync(election, taken, stop.Token)).ToArray()).Unwrap();
-            await await Task.WhenAny(Task.WhenAll(acquired), lost);
+                : Task.WhenAny(elections.Zip(acquisitions, (election, task) => KeepLeaseAsync(election, task, stop.Token)).ToArray())
+                    .Unwrap();
+            await await Task.WhenAny(Task.WhenAll(acquisitions), leaseLost);
             cancellationToken.ThrowIfCancellationRequested();
-            if (!acquired.All(taken => taken.IsCompletedSuccessfully))
+            if (!acquisitions.All(task => task.IsCompletedSuccessfully))
             {
                 throw new IOException("Lost a Lease to another process while waiting to acquire the remaining Leases");
             }
 
-            return new(elections, lost, stop);
+            return new(elections, leaseLost, stop);
         }
         catch
         {
@@ -54,7 +55,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
     /// <summary>Releases the Leases. All work that depends on them must have stopped. Repeated calls have no effect.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _ended, 1) == 1)
+        if (Interlocked.Exchange(ref _disposed, 1) == 1)
         {
             return;
         }
@@ -64,16 +65,16 @@ internal sealed class LeadershipSession : IAsyncDisposable
         foreach (var election in _elections)
         {
             // Use a short timeout because the process is exiting. A Lease that is not released expires anyway.
-            using var limit = new CancellationTokenSource(ReleaseLimit);
-            await election.ReleaseAsync(limit.Token);
+            using var timeout = new CancellationTokenSource(ReleaseTimeout);
+            await election.ReleaseAsync(timeout.Token);
         }
 
         _stop.Dispose();
     }
 
-    private static async Task KeepAsync(LeaseElection election, Task acquired, CancellationToken cancellationToken)
+    private static async Task KeepLeaseAsync(LeaseElection election, Task acquisition, CancellationToken cancellationToken)
     {
-        await acquired;
-        await election.KeepAsync(cancellationToken);
+        await acquisition;
+        await election.RenewUntilLostAsync(cancellationToken);
     }
 }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Election;
 /// Reads, creates and replaces one Lease, with a timeout on each request. A replacement fails if another client modified the Lease after
 /// this process read it.
 /// </summary>
-internal sealed class LeaseCalls(IKubernetes client, LeaseOptions terms, TimeProvider time)
+internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeProvider time)
 {
     /// <summary>The annotation that contains the URL of the holder's web UI.</summary>
     public const string PageAnnotation = "gitops-operator.dev/page";
@@ -27,12 +27,12 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions terms, TimePro
     {
         try
         {
-            return await LimitedAsync(
-                token => client.CoordinationV1.ReadNamespacedLeaseAsync(terms.Name, terms.Namespace, cancellationToken: token),
+            return await CallWithTimeoutAsync(
+                token => client.CoordinationV1.ReadNamespacedLeaseAsync(options.Name, options.Namespace, cancellationToken: token),
                 cancellationToken
             );
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
@@ -40,52 +40,57 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions terms, TimePro
 
     /// <returns>The written Lease, or null if another client changed the Lease first.</returns>
     /// <param name="before">The version to replace, or null to create the Lease.</param>
-    /// <param name="page">The URL of the holder's web UI, or null if the holder does not serve the web UI.</param>
-    public async Task<V1Lease?> TryWriteAsync(V1Lease? before, string holder, Uri? page, CancellationToken cancellationToken)
+    /// <param name="pageUrl">The URL of the holder's web UI, or null if the holder does not serve the web UI.</param>
+    public async Task<V1Lease?> TryWriteAsync(V1Lease? before, string holder, Uri? pageUrl, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow().UtcDateTime;
-        var taken = before?.Spec?.HolderIdentity != holder;
+        var isNewHolder = before?.Spec?.HolderIdentity != holder;
         var lease = new V1Lease
         {
             ApiVersion = "coordination.k8s.io/v1",
             Kind = "Lease",
-            Metadata = before?.Metadata ?? new V1ObjectMeta { Name = terms.Name, NamespaceProperty = terms.Namespace },
+            Metadata = before?.Metadata ?? new V1ObjectMeta { Name = options.Name, NamespaceProperty = options.Namespace },
             Spec = new V1LeaseSpec
             {
                 HolderIdentity = holder,
-                LeaseDurationSeconds = (int)Math.Ceiling(terms.Duration.TotalSeconds),
-                AcquireTime = taken ? now : before?.Spec?.AcquireTime,
+                LeaseDurationSeconds = (int)Math.Ceiling(options.Duration.TotalSeconds),
+                AcquireTime = isNewHolder ? now : before?.Spec?.AcquireTime,
                 RenewTime = now,
-                LeaseTransitions = (before?.Spec?.LeaseTransitions ?? 0) + (taken && holder.Length > 0 && before is not null ? 1 : 0),
+                LeaseTransitions = (before?.Spec?.LeaseTransitions ?? 0) + (isNewHolder && holder.Length > 0 && before is not null ? 1 : 0),
             },
         };
         lease.Metadata.ManagedFields = null;
         lease.Metadata.Annotations = new Dictionary<string, string>(lease.Metadata.Annotations ?? new Dictionary<string, string>());
         lease.Metadata.Annotations.Remove(PageAnnotation);
-        if (page is not null)
+        if (pageUrl is not null)
         {
-            lease.Metadata.Annotations[PageAnnotation] = page.ToString();
+            lease.Metadata.Annotations[PageAnnotation] = pageUrl.ToString();
         }
 
         lease.Metadata.Annotations.Remove(PodNamespaceAnnotation);
-        if (terms is { IsShared: false, PodNamespace: { } own } && own != terms.Namespace)
+        if (options is { IsShared: false, PodNamespace: { } podNamespace } && podNamespace != options.Namespace)
         {
-            lease.Metadata.Annotations[PodNamespaceAnnotation] = own;
+            lease.Metadata.Annotations[PodNamespaceAnnotation] = podNamespace;
         }
 
         try
         {
-            return await LimitedAsync(
+            return await CallWithTimeoutAsync(
                 token =>
                     before is null
-                        ? client.CoordinationV1.CreateNamespacedLeaseAsync(lease, terms.Namespace, cancellationToken: token)
-                        : client.CoordinationV1.ReplaceNamespacedLeaseAsync(lease, terms.Name, terms.Namespace, cancellationToken: token),
+                        ? client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: token)
+                        : client.CoordinationV1.ReplaceNamespacedLeaseAsync(
+                            lease,
+                            options.Name,
+                            options.Namespace,
+                            cancellationToken: token
+                        ),
                 cancellationToken
             );
         }
-        catch (HttpOperationException e)
-            when (e.Response.StatusCode == HttpStatusCode.Conflict
-                || (before is not null && e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception)
+            when (exception.Response.StatusCode == HttpStatusCode.Conflict
+                || (before is not null && exception.Response.StatusCode == HttpStatusCode.NotFound)
             )
         {
             return null;
@@ -96,17 +101,17 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions terms, TimePro
     public static bool IsTransient(Exception error) =>
         error is HttpOperationException or HttpRequestException or IOException or TimeoutException;
 
-    private async Task<T> LimitedAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    private async Task<T> CallWithTimeoutAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(terms.CallLimit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using var timeout = new CancellationTokenSource(options.CallTimeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            return await call(either.Token);
+            return await call(linkedSource.Token);
         }
-        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"the API server did not respond within {terms.CallLimit.TotalSeconds:0.0} s", e);
+            throw new TimeoutException($"the API server did not respond within {options.CallTimeout.TotalSeconds:0.0} s", exception);
         }
     }
 }

@@ -12,66 +12,66 @@ namespace GitOpsOperator.Operator.Election;
 /// <param name="leadership">Receives updates about the state of the Lease.</param>
 internal sealed partial class LeaseElection(
     IKubernetes client,
-    LeaseOptions terms,
+    LeaseOptions options,
     LeadershipState leadership,
     TimeProvider time,
     ILogger<LeaseElection> logger
 )
 {
-    private readonly LeaseCalls _calls = new(client, terms, time);
-    private V1Lease? _held;
+    private readonly LeaseCalls _calls = new(client, options, time);
+    private V1Lease? _heldLease;
 
     /// <summary>
     /// The URL at which standby replicas reach this process's web UI, or null if the web UI is not served. Set this property before
     /// acquiring the Lease.
     /// </summary>
-    public Uri? Page { get; set; }
+    public Uri? PageUrl { get; set; }
 
     /// <summary>Waits until this process holds the Lease.</summary>
     public async Task AcquireAsync(CancellationToken cancellationToken)
     {
-        V1Lease? seen = null;
+        V1Lease? lastLease = null;
         var seenAt = 0L;
-        string? told = null;
+        string? loggedHolder = null;
         while (true)
         {
             try
             {
-                var sent = time.GetTimestamp();
+                var sentAt = time.GetTimestamp();
                 var lease = await _calls.ReadAsync(cancellationToken);
-                if (lease is not null && lease.Metadata.ResourceVersion != seen?.Metadata.ResourceVersion)
+                if (lease is not null && lease.Metadata.ResourceVersion != lastLease?.Metadata.ResourceVersion)
                 {
                     // Start the expiry timer when the response arrives. The holder renewed the Lease before that moment, so the timer
                     // cannot expire too early.
-                    seen = lease;
+                    lastLease = lease;
                     seenAt = time.GetTimestamp();
-                    leadership.SeeOtherPage(PageOf(lease));
+                    leadership.SetOtherHolderUrl(FindPageUrl(lease));
                 }
 
-                if (lease is null || IsFree(lease, seenAt))
+                if (lease is null || CanAcquire(lease, seenAt))
                 {
-                    sent = time.GetTimestamp();
-                    if (await _calls.TryWriteAsync(lease, terms.Identity, Page, cancellationToken) is { } written)
+                    sentAt = time.GetTimestamp();
+                    if (await _calls.TryWriteAsync(lease, options.Identity, PageUrl, cancellationToken) is { } savedLease)
                     {
-                        _held = written;
-                        leadership.Renewed(sent);
-                        LogAcquired(terms.Namespace, terms.Name, terms.Identity, lease?.Spec?.HolderIdentity ?? "");
+                        _heldLease = savedLease;
+                        leadership.RecordRenewal(sentAt);
+                        LogAcquired(options.Namespace, options.Name, options.Identity, lease?.Spec?.HolderIdentity ?? "");
                         return;
                     }
                 }
-                else if (lease.Spec.HolderIdentity != told)
+                else if (lease.Spec.HolderIdentity != loggedHolder)
                 {
-                    told = lease.Spec.HolderIdentity;
-                    leadership.SeeOther(told);
-                    LogStandby(terms.Namespace, terms.Name, told);
+                    loggedHolder = lease.Spec.HolderIdentity;
+                    leadership.SetOtherHolder(loggedHolder);
+                    LogStandby(options.Namespace, options.Name, loggedHolder);
                 }
             }
             catch (Exception error) when (LeaseCalls.IsTransient(error) && !cancellationToken.IsCancellationRequested)
             {
-                LogUnreachable(terms.Namespace, terms.Name, error.Message);
+                LogUnreachable(options.Namespace, options.Name, error.Message);
             }
 
-            await Task.Delay(terms.RetryPeriod, time, cancellationToken);
+            await Task.Delay(options.RetryPeriod, time, cancellationToken);
         }
     }
 
@@ -80,9 +80,9 @@ internal sealed partial class LeaseElection(
     /// retrying, and <see cref="LeadershipState.IsLeader"/> becomes false at the renew deadline. Leadership resumes only if a later renewal
     /// succeeds.
     /// </summary>
-    public async Task KeepAsync(CancellationToken cancellationToken)
+    public async Task RenewUntilLostAsync(CancellationToken cancellationToken)
     {
-        var pause = terms.RenewInterval;
+        var pause = options.RenewInterval;
         while (true)
         {
             await Task.Delay(pause, time, cancellationToken);
@@ -90,79 +90,79 @@ internal sealed partial class LeaseElection(
             {
                 if (!await RenewAsync(cancellationToken))
                 {
-                    leadership.End();
-                    LogLost(terms.Namespace, terms.Name, terms.Identity);
+                    leadership.EndLeadership();
+                    LogLost(options.Namespace, options.Name, options.Identity);
                     return;
                 }
 
-                pause = terms.RenewInterval;
+                pause = options.RenewInterval;
             }
             catch (Exception error) when (LeaseCalls.IsTransient(error) && !cancellationToken.IsCancellationRequested)
             {
-                pause = terms.RenewRetryInterval;
-                LogNotRenewed(terms.Namespace, terms.Name, leadership.IsLeader, error.Message);
+                pause = options.RenewRetryInterval;
+                LogNotRenewed(options.Namespace, options.Name, leadership.IsLeader, error.Message);
             }
         }
     }
 
     /// <summary>
     /// Releases the Lease so that another replica can take over without waiting for the Lease to expire. Before calling this method, stop
-    /// all work that depends on the Lease, including <see cref="KeepAsync"/>.
+    /// all work that depends on the Lease, including <see cref="RenewUntilLostAsync"/>.
     /// </summary>
     /// <param name="cancellationToken">
     /// Limits the wait. On cancellation, the method returns without throwing and the Lease is left to expire.
     /// </param>
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
-        if (!leadership.End() || terms.IsShared)
+        if (!leadership.EndLeadership() || options.IsShared)
         {
             return;
         }
 
         try
         {
-            if (await TryWriteOursAsync("", null, cancellationToken))
+            if (await TryWriteHeldLeaseAsync("", null, cancellationToken))
             {
-                LogReleased(terms.Namespace, terms.Name, terms.Identity);
+                LogReleased(options.Namespace, options.Name, options.Identity);
             }
         }
         catch (Exception error)
             when (LeaseCalls.IsTransient(error) || (error is OperationCanceledException && cancellationToken.IsCancellationRequested))
         {
             // The Lease expires even if it is not released, so this failure only delays the takeover by another replica.
-            LogNotReleased(terms.Namespace, terms.Name, error.Message);
+            LogNotReleased(options.Namespace, options.Name, error.Message);
         }
     }
 
     /// <returns>False if this process no longer holds the Lease.</returns>
     private async Task<bool> RenewAsync(CancellationToken cancellationToken)
     {
-        var sent = time.GetTimestamp();
-        if (!await TryWriteOursAsync(terms.Identity, Page, cancellationToken))
+        var sentAt = time.GetTimestamp();
+        if (!await TryWriteHeldLeaseAsync(options.Identity, PageUrl, cancellationToken))
         {
             return false;
         }
 
-        leadership.Renewed(sent);
+        leadership.RecordRenewal(sentAt);
         return true;
     }
 
     /// <returns>False if this process no longer holds the Lease.</returns>
     /// <exception cref="IOException">Another client is writing the Lease concurrently.</exception>
-    private async Task<bool> TryWriteOursAsync(string holder, Uri? page, CancellationToken cancellationToken)
+    private async Task<bool> TryWriteHeldLeaseAsync(string holder, Uri? pageUrl, CancellationToken cancellationToken)
     {
-        for (var tries = 0; tries < 2; tries++)
+        for (var attempt = 0; attempt < 2; attempt++)
         {
-            if (await _calls.TryWriteAsync(_held, holder, page, cancellationToken) is { } written)
+            if (await _calls.TryWriteAsync(_heldLease, holder, pageUrl, cancellationToken) is { } savedLease)
             {
-                _held = written;
+                _heldLease = savedLease;
                 return true;
             }
 
             // A conflict does not prove that the Lease is lost. An earlier renewal may have succeeded although its response was lost, or
             // another client may have annotated the Lease. Read the Lease again and check the holder identity.
-            _held = await _calls.ReadAsync(cancellationToken);
-            if (_held?.Spec?.HolderIdentity != terms.Identity)
+            _heldLease = await _calls.ReadAsync(cancellationToken);
+            if (_heldLease?.Spec?.HolderIdentity != options.Identity)
             {
                 return false;
             }
@@ -175,19 +175,19 @@ internal sealed partial class LeaseElection(
     /// Reads the URL of the holder's web UI from the Lease's annotation. The host must be an IP address, so that the annotation cannot
     /// trigger a DNS lookup.
     /// </summary>
-    private static Uri? PageOf(V1Lease lease) =>
-        Uri.TryCreate(lease.GetAnnotation(LeaseCalls.PageAnnotation), UriKind.Absolute, out var page)
-        && page.Scheme == Uri.UriSchemeHttp
-        && page.HostNameType is UriHostNameType.IPv4 or UriHostNameType.IPv6
-            ? page
+    private static Uri? FindPageUrl(V1Lease lease) =>
+        Uri.TryCreate(lease.GetAnnotation(LeaseCalls.PageAnnotation), UriKind.Absolute, out var pageUrl)
+        && pageUrl.Scheme == Uri.UriSchemeHttp
+        && pageUrl.HostNameType is UriHostNameType.IPv4 or UriHostNameType.IPv6
+            ? pageUrl
             : null;
 
-    private bool IsFree(V1Lease lease, long seenAt)
+    private bool CanAcquire(V1Lease lease, long seenAt)
     {
         var duration = TimeSpan.FromSeconds(lease.Spec?.LeaseDurationSeconds ?? 0);
         return string.IsNullOrEmpty(lease.Spec?.HolderIdentity)
-            || (terms.IsShared && lease.Spec.HolderIdentity == terms.Identity)
-            || time.GetElapsedTime(seenAt) >= (duration > terms.Duration ? duration : terms.Duration);
+            || (options.IsShared && lease.Spec.HolderIdentity == options.Identity)
+            || time.GetElapsedTime(seenAt) >= (duration > options.Duration ? duration : options.Duration);
     }
 
     [LoggerMessage(

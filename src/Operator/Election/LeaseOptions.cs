@@ -26,7 +26,7 @@ internal sealed record LeaseOptions(
     /// The minimum gap between the renew deadline and the Lease's expiry. Requests to managed etcd clusters have a 2-second timeout, so the
     /// gap lets them finish before another replica takes over.
     /// </summary>
-    public static readonly TimeSpan LeastMargin = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan MinMargin = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// True if several processes hold the Lease under one identity. A shared Lease is never released. It expires when the last process
@@ -46,5 +46,5 @@ internal sealed record LeaseOptions(
     public TimeSpan RenewRetryInterval => RenewDeadline / 10;
 
     /// <summary>The timeout for one request to the API server.</summary>
-    public TimeSpan CallLimit => RenewDeadline / 4;
+    public TimeSpan CallTimeout => RenewDeadline / 4;
 }

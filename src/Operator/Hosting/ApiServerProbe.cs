@@ -30,10 +30,10 @@ internal static class ApiServerProbe
         CancellationToken cancellationToken
     )
     {
-        var client = new Kubernetes(KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context));
+        var client = new Kubernetes(KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context));
         try
         {
-            await QueryAsync(client, TimeProvider.System, cancellationToken);
+            await GetVersionAsync(client, TimeProvider.System, cancellationToken);
             PrintAddress(client, terminal);
             return client;
         }
@@ -44,35 +44,43 @@ internal static class ApiServerProbe
         }
     }
 
-    /// <inheritdoc cref="QueryAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
-    public static Task<string> QueryAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>
-        QueryAsync(client, Deadline, time, cancellationToken);
+    /// <inheritdoc cref="GetVersionAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
+    public static Task<string> GetVersionAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>
+        GetVersionAsync(client, Deadline, time, cancellationToken);
 
     /// <returns>
     /// The Kubernetes version. It is empty if the server returns an HTTP error, which still proves that the server is reachable.
     /// </returns>
     /// <exception cref="IOException">The API server does not respond. The message includes the cause and the fix.</exception>
-    public static async Task<string> QueryAsync(Kubernetes client, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<string> GetVersionAsync(
+        Kubernetes client,
+        TimeSpan timeout,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
-        using var limit = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var timeoutSource = new CancellationTokenSource(timeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeoutSource.Token, cancellationToken);
         try
         {
-            return (await client.Version.GetCodeAsync(either.Token)).GitVersion;
+            return (await client.Version.GetCodeAsync(linkedSource.Token)).GitVersion;
         }
         catch (HttpOperationException)
         {
             return "";
         }
-        catch (Exception e)
-            when (e is HttpRequestException or IOException or TimeoutException
-                || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception)
+            when (exception is HttpRequestException or IOException or TimeoutException
+                || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            var why = e is OperationCanceledException ? $"timed out after {timeout.TotalSeconds:0} s" : (e.InnerException ?? e).Message;
+            var reason =
+                exception is OperationCanceledException
+                    ? $"timed out after {timeout.TotalSeconds:0} s"
+                    : (exception.InnerException ?? exception).Message;
             throw new IOException(
-                $"Cannot reach the Kubernetes API at {client.BaseUri}: {why.TrimEnd('.')}. Check the kubeconfig and the network",
-                e
+                $"Cannot reach the Kubernetes API at {client.BaseUri}: {reason.TrimEnd('.')}. Check the kubeconfig and the network",
+                exception
             );
         }
     }

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Operator.Hosting;
 internal sealed class BackgroundWork(
     ApiConnection connection,
     KubernetesCache cache,
-    StopSwitch stop,
+    StopSwitch stopSwitch,
     IEnumerable<IClusterDomain> domains,
     OperatorState state,
     EventWriter events,
@@ -24,14 +24,14 @@ internal sealed class BackgroundWork(
 ) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _lifetime = new();
-    private readonly List<Task> _running = [];
+    private readonly List<Task> _runningTasks = [];
 
-    public IEnumerable<Func<CancellationToken, Task>> Watches => [cache.RunAsync, stop.RunAsync];
+    public IEnumerable<Func<CancellationToken, Task>> Watches => [cache.RunAsync, stopSwitch.RunAsync];
 
     /// <summary>The tasks that publish the operator's state, and other upkeep that commands do not need.</summary>
     public IEnumerable<Func<CancellationToken, Task>> Outputs =>
         [
-            UnusedMemory.GiveBackAsync,
+            UnusedMemory.ReleasePeriodicallyAsync,
             events.RunAsync,
             .. domains.SelectMany(domain => domain.BackgroundTasks),
             .. mirrors.Select(Func<CancellationToken, Task> (mirror) => mirror.RunAsync),
@@ -41,7 +41,7 @@ internal sealed class BackgroundWork(
     public async Task WaitSyncedAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll([
-            stop.WaitSyncedAsync(cancellationToken),
+            stopSwitch.WaitSyncedAsync(cancellationToken),
             .. domains.Select(domain => domain.WaitSyncedAsync(cancellationToken)),
         ]);
         state.IsLiveStateKnown = true;
@@ -50,17 +50,17 @@ internal sealed class BackgroundWork(
     /// <summary>Runs tasks until this object is disposed, and waits until the caches have synced or a task has failed.</summary>
     public async Task StartAsync(IEnumerable<Func<CancellationToken, Task>> tasks, CancellationToken cancellationToken)
     {
-        _running.AddRange(tasks.Select(task => Task.Run(() => task(_lifetime.Token), CancellationToken.None)));
-        await await Task.WhenAny([WaitSyncedAsync(cancellationToken), .. _running]);
+        _runningTasks.AddRange(tasks.Select(task => Task.Run(() => task(_lifetime.Token), CancellationToken.None)));
+        await await Task.WhenAny([WaitSyncedAsync(cancellationToken), .. _runningTasks]);
     }
 
     /// <summary>Starts the watches for a command, and waits until their caches have synced.</summary>
     /// <exception cref="IOException">The live state was not loaded in time. The message names the API server.</exception>
-    public async Task StartWithinAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task StartWatchesAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(timeout);
-        await ApiServerProbe.QueryAsync(connection.Client, TimeProvider.System, cancellationToken);
+        await ApiServerProbe.GetVersionAsync(connection.Client, TimeProvider.System, cancellationToken);
         try
         {
             await StartAsync(Watches, deadline.Token);
@@ -77,7 +77,7 @@ internal sealed class BackgroundWork(
     public async ValueTask DisposeAsync()
     {
         await _lifetime.CancelAsync();
-        await Task.WhenAll(_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_runningTasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _lifetime.Dispose();
     }
 }

@@ -28,19 +28,19 @@ internal sealed partial class BudgetStart(
 
         foreach (var memory in memories.Values)
         {
-            memory.CountRunning();
+            memory.ReserveForRunningClusters();
         }
 
         try
         {
             foreach (var memory in memories.Values)
             {
-                await memory.RecallDocumentsAsync(cancellationToken);
+                await memory.RestoreReservationAsync(cancellationToken);
             }
         }
-        catch (Exception e) when (e is IOException || IsTimeout(e, cancellationToken))
+        catch (Exception exception) when (exception is IOException || IsTimeout(exception, cancellationToken))
         {
-            LogSizesUnread(e.Message);
+            LogSizesUnread(exception.Message);
         }
     }
 
@@ -75,14 +75,15 @@ internal sealed partial class BudgetStart(
             var pod = await api.Client.CoreV1.ReadNamespacedPodAsync(name, @namespace, cancellationToken: cancellationToken);
             return FindSizeLimit(pod, Path.GetFullPath(configuration.StateDirectory)) ?? FindFileSystemBytes();
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException || IsTimeout(e, cancellationToken))
+        catch (Exception exception)
+            when (exception is HttpOperationException or HttpRequestException || IsTimeout(exception, cancellationToken))
         {
             // Assume the volume size that the Helm chart sets.
-            var mirrors = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, 1L << 50));
-            var assumed = 2 * Math.Max(mirrors, 1L << 30);
-            var reason = (e as HttpOperationException)?.Response.StatusCode.ToString() ?? e.Message;
-            LogPodUnread(assumed, reason);
-            return assumed;
+            var mirrorBytes = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, 1L << 50));
+            var assumedBytes = 2 * Math.Max(mirrorBytes, 1L << 30);
+            var reason = (exception as HttpOperationException)?.Response.StatusCode.ToString() ?? exception.Message;
+            LogPodUnread(assumedBytes, reason);
+            return assumedBytes;
         }
     }
 

@@ -35,8 +35,8 @@ internal static class ClusterServices
 
     public static IServiceCollection AddAdmission(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var (@namespace, name) = configuration.SharedObject;
-        List<string> stopMaps = [name, configuration.LeaderElection.SharedObject(configuration.OperatorId, configuration.Kubeconfig).Name];
+        var (@namespace, name) = configuration.LeaseKey;
+        List<string> stopMaps = [name, configuration.LeaderElection.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name];
         return services
             .AddScoped((provider, repository) => provider.Create<MaintenanceWindows>(repository.Windows))
             .AddByRepository<MaintenanceWindows>()
@@ -48,10 +48,10 @@ internal static class ClusterServices
             {
                 var reports = provider.GetRequiredService<ClusterReportStore>();
                 var windows = provider.GetByRepository<MaintenanceWindows>();
-                var stop = provider.GetRequiredService<StopSwitch>();
+                var stopSwitch = provider.GetRequiredService<StopSwitch>();
                 return provider.Create<OperatorAdmission>(
-                    () => stop.State,
-                    (ClusterKey cluster) => reports.RepositoryOf(cluster) is { } name ? windows.GetValueOrDefault(name) : null
+                    () => stopSwitch.State,
+                    (ClusterKey cluster) => reports.FindRepository(cluster) is { } name ? windows.GetValueOrDefault(name) : null
                 );
             });
     }
@@ -80,7 +80,7 @@ internal static class ClusterServices
                 () => provider.GetRequiredService<StopSwitch>().Map.Current?.GetAnnotation(ClusterDocument.RestartAnnotation),
                 provider.GetRequiredService<TimeProvider>()
             ),
-            Turns = new(StepConcurrencyLimiter.Usual, provider.GetRequiredService<TimeProvider>()),
+            StepLimiter = new(StepConcurrencyLimiter.DefaultLimit, provider.GetRequiredService<TimeProvider>()),
             Notify = provider.GetRequiredService<EventWriter>().Write,
             Connections = provider.GetService<PodConnections>(),
             Recorder = provider.GetService<PassRecorder>(),
@@ -92,9 +92,9 @@ internal static class ClusterServices
             foreach (var kind in module.Kinds.Where(kind => kind.DefinesCluster))
             {
                 services.AddSingleton<IClusterDomain>(provider =>
-                    module.NeedsSecrets && configuration.SecretsDenied is { } why
-                        ? new UnreadDomain(kind.Domain, why)
-                        : module.Open(kind, provider.GetRequiredService<DomainServices>())
+                    module.NeedsSecrets && configuration.SecretsDenied is { } reason
+                        ? new UnreadDomain(kind.Domain, reason)
+                        : module.CreateDomain(kind, provider.GetRequiredService<DomainServices>())
                 );
             }
         }

@@ -27,7 +27,7 @@ internal abstract partial class EssentialService(IHostApplicationLifetime lifeti
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            LogBroken(logger, error);
+            LogComponentFailed(logger, error);
             ExitWithError();
         }
 #pragma warning disable CA1031 // A canceled task can fail in many ways, such as a closed connection. The exit code must remain 0.
@@ -46,7 +46,7 @@ internal abstract partial class EssentialService(IHostApplicationLifetime lifeti
     }
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "An internal component failed. The operator is shutting down")]
-    private static partial void LogBroken(ILogger logger, Exception error);
+    private static partial void LogComponentFailed(ILogger logger, Exception error);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "A background task stopped for the shutdown: {Reason}")]
     private static partial void LogStopped(ILogger logger, string reason);

@@ -21,7 +21,7 @@ internal static class KubernetesAccess
 
     /// <exception cref="CommandException">No usable configuration was found. The message includes the cause and the fix.</exception>
     /// <param name="context">The kubeconfig context, or null for the current context.</param>
-    public static KubernetesClientConfiguration Configuration(string kubeconfig, string? context = null)
+    public static KubernetesClientConfiguration LoadConfiguration(string kubeconfig, string? context = null)
     {
         try
         {
@@ -32,11 +32,11 @@ internal static class KubernetesAccess
 
             IReadOnlyList<string> files = kubeconfig.Length > 0 ? [kubeconfig] : KubeconfigFiles.Existing;
             return files.Count > 0
-                ? KubernetesClientConfiguration.BuildConfigFromConfigObject(UserKubeconfig.Merge([.. files.Select(Read)]), context)
+                ? KubernetesClientConfiguration.BuildConfigFromConfigObject(UserKubeconfig.Merge([.. files.Select(ReadFile)]), context)
                 : throw new KubeConfigException("the file does not exist");
         }
-        catch (Exception e)
-            when (e
+        catch (Exception exception)
+            when (exception
                     is KubeConfigException
                         or YamlException
                         or FormatException
@@ -45,35 +45,47 @@ internal static class KubernetesAccess
                         or CryptographicException
             )
         {
-            var file = kubeconfig.Length > 0 ? kubeconfig : string.Join(Path.PathSeparator, KubeconfigFiles.Places);
-            var where = e is YamlException { Start.Line: > 0 } at ? $":{at.Start.Line}" : "";
+            var file = kubeconfig.Length > 0 ? kubeconfig : string.Join(Path.PathSeparator, KubeconfigFiles.CandidatePaths);
+            var lineSuffix = exception is YamlException { Start.Line: > 0 } yamlError ? $":{yamlError.Start.Line}" : "";
             throw new CommandException(
-                $"Cannot load kubeconfig {file}{where}: {e.Message.TrimEnd('.')}. Specify a different file with --kubeconfig"
+                $"Cannot load kubeconfig {file}{lineSuffix}: {exception.Message.TrimEnd('.')}. Specify a different file with --kubeconfig"
             );
         }
     }
 
     /// <summary>Creates the connector through which a command reaches pods, from inside or outside the Kubernetes cluster.</summary>
     /// <param name="client">A client for the same kubeconfig and context.</param>
-    /// <param name="goesOn">
+    /// <param name="isLongRunning">
     /// True for a long-running process, which can wait for a ready pod before it chooses between direct connections and port forwarding.
     /// See <see cref="PodConnections"/>.
     /// </param>
-    public static PodConnections PodsOf(Kubernetes client, string kubeconfig, string? context, TimeProvider time, bool goesOn = false) =>
-        new(client, Configuration(kubeconfig, context).TlsServerName, LeaderElectionConfiguration.IsInPod(kubeconfig), time, goesOn);
+    public static PodConnections CreatePodConnections(
+        Kubernetes client,
+        string kubeconfig,
+        string? context,
+        TimeProvider time,
+        bool isLongRunning = false
+    ) =>
+        new(
+            client,
+            LoadConfiguration(kubeconfig, context).TlsServerName,
+            LeaderElectionConfiguration.IsInPod(kubeconfig),
+            time,
+            isLongRunning
+        );
 
     /// <summary>
     /// Parses a kubeconfig file without the parser of the Kubernetes client library. The library's parser starts by scanning all of the
     /// library's types. In a short command, that scan would take most of the run time.
     /// </summary>
-    private static K8SConfiguration Read(string file)
+    private static K8SConfiguration ReadFile(string file)
     {
-        var read =
+        var kubeconfig =
             new DeserializerBuilder().IgnoreUnmatchedProperties().Build().Deserialize<K8SConfiguration?>(File.ReadAllText(file))
             ?? throw new KubeConfigException("the file is empty");
 
         // Relative paths in a kubeconfig are resolved against the file's directory.
-        read.FileName = Path.GetFullPath(file);
-        return read;
+        kubeconfig.FileName = Path.GetFullPath(file);
+        return kubeconfig;
     }
 }

@@ -12,13 +12,13 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
     private const string Namespace = "kube-system";
 
     private string? _uid;
-    private bool _refused;
+    private bool _isDenied;
 
     /// <returns>The UID, or null if the operator cannot read the namespace.</returns>
     /// <exception cref="IOException">The request to the API server failed.</exception>
-    public async Task<string?> ReadAsync(CancellationToken cancellationToken)
+    public async Task<string?> ReadUidAsync(CancellationToken cancellationToken)
     {
-        if (_uid is not null || _refused)
+        if (_uid is not null || _isDenied)
         {
             return _uid;
         }
@@ -27,14 +27,14 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
         {
             _uid = (await client.CoreV1.ReadNamespaceAsync(Namespace, cancellationToken: cancellationToken)).Metadata.Uid;
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
         {
-            _refused = true;
-            LogUnknown(Namespace, (int)e.Response.StatusCode);
+            _isDenied = true;
+            LogUidUnreadable(Namespace, (int)exception.Response.StatusCode);
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
-            throw new IOException($"cannot read the Kubernetes cluster's ID from the API server: {e.Message}", e);
+            throw new IOException($"cannot read the Kubernetes cluster's ID from the API server: {exception.Message}", exception);
         }
 
         return _uid;
@@ -45,5 +45,5 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
         Message = "cannot read namespace {Namespace} (HTTP {Code}) to identify this Kubernetes cluster. "
             + "As a result, an operator in another Kubernetes cluster could overwrite the status branch"
     )]
-    private partial void LogUnknown(string @namespace, int code);
+    private partial void LogUidUnreadable(string @namespace, int code);
 }

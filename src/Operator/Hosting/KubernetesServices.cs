@@ -17,7 +17,7 @@ internal static class KubernetesServices
         services
             .AddSingleton(provider =>
                 ApiConnection.Open(
-                    KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context),
+                    KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context),
                     configuration.Timing.Staleness,
                     provider.GetRequiredService<TimeProvider>(),
                     new KubernetesCallMetrics(provider.GetRequiredService<TimeProvider>()),
@@ -41,15 +41,15 @@ internal static class KubernetesServices
     public static IServiceCollection AddPodConnections(
         this IServiceCollection services,
         OperatorConfiguration configuration,
-        bool goesOn = false
+        bool isLongRunning = false
     ) =>
         services.AddSingleton<PodConnections>(provider =>
-            KubernetesAccess.PodsOf(
+            KubernetesAccess.CreatePodConnections(
                 provider.GetRequiredService<ApiConnection>().Client,
                 configuration.Kubeconfig,
                 configuration.Context,
                 provider.GetRequiredService<TimeProvider>(),
-                goesOn
+                isLongRunning
             )
         );
 
@@ -59,35 +59,39 @@ internal static class KubernetesServices
     /// unreachable member as unresponsive.
     /// </summary>
     public static IServiceCollection AddPodConnectionsFromOutside(this IServiceCollection services, OperatorConfiguration configuration) =>
-        LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig) ? services : services.AddPodConnections(configuration, goesOn: true);
+        LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
+            ? services
+            : services.AddPodConnections(configuration, isLongRunning: true);
 
     public static IServiceCollection AddElection(this IServiceCollection services, OperatorConfiguration configuration)
     {
         services.AddSingleton<ILeadership>(provider => provider.GetRequiredService<LeadershipState>());
         var (election, shard) = (configuration.LeaderElection, configuration.Shard.Shard);
-        if (election.Terms(configuration.OperatorId, configuration.Kubeconfig, shard) is not { } own)
+        if (election.CreateLeaseOptions(configuration.OperatorId, configuration.Kubeconfig, shard) is not { } ownLease)
         {
             return services
-                .AddSingleton(provider => LeadershipState.Unconditional(provider.GetRequiredService<TimeProvider>()))
+                .AddSingleton(provider => LeadershipState.CreateAlwaysActive(provider.GetRequiredService<TimeProvider>()))
                 .AddSingleton(new LeaseElections(Shared: null, Own: null));
         }
 
         // All shards also hold one shared Lease, whose holder identity contains the shard count. After the count changes, the new shards
         // therefore remain inactive until the old shards have stopped.
-        var sharedName = election.SharedObject(configuration.OperatorId, configuration.Kubeconfig).Name;
-        var shared = shard.IsWhole ? null : own with { Name = sharedName, Identity = shard.CommonHolder, IsShared = true };
+        var sharedName = election.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name;
+        var sharedLease = shard.IsUnsharded ? null : ownLease with { Name = sharedName, Identity = shard.CommonHolder, IsShared = true };
         return services
             .AddSingleton(provider =>
             {
                 var time = provider.GetRequiredService<TimeProvider>();
-                return new LeadershipState(own.Identity, own.RenewDeadline, time)
+                return new LeadershipState(ownLease.Identity, ownLease.RenewDeadline, time)
                 {
-                    Beside = shared is null ? null : new(shared.Identity, shared.RenewDeadline, time),
+                    SecondLease = sharedLease is null ? null : new(sharedLease.Identity, sharedLease.RenewDeadline, time),
                 };
             })
             .AddSingleton(provider => new LeaseElections(
-                shared is null ? null : provider.Create<LeaseElection>(shared, provider.GetRequiredService<LeadershipState>().Beside!),
-                provider.Create<LeaseElection>(own)
+                sharedLease is null
+                    ? null
+                    : provider.Create<LeaseElection>(sharedLease, provider.GetRequiredService<LeadershipState>().SecondLease!),
+                provider.Create<LeaseElection>(ownLease)
             ));
     }
 }

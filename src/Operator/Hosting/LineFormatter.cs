@@ -19,13 +19,13 @@ internal sealed class LineFormatter(TimeProvider time) : ConsoleFormatter(Format
         textWriter.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{time.GetUtcNow():HH:mm:ss.fff} {Word(logEntry.LogLevel)}: {logEntry.Category}: {MarkdownText.Printable(text)}"
+                $"{time.GetUtcNow():HH:mm:ss.fff} {FormatLevel(logEntry.LogLevel)}: {logEntry.Category}: {MarkdownText.ToPrintable(text)}"
             )
         );
     }
 
     /// <summary>Returns the abbreviation that the .NET console logger uses for a log level.</summary>
-    private static string Word(LogLevel level) =>
+    private static string FormatLevel(LogLevel level) =>
         level switch
         {
             LogLevel.Trace => "trce",

@@ -4,21 +4,21 @@ namespace GitOpsOperator.Operator.Hosting;
 /// A monotonic clock whose initial value is the current wall-clock time. Recurring jobs use this clock, so that they do not stall when the
 /// system clock is set back.
 /// </summary>
-internal sealed class MonotonicTimeProvider(TimeProvider real) : TimeProvider
+internal sealed class MonotonicTimeProvider(TimeProvider inner) : TimeProvider
 {
-    private readonly DateTimeOffset _beginning = real.GetUtcNow();
-    private readonly long _begun = real.GetTimestamp();
+    private readonly DateTimeOffset _startTime = inner.GetUtcNow();
+    private readonly long _startTimestamp = inner.GetTimestamp();
 
     /// <inheritdoc/>
-    public override long TimestampFrequency => real.TimestampFrequency;
+    public override long TimestampFrequency => inner.TimestampFrequency;
 
     /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow() => _beginning + real.GetElapsedTime(_begun);
+    public override DateTimeOffset GetUtcNow() => _startTime + inner.GetElapsedTime(_startTimestamp);
 
     /// <inheritdoc/>
-    public override long GetTimestamp() => real.GetTimestamp();
+    public override long GetTimestamp() => inner.GetTimestamp();
 
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-        real.CreateTimer(callback, state, dueTime, period);
+        inner.CreateTimer(callback, state, dueTime, period);
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Operator.Hosting;
 internal static class OperatorHost
 {
     /// <summary>The number of scheduled jobs per repository. The jobs poll Git, prune the local mirror and review pull requests.</summary>
-    private const int JobsOfRepository = 3;
+    private const int JobsPerRepository = 3;
 
     /// <summary>
     /// How long the process may take to exit after SIGTERM. This time exceeds the 30-second limit of a step, and is shorter than the pod's
@@ -46,7 +46,7 @@ internal static class OperatorHost
             .AddPodConnectionsFromOutside(configuration)
             .AddHttp(configuration)
             .AddWebhooks(configuration, time, clock)
-            .AddQuartz(SchedulerName, quartz => Schedule(quartz, configuration, time))
+            .AddQuartz(SchedulerName, quartz => ScheduleJobs(quartz, configuration, time))
             .AddSingleton(provider => provider.GetRequiredKeyedService<ISchedulerFactory>(SchedulerName));
 
         // The host starts these services in order, and stops them in reverse order.
@@ -63,25 +63,25 @@ internal static class OperatorHost
         return host;
     }
 
-    private static void Schedule(IQuartzBuilder quartz, OperatorConfiguration configuration, TimeProvider time)
+    private static void ScheduleJobs(IQuartzBuilder quartz, OperatorConfiguration configuration, TimeProvider time)
     {
         quartz.UseTimeProvider(time);
 
         // Reserve a thread for every job, so that a job waiting for an unresponsive server does not block other jobs.
-        quartz.UseDefaultThreadPool(Math.Max(1, JobsOfRepository * configuration.Repositories.Count));
+        quartz.UseDefaultThreadPool(Math.Max(1, JobsPerRepository * configuration.Repositories.Count));
         var now = time.GetUtcNow();
         foreach (var (index, repository) in configuration.Repositories.Index())
         {
-            Schedule<RepositoryJob>(RepositoryJob.KeyOf(repository.Name), repository.Interval);
-            Schedule<RepositoryUpkeepJob>(new(repository.Name, "upkeep"), RepositoryUpkeepJob.Interval);
-            if (configuration.ReviewsOf(repository) is { } pulls)
+            ScheduleJob<RepositoryJob>(RepositoryJob.CreateKey(repository.Name), repository.Interval);
+            ScheduleJob<RepositoryUpkeepJob>(new(repository.Name, "upkeep"), RepositoryUpkeepJob.Interval);
+            if (configuration.FindReviewSettings(repository) is { } pullRequests)
             {
-                Schedule<PullRequestJob>(PullRequestJob.KeyOf(repository.Name), pulls.Interval);
+                ScheduleJob<PullRequestJob>(PullRequestJob.CreateKey(repository.Name), pullRequests.Interval);
             }
 
-            void Schedule<TJob>(JobKey key, TimeSpan interval)
+            void ScheduleJob<TJob>(JobKey key, TimeSpan interval)
                 where TJob : IJob =>
-                OperatorHost.Schedule<TJob>(quartz, key, interval, now + Share(interval, index, configuration.Repositories.Count));
+                OperatorHost.ScheduleJob<TJob>(quartz, key, interval, now + GetOffset(interval, index, configuration.Repositories.Count));
         }
     }
 
@@ -89,10 +89,10 @@ internal static class OperatorHost
     /// Returns the delay before a repository's second poll. Each repository has a different delay, which spreads the polls across the
     /// interval. Simultaneous polls would each need their own Git process.
     /// </summary>
-    private static TimeSpan Share(TimeSpan interval, int index, int count) => interval * (index + 1) / count;
+    private static TimeSpan GetOffset(TimeSpan interval, int index, int count) => interval * (index + 1) / count;
 
-    /// <param name="next">The time of the job's second run. The first run is at startup.</param>
-    private static void Schedule<TJob>(IQuartzBuilder quartz, JobKey key, TimeSpan interval, DateTimeOffset next)
+    /// <param name="secondRunAt">The time of the job's second run. The first run is at startup.</param>
+    private static void ScheduleJob<TJob>(IQuartzBuilder quartz, JobKey key, TimeSpan interval, DateTimeOffset secondRunAt)
         where TJob : IJob
     {
         quartz.AddJob<TJob>(job => job.WithIdentity(key));
@@ -101,7 +101,7 @@ internal static class OperatorHost
             trigger
                 .WithIdentity(key.Name, key.Group)
                 .ForJob(key)
-                .StartAt(next)
+                .StartAt(secondRunAt)
                 .WithSimpleSchedule(schedule => schedule.WithInterval(interval).RepeatForever())
         );
     }

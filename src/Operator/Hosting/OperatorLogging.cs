@@ -6,19 +6,19 @@ namespace GitOpsOperator.Operator.Hosting;
 internal static class OperatorLogging
 {
     /// <summary>Creates loggers for a command that prints a result. The loggers write to standard error.</summary>
-    public static ILoggerFactory Create(LogLevel least) =>
-        LoggerFactory.Create(logging => Configure(logging, least, toStandardError: true));
+    public static ILoggerFactory Create(LogLevel minLevel) =>
+        LoggerFactory.Create(logging => Configure(logging, minLevel, toStandardError: true));
 
     /// <summary>
     /// Configures logging with one line per event. If a command prints its result to standard output, the log is written to standard error.
     /// </summary>
-    public static void Configure(ILoggingBuilder logging, LogLevel least, bool toStandardError, LogFormat format = LogFormat.Text)
+    public static void Configure(ILoggingBuilder logging, LogLevel minLevel, bool toStandardError, LogFormat format = LogFormat.Text)
     {
         logging.ClearProviders();
 
         // The debug output of libraries can contain request headers and bodies, so the level applies only to the operator's own loggers.
-        logging.SetMinimumLevel(least > LogLevel.Warning ? least : LogLevel.Warning);
-        logging.AddFilter(nameof(GitOpsOperator), least);
+        logging.SetMinimumLevel(minLevel > LogLevel.Warning ? minLevel : LogLevel.Warning);
+        logging.AddFilter(nameof(GitOpsOperator), minLevel);
         if (format == LogFormat.Json)
         {
             logging.AddJsonConsole(console =>

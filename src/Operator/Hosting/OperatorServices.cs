@@ -29,12 +29,12 @@ internal static class OperatorServices
     /// Builds the services for a read-only command. Unlike <see cref="Build"/>, this method supports running outside the pod network.
     /// </summary>
     public static ServiceProvider BuildForReading(OperatorConfiguration configuration, ILoggerFactory loggers) =>
-        Started(loggers, TimeProvider.System).AddOperator(configuration).AddPodConnections(configuration).BuildServiceProvider();
+        CreateServices(loggers, TimeProvider.System).AddOperator(configuration).AddPodConnections(configuration).BuildServiceProvider();
 
     /// <summary>Builds the services for a one-shot command, without the scheduler and the HTTP endpoints.</summary>
     public static ServiceProvider Build(OperatorConfiguration configuration, ILoggerFactory loggers, TimeProvider time) =>
-        Started(loggers, time).AddOperator(configuration).AddPodConnectionsFromOutside(configuration).BuildServiceProvider();
+        CreateServices(loggers, time).AddOperator(configuration).AddPodConnectionsFromOutside(configuration).BuildServiceProvider();
 
-    private static IServiceCollection Started(ILoggerFactory loggers, TimeProvider time) =>
+    private static IServiceCollection CreateServices(ILoggerFactory loggers, TimeProvider time) =>
         new ServiceCollection().AddSingleton(loggers).AddLogging().AddSingleton(time);
 }

@@ -27,7 +27,7 @@ internal static class OutputServices
     /// need a write at the same time after startup. If this many writes hang on unresponsive Git servers, the status updates of other
     /// repositories must wait.
     /// </summary>
-    private const int StatusBranchesAtOnce = 8;
+    private const int MaxConcurrentStatusWrites = 8;
 
     public static IServiceCollection AddEvents(this IServiceCollection services, OperatorConfiguration configuration) =>
         services
@@ -37,7 +37,7 @@ internal static class OutputServices
                     configuration.Kinds,
                     (ClusterKey cluster, CancellationToken cancellationToken) =>
                         provider.GetServices<CustomResourceMirror>().FirstOrDefault(mirror => mirror.Domain == cluster.Domain) is { } mirror
-                            ? mirror.FindAsync(cluster, cancellationToken)
+                            ? mirror.FindReferenceAsync(cluster, cancellationToken)
                             : Task.FromResult<V1ObjectReference?>(null)
                 )
             );
@@ -48,19 +48,19 @@ internal static class OutputServices
             .Repositories.Select(repository =>
                 (
                     repository.Path.Length > 0 ? $"{repository.Url} (folder {repository.Path})" : repository.Url,
-                    configuration.PolicyOf(repository)
+                    configuration.GetPolicy(repository)
                 )
             )
             .ToImmutableArray();
         foreach (
-            var (kind, projected) in configuration.Kinds.Where(kind => kind.Projected is not null).Select(kind => (kind, kind.Projected!))
+            var (kind, projection) in configuration.Kinds.Where(kind => kind.Projected is not null).Select(kind => (kind, kind.Projected!))
         )
         {
             services.AddSingleton<CustomResourceMirror>(provider =>
                 new(
                     provider.GetRequiredService<ApiConnection>().Client,
                     provider.GetRequiredService<KubernetesCache>(),
-                    projected,
+                    projection,
                     new(kind, repositories),
                     provider.GetRequiredService<OperatorState>(),
                     provider.GetRequiredService<EventWriter>().Write,
@@ -68,7 +68,7 @@ internal static class OutputServices
                     provider.GetRequiredService<ILogger<CustomResourceMirror>>()
                 )
                 {
-                    IsManagedHere = configuration.Shard.Shard.Has,
+                    IsManagedHere = configuration.Shard.Shard.Contains,
                 }
             );
         }
@@ -78,7 +78,7 @@ internal static class OutputServices
 
     public static IServiceCollection AddStatusBranches(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var slots = new SemaphoreSlim(StatusBranchesAtOnce);
+        var slots = new SemaphoreSlim(MaxConcurrentStatusWrites);
         return services
             .AddScoped((provider, repository) => repository.WriteBack ? OpenBranch(provider, repository) : null)
             .AddScoped((provider, repository) => repository.WriteBack ? CreateWriter(provider, repository) : null)
@@ -86,10 +86,10 @@ internal static class OutputServices
 
         StatusBranch OpenBranch(IServiceProvider provider, RepositoryConfiguration repository) =>
             StatusBranch.Open(
-                configuration.FolderOf(repository, "status"),
-                RepositoryServices.RemoteOf(provider, repository),
+                configuration.GetStateFolder(repository, "status"),
+                RepositoryServices.CreateRemoteOptions(provider, repository),
                 provider.GetRequiredService<GitNetwork>(),
-                configuration.StatusIdOf(repository)
+                configuration.GetStatusId(repository)
             );
 
         StatusBranchWriter CreateWriter(IServiceProvider provider, RepositoryConfiguration repository)
@@ -101,10 +101,10 @@ internal static class OutputServices
             var writer = new StatusBranchWriter(
                 repository.Name,
                 state,
-                new(repository.Name, state.Clusters, cluster => [.. mirrors.SelectMany(mirror => mirror.DriftsOf(cluster))]),
+                new(repository.Name, state.Clusters, cluster => [.. mirrors.SelectMany(mirror => mirror.GetDrifts(cluster))]),
                 provider.GetRequiredService<StatusBranch>(),
                 slots,
-                cancellationToken => WriterIdAsync(provider, configuration, repository, cancellationToken),
+                cancellationToken => GetWriterIdAsync(provider, configuration, repository, cancellationToken),
                 configuration.Timing.StatusWindow,
                 provider.GetRequiredService<TimeProvider>(),
                 provider.GetRequiredService<ILogger<StatusBranchWriter>>()
@@ -112,7 +112,7 @@ internal static class OutputServices
             {
                 WithinBudget = provider.GetRequiredService<RepositoryMemory>().ReadEarlierFilesAsync,
             };
-            mirrors.ForEach(mirror => mirror.HandEditsChanged += writer.Notify);
+            mirrors.ForEach(mirror => mirror.ManualEditsChanged += writer.Notify);
             return writer;
         }
     }
@@ -121,22 +121,22 @@ internal static class OutputServices
     /// Returns the ID that marks this operator as the owner of a status branch. If <c>statusBranch</c> is set, the ID includes the shard
     /// index. Without the index, shards that are configured with the same branch would delete each other's files.
     /// </summary>
-    private static async Task<string?> WriterIdAsync(
+    private static async Task<string?> GetWriterIdAsync(
         IServiceProvider provider,
         OperatorConfiguration configuration,
         RepositoryConfiguration repository,
         CancellationToken cancellationToken
     )
     {
-        var cluster = await provider.GetRequiredService<KubernetesIdentity>().ReadAsync(cancellationToken);
+        var clusterUid = await provider.GetRequiredService<KubernetesIdentity>().ReadUidAsync(cancellationToken);
         var mayBeShared = repository.StatusBranch.Length > 0 && configuration.Shard.Of > 1;
-        return cluster is not null && mayBeShared ? $"{cluster} shard {configuration.Shard.Index}" : cluster;
+        return clusterUid is not null && mayBeShared ? $"{clusterUid} shard {configuration.Shard.Index}" : clusterUid;
     }
 
     /// <summary>Registers the HTTP endpoints for probes, metrics and the web UI.</summary>
     public static IServiceCollection AddHttp(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var (@namespace, name) = configuration.SharedObject;
+        var (@namespace, name) = configuration.LeaseKey;
         return services
             .AddSingleton(
                 new HttpOptions(
@@ -145,9 +145,9 @@ internal static class OutputServices
                     configuration.Http.Endpoint,
                     configuration.Http.HealthEndpoint,
                     configuration.Http.Page,
-                    configuration.Http.PageAt,
+                    configuration.Http.GetPageUrl,
                     [.. configuration.Http.Viewers.Select(viewer => viewer.Viewer)],
-                    (shows, namespaces) => PlanSettings.Write(configuration, shows, namespaces),
+                    (isVisible, namespaces) => PlanSettings.Write(configuration, isVisible, namespaces),
                     [KubernetesCallMetrics.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
                 )
                 {
@@ -183,7 +183,7 @@ internal static class OutputServices
                         .Repositories.Where(repository => repository.Webhook is not null)
                         .Select(repository => new Webhook(
                             repository.Name,
-                            repository.Webhook!.Signature(repository.PullRequests)!,
+                            repository.Webhook!.FindSignatureScheme(repository.PullRequests)!,
                             repository.Webhook.SecretFile
                         )),
                     clock

@@ -10,7 +10,7 @@ internal sealed class ReplicaService(
 {
     protected override async Task RunAsync(CancellationToken cancellationToken)
     {
-        await report.WriteAsync(cancellationToken);
+        await report.LogAndConnectAsync(cancellationToken);
         await Task.WhenAll(work.Watches.Concat(work.Outputs).Select(task => SuperviseAsync(task, cancellationToken)));
     }
 }

@@ -23,7 +23,7 @@ internal static class RepositoryServices
 {
     public static IServiceCollection AddRepositories(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var (@namespace, name) = configuration.SharedObject;
+        var (@namespace, name) = configuration.LeaseKey;
         return services
             .AddSingleton(provider =>
                 provider.Create<RepositoryRecords>(
@@ -43,17 +43,19 @@ internal static class RepositoryServices
             )
             .AddSingleton<BudgetStart>()
             .AddScoped((_, repository) => repository.Scope)
-            .AddScoped((_, repository) => new DocumentReader(configuration.KindsOf(repository), policy: configuration.PolicyOf(repository)))
+            .AddScoped(
+                (_, repository) => new DocumentReader(configuration.GetKinds(repository), policy: configuration.GetPolicy(repository))
+            )
             .AddScoped((provider, repository) => provider.GetRequiredService<RepositoryBudgets>().Memory[repository.Name])
             .AddScoped((provider, repository) => provider.Create<RepositoryMemory>(repository.Name, repository.MaxReadTime))
-            .AddScoped((provider, repository) => provider.Create<RepositoryRollout>(repository.Name, repository.InWaves))
+            .AddScoped((provider, repository) => provider.Create<RepositoryRollout>(repository.Name, repository.RolloutWaves))
             .AddScoped((provider, repository) => provider.Create<RepositoryDocuments>(repository.Mode, CreateStatusReader(provider)))
             .AddScoped(
                 (provider, repository) =>
                     configuration.OpenMirror(
                         repository,
-                        configuration.FolderOf(repository, "mirror"),
-                        RemoteOf(provider, repository),
+                        configuration.GetStateFolder(repository, "mirror"),
+                        CreateRemoteOptions(provider, repository),
                         provider.GetRequiredService<GitNetwork>(),
                         provider.GetRequiredService<TimeProvider>()
                     )
@@ -85,13 +87,14 @@ internal static class RepositoryServices
             )
             .AddScoped((provider, repository) => provider.Create<ProposalMemory>(repository.MaxReadTime))
             .AddScoped(
-                (provider, repository) => provider.Create<Proposals>(configuration.KindsOf(repository), configuration.PolicyOf(repository))
+                (provider, repository) =>
+                    provider.Create<Proposals>(configuration.GetKinds(repository), configuration.GetPolicy(repository))
             )
             .AddScoped(
                 (provider, repository) =>
                     new WaveReviewer(
-                        repository.InWaves,
-                        provider.GetRequiredService<Proposals>().FindAt,
+                        repository.RolloutWaves,
+                        provider.GetRequiredService<Proposals>().FindManifests,
                         new(
                             provider.GetRequiredService<RepositoryRollout>().CreateInputAsync,
                             provider.GetRequiredService<ClusterSupervisor>().IsChange
@@ -103,10 +106,10 @@ internal static class RepositoryServices
             .AddByRepository<PullRequestPass>();
 
     /// <summary>Returns a repository's connection options, including its share of the disk and memory budgets.</summary>
-    public static RepositoryOptions RemoteOf(IServiceProvider provider, RepositoryConfiguration repository) =>
+    public static RepositoryOptions CreateRemoteOptions(IServiceProvider provider, RepositoryConfiguration repository) =>
         repository.OpenRemote(provider.GetRequiredService<TimeProvider>()) with
         {
-            Share = provider.GetRequiredService<RepositoryBudgets>().ShareOf(repository.Name),
+            Share = provider.GetRequiredService<RepositoryBudgets>().GetShare(repository.Name),
         };
 
     private static Func<CancellationToken, Task<RecordedClusterStatuses>> CreateStatusReader(IServiceProvider provider)
@@ -116,7 +119,7 @@ internal static class RepositoryServices
             branch is null
                 ? RecordedClusterStatuses.None
                 : RecordedStatusReader.ReadStatuses(
-                    await memory.ReadStatusesAsync(spend => branch.ReadAsync("status", spend, cancellationToken))
+                    await memory.ReadStatusesAsync(chargeBytes => branch.ReadAsync("status", chargeBytes, cancellationToken))
                 );
     }
 
@@ -126,23 +129,26 @@ internal static class RepositoryServices
         RepositoryConfiguration repository
     )
     {
-        if (configuration.ReviewsOf(repository) is not { } pulls)
+        if (configuration.FindReviewSettings(repository) is not { } pullRequests)
         {
             return null;
         }
 
-        var forge = PullRequestValidation.Options(repository, pulls)! with { Backoffs = provider.GetRequiredService<ServerBackoffs>() };
+        var forge = PullRequestValidation.CreateOptions(repository, pullRequests)! with
+        {
+            Backoffs = provider.GetRequiredService<ServerBackoffs>(),
+        };
         var (clusters, proposals) = (provider.GetRequiredService<ILiveClusters>(), provider.GetRequiredService<Proposals>());
         var branch = provider.GetService<StatusBranch>();
         return new(
             new(
-                configuration.StatusIdOf(repository),
+                configuration.GetStatusId(repository),
                 repository.Name,
-                PullRequestValidation.BranchOf(repository)!,
-                [.. pulls.TrustedAuthors]
+                PullRequestValidation.FindBranch(repository)!,
+                [.. pullRequests.TrustedAuthors]
             )
             {
-                Links = ForgeLinks.FromUrl(repository.Url, pulls.Forge),
+                Links = ForgeLinks.FromUrl(repository.Url, pullRequests.Forge),
                 PageUrl = configuration.Http.PageUrl is { Length: > 0 } page ? page : null,
             },
             ForgeFactory.Open(forge, provider.GetRequiredService<TimeProvider>()),
@@ -157,7 +163,12 @@ internal static class RepositoryServices
             provider.GetRequiredService<ILogger<PullRequestPass>>()
         )
         {
-            Previewer = new(provider.GetRequiredService<AlertPreviewer>(), proposals.FindAt, clusters, repository.Scope.ServiceAccount),
+            Previewer = new(
+                provider.GetRequiredService<AlertPreviewer>(),
+                proposals.FindManifests,
+                clusters,
+                repository.Scope.ServiceAccount
+            ),
         };
     }
 }

@@ -15,10 +15,10 @@ internal sealed partial class StartReport(
 ) : IHostedService
 {
     /// <summary>The delay between attempts to reach the API server.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task<string>? _asked;
+    private Task<string>? _query;
 
     /// <summary>Completes when the API server has responded.</summary>
     public Task Connected => _connected.Task;
@@ -29,7 +29,7 @@ internal sealed partial class StartReport(
     /// </summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _asked = Task.Run(() => QueryAsync(CancellationToken.None), cancellationToken);
+        _query = Task.Run(() => GetVersionAsync(CancellationToken.None), cancellationToken);
         return Task.CompletedTask;
     }
 
@@ -39,41 +39,41 @@ internal sealed partial class StartReport(
     /// Logs the startup information and waits until the API server responds. The watches start only afterward, so an API server outage is
     /// logged once instead of once per watch.
     /// </summary>
-    public async Task WriteAsync(CancellationToken cancellationToken)
+    public async Task LogAndConnectAsync(CancellationToken cancellationToken)
     {
         LogProgram(PageRoutes.Version, configuration.OperatorId, configuration.File ?? "none");
-        LogRepositories(string.Join(", ", configuration.Repositories.Select(one => $"{one.Name} ({one.Url} {one.Ref})")));
+        LogRepositories(string.Join(", ", configuration.Repositories.Select(entry => $"{entry.Name} ({entry.Url} {entry.Ref})")));
         LogEndpoint(http.Address?.ToString() ?? "disabled, because http.listen is empty");
         if (configuration.LeaderElection.Enabled == false && LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig))
         {
-            LogUnelected();
+            LogElectionDisabled();
         }
 
-        string? said = null;
+        string? loggedError = null;
         while (true)
         {
             try
             {
-                LogApiServer(connection.Client.BaseUri, await (_asked?.WaitAsync(cancellationToken) ?? QueryAsync(cancellationToken)));
+                LogApiServer(connection.Client.BaseUri, await (_query?.WaitAsync(cancellationToken) ?? GetVersionAsync(cancellationToken)));
                 _connected.SetResult();
                 return;
             }
-            catch (IOException unanswered)
+            catch (IOException exception)
             {
-                if (unanswered.Message != said)
+                if (exception.Message != loggedError)
                 {
-                    LogUnanswered(unanswered.Message);
-                    said = unanswered.Message;
+                    LogUnreachable(exception.Message);
+                    loggedError = exception.Message;
                 }
             }
 
-            _asked = null;
-            await Task.Delay(Pause, time, cancellationToken);
+            _query = null;
+            await Task.Delay(RetryDelay, time, cancellationToken);
         }
     }
 
-    private Task<string> QueryAsync(CancellationToken cancellationToken) =>
-        ApiServerProbe.QueryAsync(connection.Client, time, cancellationToken);
+    private Task<string> GetVersionAsync(CancellationToken cancellationToken) =>
+        ApiServerProbe.GetVersionAsync(connection.Client, time, cancellationToken);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "gitops-operator {Version}, ID {Id}, configuration {File}")]
     private partial void LogProgram(string version, string id, string file);
@@ -89,11 +89,11 @@ internal sealed partial class StartReport(
         Message = "leaderElection.enabled is false, so this replica makes changes without holding a Lease. "
             + "Run a single replica with the Recreate strategy, or remove the option"
     )]
-    private partial void LogUnelected();
+    private partial void LogElectionDisabled();
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Kubernetes API: {Address} {Version}")]
     private partial void LogApiServer(Uri address, string version);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}. The operator retries automatically")]
-    private partial void LogUnanswered(string reason);
+    private partial void LogUnreachable(string reason);
 }

@@ -15,37 +15,37 @@ internal static class UnusedMemory
     /// The operator counts as idle if it allocates fewer than this many bytes in 30 seconds. A metrics scrape for 1,000 clusters allocates
     /// a tenth of this amount. A commit that changes 1,000 clusters allocates ten times this amount.
     /// </summary>
-    private const long Rest = 512 << 20;
+    private const long MaxIdleBytes = 512 << 20;
 
     /// <summary>
     /// The minimum number of unused heap bytes that triggers a garbage collection. The collection pauses the process for about 0.1 seconds.
     /// </summary>
-    private const long Worth = 48 << 20;
+    private const long MinUnusedBytes = 48 << 20;
 
     /// <summary>
     /// After allocating this many bytes, an idle operator collects garbage even if little memory appears unused. The runtime cannot detect
     /// that long-lived objects are garbage until it runs a collection.
     /// </summary>
-    private const long Much = 4L << 30;
+    private const long MaxUncollectedBytes = 4L << 30;
 
-    public static async Task GiveBackAsync(CancellationToken cancellationToken)
+    public static async Task ReleasePeriodicallyAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval);
         var before = GC.GetTotalAllocatedBytes();
-        var collected = 0L;
+        var bytesAtLastGc = 0L;
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            var allocated = GC.GetTotalAllocatedBytes();
-            var known = GC.GetGCMemoryInfo(GCKind.Any);
-            var unused = known.TotalCommittedBytes - (known.HeapSizeBytes - known.FragmentedBytes);
-            if (allocated - before < Rest && (unused > Worth || allocated - collected > Much))
+            var totalBytes = GC.GetTotalAllocatedBytes();
+            var memory = GC.GetGCMemoryInfo(GCKind.Any);
+            var unusedBytes = memory.TotalCommittedBytes - (memory.HeapSizeBytes - memory.FragmentedBytes);
+            if (totalBytes - before < MaxIdleBytes && (unusedBytes > MinUnusedBytes || totalBytes - bytesAtLastGc > MaxUncollectedBytes))
             {
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
                 TrimNativeHeap();
-                collected = allocated;
+                bytesAtLastGc = totalBytes;
             }
 
-            before = allocated;
+            before = totalBytes;
         }
     }
 

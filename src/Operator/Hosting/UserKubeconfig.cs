@@ -10,9 +10,9 @@ internal static class UserKubeconfig
 {
     public static K8SConfiguration Merge(IReadOnlyList<K8SConfiguration> files)
     {
-        if (files is [var only])
+        if (files is [var onlyFile])
         {
-            return only;
+            return onlyFile;
         }
 
         foreach (var file in files)
@@ -21,13 +21,13 @@ internal static class UserKubeconfig
             var folder = Path.GetDirectoryName(file.FileName)!;
             foreach (var cluster in (file.Clusters ?? []).Select(cluster => cluster.ClusterEndpoint).Where(cluster => cluster is not null))
             {
-                cluster.CertificateAuthority = Rooted(folder, cluster.CertificateAuthority);
+                cluster.CertificateAuthority = ResolvePath(folder, cluster.CertificateAuthority);
             }
 
             foreach (var user in (file.Users ?? []).Select(user => user.UserCredentials).Where(user => user is not null))
             {
-                user.ClientCertificate = Rooted(folder, user.ClientCertificate);
-                user.ClientKey = Rooted(folder, user.ClientKey);
+                user.ClientCertificate = ResolvePath(folder, user.ClientCertificate);
+                user.ClientKey = ResolvePath(folder, user.ClientKey);
             }
         }
 
@@ -43,5 +43,5 @@ internal static class UserKubeconfig
         };
     }
 
-    private static string? Rooted(string folder, string? path) => string.IsNullOrEmpty(path) ? path : Path.Combine(folder, path);
+    private static string? ResolvePath(string folder, string? path) => string.IsNullOrEmpty(path) ? path : Path.Combine(folder, path);
 }

@@ -11,12 +11,12 @@ namespace GitOpsOperator.Operator.Outputs;
 internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
 {
     // One pending signal is enough, because the consumer always reads the latest state.
-    private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
+    private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
     private readonly Lock _lock = new();
     private ImmutableSortedSet<ClusterKey> _clusters = [];
-    private bool _any;
+    private bool _allChanged;
 
     /// <summary>Marks a cluster as changed and wakes the consumer.</summary>
     public void Notify(ClusterKey cluster)
@@ -26,18 +26,18 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     }
 
     /// <summary>Marks all clusters as changed and wakes the consumer.</summary>
-    public void NotifyAny()
+    public void NotifyAll()
     {
         lock (_lock)
         {
-            _any = true;
+            _allChanged = true;
         }
 
         Notify();
     }
 
     /// <summary>Wakes the consumer without marking a cluster as changed.</summary>
-    public void Notify() => _wake.Writer.TryWrite(true);
+    public void Notify() => _signal.Writer.TryWrite(true);
 
     /// <summary>
     /// Adds clusters to the next batch without waking the consumer. Use this method for clusters that could not be processed.
@@ -53,23 +53,23 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     /// <summary>Waits for a notification, and then waits for the debounce window so that more notifications can join the batch.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
-        await _wake.Reader.ReadAsync(cancellationToken);
+        await _signal.Reader.ReadAsync(cancellationToken);
         await Task.Delay(window, time, cancellationToken);
-        while (_wake.Reader.TryRead(out _))
+        while (_signal.Reader.TryRead(out _))
         {
             // Discard signals that arrived during the window, because the next batch includes their changes.
         }
     }
 
     /// <summary>Returns the changed clusters and clears the set. The caller must either process or defer each cluster.</summary>
-    public (ImmutableSortedSet<ClusterKey> Clusters, bool Any) Take()
+    public (ImmutableSortedSet<ClusterKey> Clusters, bool Any) TakeBatch()
     {
         lock (_lock)
         {
-            var taken = (_clusters, _any);
+            var batch = (_clusters, _allChanged);
             _clusters = [];
-            _any = false;
-            return taken;
+            _allChanged = false;
+            return batch;
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class LeaderClient : IDisposable
     /// The header that marks a forwarded request. The header prevents a forwarding loop if two replicas both believe that the other replica
     /// is the leader.
     /// </summary>
-    public const string Marker = "X-GitOps-Operator-Standby";
+    public const string ForwardedHeader = "X-GitOps-Operator-Standby";
 
     private const int MaxBytes = 16 << 20;
 
@@ -41,27 +41,27 @@ internal sealed class LeaderClient : IDisposable
             MaxResponseContentBufferSize = MaxBytes,
             Timeout = Timeout.InfiniteTimeSpan,
         };
-        _client.DefaultRequestHeaders.Add(Marker, "1");
+        _client.DefaultRequestHeaders.Add(ForwardedHeader, "1");
     }
 
     /// <summary>Returns whether another replica forwarded the request. A forwarded request must not be forwarded again.</summary>
-    public static bool IsForwardedByReplica(HttpRequest request) => request.Headers.ContainsKey(Marker);
+    public static bool IsForwardedByReplica(HttpRequest request) => request.Headers.ContainsKey(ForwardedHeader);
 
     /// <returns>The response, or null if the leader did not respond.</returns>
-    public async Task<(HttpStatusCode Code, byte[] Body, string? ContentType)?> QueryAsync(
-        HttpRequestMessage question,
+    public async Task<(HttpStatusCode Code, byte[] Body, string? ContentType)?> ForwardRequestAsync(
+        HttpRequestMessage request,
         CancellationToken cancellationToken
     )
     {
-        using var limit = new CancellationTokenSource(Deadline, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using var timeout = new CancellationTokenSource(Deadline, _time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var answer = await _client.SendAsync(question, either.Token);
+            using var response = await _client.SendAsync(request, linkedSource.Token);
             return (
-                answer.StatusCode,
-                await answer.Content.ReadAsByteArrayAsync(either.Token),
-                answer.Content.Headers.ContentType?.ToString()
+                response.StatusCode,
+                await response.Content.ReadAsByteArrayAsync(linkedSource.Token),
+                response.Content.Headers.ContentType?.ToString()
             );
         }
         catch (Exception error)

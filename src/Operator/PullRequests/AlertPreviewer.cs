@@ -21,15 +21,20 @@ internal sealed partial class AlertPreviewer(
     public TimeSpan RefreshInterval => settings.RefreshInterval;
 
     /// <summary>Returns true if the preview is enabled and the cluster evaluates or routes alerts.</summary>
-    public bool Covers(ClusterKey cluster) => settings.IsEnabled && FindDomain(cluster) is IAlertSource or IAlertRouter;
+    public bool CanPreview(ClusterKey cluster) => settings.IsEnabled && FindDomain(cluster) is IAlertSource or IAlertRouter;
 
     /// <param name="listClusters">Lists all clusters that the preview may read, including those that do not change.</param>
     public async Task<AlertPreview> PreviewAsync(Func<IEnumerable<PreviewedCluster>> listClusters, CancellationToken cancellationToken)
     {
         try
         {
-            var clusters = listClusters().Where(cluster => Covers(cluster.Key)).OrderBy(cluster => cluster.Key).ToList();
-            var builder = new AlertPreviewBuilder(Select<IAlertSource>(clusters), Select<IAlertRouter>(clusters), settings.Limits, time);
+            var clusters = listClusters().Where(cluster => CanPreview(cluster.Key)).OrderBy(cluster => cluster.Key).ToList();
+            var builder = new AlertPreviewBuilder(
+                PairWithDomain<IAlertSource>(clusters),
+                PairWithDomain<IAlertRouter>(clusters),
+                settings.Limits,
+                time
+            );
             return await builder.BuildAsync(cancellationToken);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
@@ -43,7 +48,7 @@ internal sealed partial class AlertPreviewer(
         }
     }
 
-    private List<(PreviewedCluster, T)> Select<T>(IEnumerable<PreviewedCluster> clusters) =>
+    private List<(PreviewedCluster, T)> PairWithDomain<T>(IEnumerable<PreviewedCluster> clusters) =>
         [.. from cluster in clusters from domain in new[] { FindDomain(cluster.Key) }.OfType<T>() select (cluster, domain)];
 
     private IClusterDomain? FindDomain(ClusterKey cluster) => domains.FirstOrDefault(domain => domain.Domain == cluster.Domain);

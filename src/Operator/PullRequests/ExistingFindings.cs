@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerable<SourceFile> targetFiles)
 {
     private readonly Dictionary<FindingIdentity, int> _counts = GroupByIdentity(existing, targetFiles)
-        .ToDictionary(same => same.Key, same => same.Count());
+        .ToDictionary(group => group.Key, group => group.Count());
 
     /// <summary>
     /// Returns the errors and warnings that the pull request introduces. An existing message also counts if it occurs more often than on
@@ -18,7 +18,7 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files) =>
         [
             .. WarningGroups
-                .Combine(GroupByIdentity(findings, files).SelectMany(same => same.Skip(_counts.GetValueOrDefault(same.Key))))
+                .Combine(GroupByIdentity(findings, files).SelectMany(group => group.Skip(_counts.GetValueOrDefault(group.Key))))
                 .Select(finding => finding with { Members = [] }),
         ];
 
@@ -40,7 +40,7 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
                 // If an author edits an invalid manifest without fixing the error, the edit has no effect on the cluster. Report the error
                 // again so that the author notices.
                 finding.Severity == FindingSeverity.Error
-                    ? texts.Of(finding)
+                    ? texts.GetManifestText(finding)
                     : ""
             ));
     }

@@ -19,7 +19,7 @@ internal interface ILiveClusters
     /// Returns the differences between the live cluster and its accepted manifest. Changes that the proposed manifest would make are
     /// excluded.
     /// </summary>
-    Task<ImmutableArray<DriftFact>> DriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
+    Task<ImmutableArray<DriftFact>> FindDriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the subset of the given clusters that belong to another repository. Each cluster has a message that explains how to resolve
@@ -28,20 +28,20 @@ internal interface ILiveClusters
     IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters);
 
     /// <summary>The repository's applied revision, or null if no revision has been applied yet.</summary>
-    string? Followed { get; }
+    string? AppliedRevision { get; }
 
     /// <summary>
     /// If the bulk change limit blocks the newest commits, returns the older revision that the clusters still run. Returns null if no
     /// commit is blocked.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    Task<string?> FindHeldAtAsync(CancellationToken cancellationToken);
+    Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns whether another shard manages the cluster. This shard has no status for the clusters of other shards.</summary>
     bool BelongsToAnotherShard(ClusterKey cluster);
 
     /// <summary>Returns the cluster's report for its current manifest, or null if that manifest has not been reconciled yet.</summary>
-    ClusterReport? Report(ClusterKey cluster);
+    ClusterReport? FindReport(ClusterKey cluster);
 
     /// <summary>Returns the plan for the manifest that the cluster currently uses, or null if the cluster has not been observed.</summary>
     PlanForecast? FindCurrentPlan(ClusterKey cluster) => null;

@@ -31,31 +31,34 @@ internal sealed class LiveClusters(
 
     public bool BelongsToAnotherShard(ClusterKey cluster) => supervisor.BelongsToAnotherShard(cluster);
 
-    public string? Followed => state.Repositories[repository].Applied?.Revision;
+    public string? AppliedRevision => state.Repositories[repository].Applied?.Revision;
 
-    public async Task<string?> FindHeldAtAsync(CancellationToken cancellationToken)
+    public async Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken)
     {
         var isHeld = state.Repositories[repository].Report.Findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
-        return isHeld && records is not null ? await records.ReadAsync(AdmittedDocuments.KeyFor(repository), cancellationToken) : null;
+        return isHeld && records is not null
+            ? await records.ReadAsync(AdmittedDocuments.GetRecordKey(repository), cancellationToken)
+            : null;
     }
 
     public async Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        (await Impersonation.RunAsync(account, () => DomainOf(document.Key).PlanAsync(document, source, cancellationToken))).Forecast;
+        (await Impersonation.RunAsync(account, () => GetDomain(document.Key).PlanAsync(document, source, cancellationToken))).Forecast;
 
-    public async Task<ImmutableArray<DriftFact>> DriftAsync(
+    public async Task<ImmutableArray<DriftFact>> FindDriftAsync(
         ClusterDocument document,
         DocumentSource source,
         CancellationToken cancellationToken
     ) =>
         [
-            .. (await Impersonation.RunAsync(account, () => DomainOf(document.Key).DriftsAsync(document, source, cancellationToken)))
+            .. (await Impersonation.RunAsync(account, () => GetDomain(document.Key).FindDriftsAsync(document, source, cancellationToken)))
                 .Select(entry => entry.Fact)
                 .Where(fact => fact.IsDrift),
         ];
 
-    public ClusterReport? Report(ClusterKey cluster) => state.Clusters.IsPending(cluster) ? null : state.Clusters.Find(repository, cluster);
+    public ClusterReport? FindReport(ClusterKey cluster) =>
+        state.Clusters.IsPending(cluster) ? null : state.Clusters.Find(repository, cluster);
 
-    public PlanForecast? FindCurrentPlan(ClusterKey cluster) => DomainOf(cluster).Plan(cluster)?.Forecast;
+    public PlanForecast? FindCurrentPlan(ClusterKey cluster) => GetDomain(cluster).Plan(cluster)?.Forecast;
 
-    private IClusterDomain DomainOf(ClusterKey cluster) => domains.Single(domain => domain.Domain == cluster.Domain);
+    private IClusterDomain GetDomain(ClusterKey cluster) => domains.Single(domain => domain.Domain == cluster.Domain);
 }

@@ -20,72 +20,75 @@ internal sealed class MergeQueue(
     ILogger logger
 )
 {
-    private readonly PullRequestTracker _known = new(settings.Repository, time, logger);
+    private readonly PullRequestTracker _tracker = new(settings.Repository, time, logger);
     private readonly OptionalRequest _listing = new(settings.Repository, "the merge queue", time, logger);
 
     public async Task ReviewQueuedMergesAsync(string target, CancellationToken cancellationToken)
     {
-        IReadOnlyList<QueuedMerge>? queued = null;
-        await _listing.RunAsync(async () => queued = await forge.QueuedAsync(settings.Branch, cancellationToken));
-        if (queued is null)
+        IReadOnlyList<QueuedMerge>? entries = null;
+        await _listing.RunAsync(async () => entries = await forge.ListMergeQueueAsync(settings.Branch, cancellationToken));
+        if (entries is null)
         {
             return;
         }
 
-        foreach (var merge in queued)
+        foreach (var merge in entries)
         {
-            await _known.RunWithBackoffAsync(
-                merge.Last.Number,
-                merge.Last.Head,
-                known => JudgeAsync(merge, known, target, cancellationToken)
+            await _tracker.RunWithBackoffAsync(
+                merge.Pull.Number,
+                merge.Pull.Head,
+                cache => ReviewEntryAsync(merge, cache, target, cancellationToken)
             );
         }
 
-        foreach (var number in _known.Except(queued.Select(merge => merge.Last.Number)))
+        foreach (var number in _tracker.ListNumbersExcept(entries.Select(merge => merge.Pull.Number)))
         {
-            _known.Forget(number);
-            await mirror.RemoveProposalAsync(NameOf(number), cancellationToken);
+            _tracker.Remove(number);
+            await mirror.RemoveProposalAsync(GetProposalName(number), cancellationToken);
         }
     }
 
-    private static string NameOf(int number) => $"queued-{number}";
+    private static string GetProposalName(int number) => $"queued-{number}";
 
-    private async Task JudgeAsync(QueuedMerge merge, PullRequestMemory known, string target, CancellationToken cancellationToken)
+    private async Task ReviewEntryAsync(QueuedMerge merge, PullRequestCache cache, string target, CancellationToken cancellationToken)
     {
-        var head = merge.Last.Head;
-        if (known.Status is { } said && said.Commit == head && said.Status.State != CommitState.Pending)
+        var head = merge.Pull.Head;
+        if (cache.Status is { } lastStatus && lastStatus.Commit == head && lastStatus.Status.State != CommitState.Pending)
         {
             return;
         }
 
-        if (await heads.ReadAsync(merge.Ref, NameOf(merge.Last.Number), head, known, target, cancellationToken) is not { } proposal)
+        if (
+            await heads.FetchProposalAsync(merge.Ref, GetProposalName(merge.Pull.Number), head, cache, target, cancellationToken)
+            is not { } proposal
+        )
         {
             // The entry was removed from the queue in the meantime.
             return;
         }
 
         // Only a user with write access can queue a pull request, so the entry is trusted regardless of its author.
-        var review = await reviewer.ReviewAsync(proposal, withoutLiveState: null, cancellationToken);
-        var plans = PullOutcome.Promised(merge.Last.Number, proposal, review, reviewedPlans.Find);
-        reviewedPlans.Set(merge.Last.Number, plans, isQueued: true);
+        var review = await reviewer.ReviewAsync(proposal, offlineReason: null, cancellationToken);
+        var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, proposal, review, reviewedPlans.Find);
+        reviewedPlans.Set(merge.Pull.Number, plans, isQueued: true);
 
         // If the entry exceeds the memory budget, set its commit status to pending. A failed status would remove the entry from the queue,
         // although enough memory may become available later.
-        var state = proposal.IsOverBudget ? CommitState.Pending : StateOf(review);
-        var status = new CommitStatus(settings.StatusContext, state, ReviewMessages.Verdict(review), null)
+        var state = proposal.IsOverBudget ? CommitState.Pending : GetCommitState(review);
+        var status = new CommitStatus(settings.StatusContext, state, ReviewMessages.DescribeVerdict(review), null)
         {
             Findings = forge.ShowsFindings ? review.Findings : [],
         };
-        if (known.Status != (head, status))
+        if (cache.Status != (head, status))
         {
-            await forge.SetStatusAsync(merge.Last, status, cancellationToken);
-            known.Status = (head, status);
+            await forge.SetStatusAsync(merge.Pull, status, cancellationToken);
+            cache.Status = (head, status);
         }
 
         if (proposal.IsOverBudget)
         {
             // Throwing triggers the backoff, so that the operator does not read the merge queue entry again on every poll.
-            throw new IOException(proposal.Blocker!.By.Reason);
+            throw new IOException(proposal.Blocker!.Cause.Reason);
         }
     }
 
@@ -93,7 +96,7 @@ internal sealed class MergeQueue(
     /// Returns the commit status for an entry in the merge queue. A user who queues a pull request accepts its risks, so the status fails
     /// only if a change is invalid or refused.
     /// </summary>
-    private static CommitState StateOf(Review review) =>
+    private static CommitState GetCommitState(Review review) =>
         review.Verdict switch
         {
             ReviewVerdict.Invalid or ReviewVerdict.Refused => CommitState.Failure,

@@ -24,32 +24,32 @@ internal sealed class MergedPulls(
     private const int MaxResumed = 10;
 
     /// <summary>
-    /// True if <c>ResumeAsync</c> has finished its search. The search finds pull requests that were merged before the operator started and
+    /// True if <c>ResumeTrackingAsync</c> has finished its search. The search finds pull requests that were merged before the operator started and
     /// still need comment updates.
     /// </summary>
-    private bool _resumed;
+    private bool _hasResumed;
 
-    /// <summary>The target branch's revision at the time of the last search by <c>ResumeAsync</c>.</summary>
-    private string? _resumedAt;
+    /// <summary>The target branch's revision at the time of the last search by <c>ResumeTrackingAsync</c>.</summary>
+    private string? _searchedRevision;
 
     /// <summary>
     /// After a restart, finds the merged pull requests whose comments do not show a final result yet, and starts tracking them again.
     /// </summary>
-    public async Task ResumeAsync(string target, CancellationToken cancellationToken)
+    public async Task ResumeTrackingAsync(string target, CancellationToken cancellationToken)
     {
-        if (_resumed || _resumedAt == target)
+        if (_hasResumed || _searchedRevision == target)
         {
             return;
         }
 
         var isAnyMissing = false;
 
-        var merged = (await forge.RecentlyClosedAsync(cancellationToken))
+        var mergedPulls = (await forge.ListRecentlyClosedAsync(cancellationToken))
             .Where(pull => pull is { State: PullRequestState.Merged, MergeCommit: not null } && pull.Target == settings.Branch)
             .Take(MaxResumed);
-        foreach (var pull in merged.Where(pull => pulls.Find(pull.Number) is null))
+        foreach (var pull in mergedPulls.Where(pull => pulls.Find(pull.Number) is null))
         {
-            if (!mirror.Has(pull.MergeCommit!))
+            if (!mirror.HasCommit(pull.MergeCommit!))
             {
                 // The local Git mirror does not have the merge commit yet. The next poll fetches the commit.
                 isAnyMissing = true;
@@ -57,90 +57,90 @@ internal sealed class MergedPulls(
             }
 
             if (
-                await comments.FindAsync(pull.Number, cancellationToken) is { } comment
-                && !ProgressMarkdown.IsDone(PlanComment.TextOf(comment.Body))
+                await comments.FindCommentAsync(pull.Number, cancellationToken) is { } comment
+                && !ProgressMarkdown.IsDone(PlanComment.GetText(comment.Body))
             )
             {
-                var digest = comments.DigestOf(comment);
+                var digest = comments.FindValidDigest(comment);
 
                 pulls.Set(
                     pull.Number,
                     new()
                     {
-                        Searched = true,
+                        HasSearched = true,
                         Comment = comment,
                         Digest = digest,
 
                         // If a user edited the comment, its text no longer represents the review.
-                        Reviewed = digest is null ? null : ProgressMarkdown.ReviewedIn(PlanComment.TextOf(comment.Body)),
-                        Merged = pull,
+                        ReviewText = digest is null ? null : ProgressMarkdown.ExtractReviewedPlan(PlanComment.GetText(comment.Body)),
+                        MergedPull = pull,
                     }
                 );
             }
         }
 
-        _resumed = !isAnyMissing;
-        _resumedAt = target;
+        _hasResumed = !isAnyMissing;
+        _searchedRevision = target;
     }
 
     /// <summary>Updates the comment of a closed or merged pull request. Stops tracking the pull request after the final update.</summary>
-    public async Task FollowUpAsync(int number, PullRequestMemory known, CancellationToken cancellationToken)
+    public async Task UpdateClosedPullAsync(int number, PullRequestCache cache, CancellationToken cancellationToken)
     {
-        if (known.Merged is null && known.Proposal is not null)
+        if (cache.MergedPull is null && cache.Proposal is not null)
         {
-            var now = await forge.FindAsync(number, cancellationToken);
-            if (now is { State: PullRequestState.Open } && now.Target == settings.Branch)
+            var pull = await forge.FindAsync(number, cancellationToken);
+            if (pull is { State: PullRequestState.Open } && pull.Target == settings.Branch)
             {
                 // The pull request is still open although it was missing from the list of open pull requests. Possible causes are a
                 // reopened pull request, a merge in progress, or a list that changed during pagination.
                 return;
             }
 
-            known.Merged = now is { State: PullRequestState.Merged } ? now : null;
+            cache.MergedPull = pull is { State: PullRequestState.Merged } ? pull : null;
         }
 
-        if (known is not { Merged: { MergeCommit: { } commit } merged, Comment: not null })
+        if (cache is not { MergedPull: { MergeCommit: { } commit } mergedPull, Comment: not null })
         {
-            await ForgetAsync(number, cancellationToken);
+            await StopTrackingAsync(number, cancellationToken);
             return;
         }
 
-        var isReviewed = known.Proposal is { Blocker: null, Changes.IsEmpty: false } reviewed && reviewed.Head == merged.Head;
-        if (!known.IsAsMerged && mirror.ParentOf(commit) is { } before)
+        var isReviewed = cache.Proposal is { Blocker: null, Changes.IsEmpty: false } lastProposal && lastProposal.Head == mergedPull.Head;
+        if (!cache.HasMergedManifests && mirror.FindParent(commit) is { } parent)
         {
             var proposal = isReviewed
-                ? proposals.AsMerged(known.WithHeld ?? known.Proposal!, commit)
-                : proposals.Admit(await CompareMergeAsync(merged, before, cancellationToken), isTrusted: true);
+                ? proposals.WithMergedManifests(cache.FullProposal ?? cache.Proposal!, commit)
+                : proposals.CheckBudget(await CompareMergeAsync(mergedPull, parent, cancellationToken), isTrusted: true);
             if (proposal.IsOverBudget)
             {
                 // If the changes exceed the memory budget, the list of changes is empty and the rollout would appear complete. Throw to
                 // retry after a backoff.
-                throw new IOException(proposal.Blocker!.By.Reason);
+                throw new IOException(proposal.Blocker!.Cause.Reason);
             }
 
-            known.Proposal = proposal;
-            known.WithHeld = null;
-            known.IsAsMerged = true;
+            cache.Proposal = proposal;
+            cache.FullProposal = null;
+            cache.HasMergedManifests = true;
         }
 
-        if (!known.IsAsMerged && !isReviewed)
+        if (!cache.HasMergedManifests && !isReviewed)
         {
             // The commit that was merged is not the commit that the operator reviewed. The merged changes are unknown until the merge
             // commit is fetched.
             return;
         }
 
-        var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, known.WithHeld ?? known.Proposal!);
+        var progress = new Progress(mirror, proposals, clusters, cache.Review).Evaluate(commit, cache.FullProposal ?? cache.Proposal!);
         await comments.WriteCommentAsync(
             number,
-            known,
-            comments.Render(room => ProgressMarkdown.Write(progress, known.Reviewed, room)),
-            orMakeOne: true,
+            cache,
+            comments.Render(maxLength => ProgressMarkdown.Write(progress, cache.ReviewText, maxLength)),
+            createIfMissing: true,
             cancellationToken
         );
         if (progress.Done)
         {
-            await ForgetAsync(number, cancellationToken);
+            await StopTrackingAsync(number, cancellationToken);
         }
     }
 
@@ -154,8 +154,8 @@ internal sealed class MergedPulls(
         }
 
         if (
-            !mirror.Has(pull.Head)
-            && await mirror.FetchProposalAsync(forge.HeadRef(pull.Number), $"{pull.Number}", cancellationToken) is (_, { } error)
+            !mirror.HasCommit(pull.Head)
+            && await mirror.FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", cancellationToken) is (_, { } error)
         )
         {
             throw new IOException(error.Message);
@@ -163,15 +163,15 @@ internal sealed class MergedPulls(
 
         // Git does not record where a fast-forward began. GitLab reports that commit only for a single merge request.
         var targetBefore = commit == pull.Head ? pull.Base ?? (await forge.FindAsync(pull.Number, cancellationToken))?.Base : parent;
-        return mirror.FindMergeBase(targetBefore ?? "", pull.Head) is { } start && start != pull.Head
-            ? proposals.AsMerged(proposals.Compare(start, pull.Head), commit)
+        return mirror.FindMergeBase(targetBefore ?? "", pull.Head) is { } mergeBase && mergeBase != pull.Head
+            ? proposals.WithMergedManifests(proposals.Compare(mergeBase, pull.Head), commit)
             : proposals.Compare(parent, commit);
     }
 
-    private async Task ForgetAsync(int number, CancellationToken cancellationToken)
+    private async Task StopTrackingAsync(int number, CancellationToken cancellationToken)
     {
-        pulls.Forget(number);
-        reviewedPlans.Forget(number);
+        pulls.Remove(number);
+        reviewedPlans.RemovePlans(number);
         await mirror.RemoveProposalAsync($"{number}", cancellationToken);
     }
 }

@@ -6,11 +6,11 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="subject">What the request reads, such as "the merge queue".</param>
 internal sealed partial class OptionalRequest(string repository, string subject, TimeProvider time, ILogger logger)
 {
-    private PullRequestBackoff? _pause;
+    private PullRequestBackoff? _backoff;
 
     public async Task RunAsync(Func<Task> request)
     {
-        if (_pause?.IsActive(null, time.GetUtcNow()) == true)
+        if (_backoff?.IsActive(null, time.GetUtcNow()) == true)
         {
             return;
         }
@@ -18,19 +18,19 @@ internal sealed partial class OptionalRequest(string repository, string subject,
         try
         {
             await request();
-            _pause = null;
+            _backoff = null;
         }
         catch (ForgeException error) when (error.Kind is not (ForgeErrorKind.Auth or ForgeErrorKind.RateLimited))
         {
-            if (_pause is null)
+            if (_backoff is null)
             {
                 LogUnreadable(repository, subject, error.Message);
             }
 
             // A server error or timeout pauses all requests. This request waits longer, so that the other requests run first.
-            _pause = error.RetryAt is { } retry
-                ? PullRequestBackoff.After(null, null, retry.AddMinutes(1))
-                : PullRequestBackoff.After(_pause, null, time.GetUtcNow());
+            _backoff = error.RetryAt is { } retryAt
+                ? PullRequestBackoff.CreateNext(null, null, retryAt.AddMinutes(1))
+                : PullRequestBackoff.CreateNext(_backoff, null, time.GetUtcNow());
         }
     }
 

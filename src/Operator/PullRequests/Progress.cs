@@ -13,43 +13,45 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="review">The review from before the merge, or null if it is not available.</param>
 internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClusters clusters, Review? review)
 {
-    /// <param name="merged">The changes of the merge, with the manifests from the merge commit.</param>
-    public MergeProgress Evaluate(string mergeCommit, Proposal merged)
+    /// <param name="proposal">The changes of the merge, with the manifests from the merge commit.</param>
+    public MergeProgress Evaluate(string mergeCommit, Proposal proposal)
     {
-        if (clusters.Followed is not { } followed || !mirror.Contains(followed, mergeCommit))
+        if (clusters.AppliedRevision is not { } revision || !mirror.Contains(revision, mergeCommit))
         {
-            return new(mergeCommit, [.. merged.Changes.Select(change => new ClusterProgress(change.Cluster, ProgressStage.NotYetSeen))]);
+            return new(mergeCommit, [.. proposal.Changes.Select(change => new ClusterProgress(change.Cluster, ProgressStage.NotYetSeen))]);
         }
 
-        var newest = documents.At(followed);
-        var files = merged.Changes.Select(change => newest.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
-        var commits = mirror.LastCommitsThatChanged(followed, files);
+        var manifests = documents.ReadManifests(revision);
+        var files = proposal.Changes.Select(change => manifests.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
+        var commits = mirror.FindLastChanges(revision, files);
         return new(
             mergeCommit,
-            [.. merged.Changes.Select(change => Evaluate(change, followed, newest.GetValueOrDefault(change.Cluster), commits))]
+            [.. proposal.Changes.Select(change => EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), commits))]
         )
         {
-            Errors = documents.ErrorsLeft(merged, followed),
+            Errors = documents.FindRemainingErrors(proposal, revision),
         };
     }
 
-    /// <param name="newest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
+    /// <param name="latestManifest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
     /// <param name="commits">The last commit that changed each manifest.</param>
-    private ClusterProgress Evaluate(
+    private ClusterProgress EvaluateCluster(
         ProposedChange change,
-        string followed,
-        ClusterDocument? newest,
+        string revision,
+        ClusterDocument? latestManifest,
         ImmutableDictionary<ManifestFiles, string> commits
     )
     {
         if (change.Document is not { } document)
         {
-            return new(change.Cluster, StageOfRemoved(change.Cluster, newest));
+            return new(change.Cluster, GetRemovalStage(change.Cluster, latestManifest));
         }
 
         // An invalid manifest in a later commit does not supersede the merged manifest, which remains in effect.
-        var inEffect = newest is null ? change.Fields : ListInEffect(change.Fields, document, newest.After(document));
-        if (inEffect.IsEmpty || (newest is null && documents.IsWithdrawn(followed, change.Cluster)))
+        var effectiveFields = latestManifest is null
+            ? change.Fields
+            : ListEffectiveChanges(change.Fields, document, latestManifest.WithLastKnownGood(document));
+        if (effectiveFields.IsEmpty || (latestManifest is null && documents.IsWithdrawn(revision, change.Cluster)))
         {
             return new(change.Cluster, ProgressStage.Superseded);
         }
@@ -59,19 +61,19 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             return new(change.Cluster, ProgressStage.OfAnotherShard);
         }
 
-        if (clusters.Report(change.Cluster) is not { } report)
+        if (clusters.FindReport(change.Cluster) is not { } report)
         {
             return new(change.Cluster, ProgressStage.NotYetSeen);
         }
 
-        var isCurrent = newest is null || report.Revision == commits.GetValueOrDefault(newest.Files);
-        if (AdmissionBlockers.IsOne(report.Blocker?.Rule))
+        var isCurrent = latestManifest is null || report.Revision == commits.GetValueOrDefault(latestManifest.Files);
+        if (AdmissionBlockers.Contains(report.Blocker?.Rule))
         {
             // The change is only postponed, for example by a maintenance window. The review predicted this delay, so do not set
             // WorseThanReviewed. The steps of an older commit do not apply this pull request.
             return new(
                 change.Cluster,
-                StageOfPostponed(report.Blocker!),
+                GetPostponedStage(report.Blocker!),
                 report.Summary,
                 Remaining: isCurrent ? report.Remaining : [],
                 Blocker: report.Blocker
@@ -80,7 +82,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
         // A failed pass prevents any progress, even if the cluster still uses an older commit because it waits for its wave.
         return isCurrent || report.Blocker?.Kind == ReconcileBlockers.PassFailed
-            ? Evaluate(change with { Fields = inEffect }, report)
+            ? EvaluateReport(change with { Fields = effectiveFields }, report)
             : new(change.Cluster, ProgressStage.NotYetSeen);
     }
 
@@ -89,17 +91,17 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
     /// one change, because the operator loads or skips the resource as a whole. Labels and approvals count only if the pull request changes
     /// nothing else.
     /// </summary>
-    private static ImmutableArray<FieldChange> ListInEffect(
+    private static ImmutableArray<FieldChange> ListEffectiveChanges(
         ImmutableArray<FieldChange> changes,
         ClusterDocument merged,
         ClusterDocument newest
     )
     {
-        var desired = changes.RemoveAll(field => !ClusterDocument.IsDesired(field.Path));
+        var desired = changes.RemoveAll(field => !ClusterDocument.IsDesiredField(field.Path));
         return
         [
             .. (desired.IsEmpty ? changes : desired)
-                .GroupBy(field => field.Part ?? field.Path)
+                .GroupBy(field => field.Resource ?? field.Path)
                 .Where(group =>
                     group.All(field => merged.Fields.GetValueOrDefault(field.Path) == newest.Fields.GetValueOrDefault(field.Path))
                 )
@@ -107,27 +109,29 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         ];
     }
 
-    private ProgressStage StageOfRemoved(ClusterKey cluster, ClusterDocument? newest)
+    private ProgressStage GetRemovalStage(ClusterKey cluster, ClusterDocument? latestManifest)
     {
-        if (newest is not null)
+        if (latestManifest is not null)
         {
             return ProgressStage.Superseded;
         }
 
-        return clusters.Report(cluster) is null or { Phase: ClusterPhase.Orphaned } ? ProgressStage.Unmanaged : ProgressStage.NotYetSeen;
+        return clusters.FindReport(cluster) is null or { Phase: ClusterPhase.Orphaned }
+            ? ProgressStage.Unmanaged
+            : ProgressStage.NotYetSeen;
     }
 
-    private static ProgressStage StageOfPostponed(Blocker blocker) =>
-        blocker.Kind == AdmissionBlockers.WaveNotBegun ? ProgressStage.Underway : ProgressStage.Stopped;
+    private static ProgressStage GetPostponedStage(Blocker blocker) =>
+        blocker.Kind == AdmissionBlockers.WaveNotStarted ? ProgressStage.Underway : ProgressStage.Stopped;
 
-    private ClusterProgress Evaluate(ProposedChange change, ClusterReport report)
+    private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
     {
-        var obstacle = SkippedByChange.FindEdited(change.Fields, report.LeftOut).FirstOrDefault()?.Message;
+        var stopReason = SkippedByChange.FindEdited(change.Fields, report.Skipped).FirstOrDefault()?.Message;
 
         // A cluster that is hibernating or in report mode is at rest even if it has not accepted its manifest. Only its plan shows that.
         var isInactive = report.IsAtRest && (report.Blocker is not null || !report.Members.Any(member => member.Healthy));
         var plan = isInactive ? clusters.FindCurrentPlan(change.Cluster) : null;
-        obstacle ??= plan?.Verdict switch
+        stopReason ??= plan?.Verdict switch
         {
             PlanVerdict.Refused or PlanVerdict.Unknown => plan.Stop?.Reason,
             PlanVerdict.Waits => "the change is on hold, and report mode prevents the repairs that would let it continue",
@@ -136,18 +140,18 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         var isSuspended = report.Phase == ClusterPhase.Suspended || plan?.Verdict == PlanVerdict.Suspended;
         if (report.IsAtRest || isSuspended)
         {
-            var finished = isSuspended ? ProgressStage.Suspended : ProgressStage.Done;
-            return new(change.Cluster, obstacle is null ? finished : ProgressStage.Stopped, report.Summary, obstacle);
+            var finalStage = isSuspended ? ProgressStage.Suspended : ProgressStage.Done;
+            return new(change.Cluster, stopReason is null ? finalStage : ProgressStage.Stopped, report.Summary, stopReason);
         }
 
-        var reviewed = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
+        var reviewVerdict = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
         var stage = report.Phase == ClusterPhase.Progressing ? ProgressStage.Underway : ProgressStage.Stopped;
-        var isUnexpected = stage == ProgressStage.Stopped && reviewed?.AllowsMerge() == true;
+        var isUnexpected = stage == ProgressStage.Stopped && reviewVerdict?.AllowsMerge() == true;
         return new(
             change.Cluster,
             stage,
             report.Summary,
-            report.CurrentStep ?? obstacle,
+            report.CurrentStep ?? stopReason,
             report.Remaining,
             report.Blocker,
             WorseThanReviewed: isUnexpected || report.Blocker?.Kind == ReconcileBlockers.WorseThanReviewed

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal sealed record Proposal(
     string Target,
     string Head,
-    int ClustersInAll,
+    int TotalClusters,
     ImmutableArray<ProposedChange> Changes,
     ImmutableArray<Finding> Findings,
     int ErrorsBefore,
@@ -23,7 +23,7 @@ internal sealed record Proposal(
     public ImmutableArray<string> Approvals { get; init; } = [];
 
     /// <summary>The clusters that keep their previous manifest after the merge, because the new manifest is invalid.</summary>
-    public ImmutableArray<ClusterKey> Invalid { get; init; } = [];
+    public ImmutableArray<ClusterKey> InvalidClusters { get; init; } = [];
 
     /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }
@@ -33,13 +33,17 @@ internal sealed record Proposal(
     /// </summary>
     public bool IsOverBudget { get; private init; }
 
-    public static Proposal OverBudget(string target, string head, string message) =>
-        Unusable(target, head, new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Split the pull request, or wait for a retry", [])) with
+    public static Proposal CreateOverBudget(string target, string head, string message) =>
+        CreateUnusable(
+            target,
+            head,
+            new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Split the pull request, or wait for a retry", [])
+        ) with
         {
             IsOverBudget = true,
         };
 
-    public static Proposal Unusable(string target, string head, ReviewBlocker blocker) => new(target, head, 0, [], [], 0, blocker);
+    public static Proposal CreateUnusable(string target, string head, ReviewBlocker blocker) => new(target, head, 0, [], [], 0, blocker);
 }
 
 /// <param name="Path">
@@ -55,5 +59,5 @@ internal sealed record ProposedChange(
 )
 {
     /// <summary>The manifest before the merge, or null if the target branch has no valid manifest for the cluster.</summary>
-    public ClusterDocument? Former { get; init; }
+    public ClusterDocument? PreviousDocument { get; init; }
 }

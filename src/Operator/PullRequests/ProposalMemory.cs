@@ -13,7 +13,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="maxReadTime">The CPU time limit for reading one revision.</param>
 internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime)
 {
-    private const string What = "The pull request";
+    private const string Subject = "The pull request";
 
     /// <summary>
     /// The estimated number of bytes for one changed cluster. The estimate covers the cluster's plan and its section of the pull request
@@ -21,30 +21,30 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     /// </summary>
     private const long BytesPerChange = 4096;
 
-    private readonly BudgetClaim _target = account.Claim();
-    private readonly BudgetClaim _proposals = account.Claim();
+    private readonly BudgetClaim _target = account.CreateClaim();
+    private readonly BudgetClaim _proposals = account.CreateClaim();
 
     /// <summary>Records the total size of the cached changes of all pull requests, in bytes.</summary>
-    public void Count(long bytes) => _proposals.Set(bytes);
+    public void SetCachedBytes(long bytes) => _proposals.Set(bytes);
 
-    public ReadingMeter BeginTarget(string revision) =>
+    public ReadingMeter CreateTargetMeter(string revision) =>
         new($"Target revision {revision[..12]}", account)
         {
-            Credit = _target.Bytes,
+            CreditBytes = _target.Bytes,
             MaxTime = maxReadTime,
-            Admit = state => AdmitTarget(revision, state),
+            ReserveMemory = state => ReserveTargetMemory(revision, state),
         };
 
     /// <exception cref="OverBudgetException">The target branch's manifests exceed the memory budget.</exception>
-    private void AdmitTarget(string revision, DesiredState state)
+    private void ReserveTargetMemory(string revision, DesiredState state)
     {
         if (!_target.TryResize(state.Bytes))
         {
-            throw ReadingMeter.Refusal($"Target revision {revision[..12]}", account, _target.Bytes + account.Room);
+            throw ReadingMeter.CreateError($"Target revision {revision[..12]}", account, _target.Bytes + account.AvailableBytes);
         }
     }
 
-    public ReadingMeter BeginHead() => new(What, account) { MaxBytes = account.Room / 2, MaxTime = maxReadTime / 4 };
+    public ReadingMeter CreateHeadMeter() => new(Subject, account) { MaxBytes = account.AvailableBytes / 2, MaxTime = maxReadTime / 4 };
 
     /// <summary>
     /// Checks that a pull request's changes fit in the memory budget together with the cached changes of other pull requests. Returns the
@@ -52,19 +52,19 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     /// </summary>
     /// <param name="proposal">The changes to check. On input, <c>Bytes</c> covers only the changed files.</param>
     /// <exception cref="OverBudgetException">The proposal exceeds the memory budget.</exception>
-    public Proposal Admit(Proposal proposal, bool isTrusted)
+    public Proposal CheckBudget(Proposal proposal, bool isTrusted)
     {
-        var bytes = proposal.Bytes + proposal.Changes.Sum(Estimate) + proposal.Findings.Sum(MemoryEstimate.ForFinding);
-        var room = Math.Max(0, ((_proposals.Bytes + account.Room) / (isTrusted ? 2 : 4)) - _proposals.Bytes);
-        return bytes <= room ? proposal with { Bytes = bytes } : throw ReadingMeter.Refusal(What, account, room);
+        var bytes = proposal.Bytes + proposal.Changes.Sum(EstimateBytes) + proposal.Findings.Sum(MemoryEstimate.MeasureFinding);
+        var freeBytes = Math.Max(0, ((_proposals.Bytes + account.AvailableBytes) / (isTrusted ? 2 : 4)) - _proposals.Bytes);
+        return bytes <= freeBytes ? proposal with { Bytes = bytes } : throw ReadingMeter.CreateError(Subject, account, freeBytes);
     }
 
     /// <summary>
     /// Estimates the memory use of one cluster's change. A changed field is stored twice, in the diff and in the manifest. Unchanged fields
     /// are shared with the target branch's manifest. Each selected resource, such as a monitor, costs only one reference.
     /// </summary>
-    private static long Estimate(ProposedChange change) =>
+    private static long EstimateBytes(ProposedChange change) =>
         BytesPerChange
-        + (2 * MemoryEstimate.ForPaths(change.Fields.Select(field => field.Path)))
-        + ((change.Document?.PartFiles.Count() ?? 0L) * IntPtr.Size);
+        + (2 * MemoryEstimate.MeasurePaths(change.Fields.Select(field => field.Path)))
+        + ((change.Document?.ResourceFiles.Count() ?? 0L) * IntPtr.Size);
 }

@@ -17,37 +17,37 @@ internal sealed class ProposalPreviewer(
     /// <summary>Reuses a recent preview of the same commits, because the operator reviews each pull request on every poll.</summary>
     public async Task<AlertPreview> PreviewAsync(
         Proposal proposal,
-        PullRequestMemory known,
+        PullRequestCache cache,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
-        if (known.Preview is not { } cached || now - cached.Time >= previewer.RefreshInterval)
+        if (cache.Preview is not { } cached || now - cached.Time >= previewer.RefreshInterval)
         {
-            known.Preview = cached = (await PreviewAsync(proposal, cancellationToken), now);
+            cache.Preview = cached = (await PreviewAsync(proposal, cancellationToken), now);
         }
 
         return cached.Alerts;
     }
 
     public async Task<AlertPreview> PreviewAsync(Proposal proposal, CancellationToken cancellationToken) =>
-        proposal.Changes.Any(change => change.Document is not null && previewer.Covers(change.Cluster))
+        proposal.Changes.Any(change => change.Document is not null && previewer.CanPreview(change.Cluster))
             ? await Impersonation.RunAsync(account, () => previewer.PreviewAsync(() => ListClusters(proposal), cancellationToken))
             : AlertPreview.Empty;
 
     private IEnumerable<PreviewedCluster> ListClusters(Proposal proposal)
     {
-        var changed = proposal.Changes.Select(change => change.Cluster).ToHashSet();
-        List<PreviewedCluster> all =
+        var changedKeys = proposal.Changes.Select(change => change.Cluster).ToHashSet();
+        List<PreviewedCluster> candidates =
         [
             .. from change in proposal.Changes
             where change.Document is not null
-            select new PreviewedCluster(change.Document!, change.Former),
+            select new PreviewedCluster(change.Document!, change.PreviousDocument),
             .. from document in readManifests(proposal.Target).Values
-            where !changed.Contains(document.Key)
+            where !changedKeys.Contains(document.Key)
             select new PreviewedCluster(document, document),
         ];
-        var ofOthers = clusters.FindOwnedByOthers(all.Select(cluster => cluster.Key));
-        return all.Where(cluster => !ofOthers.ContainsKey(cluster.Key));
+        var conflicts = clusters.FindOwnedByOthers(candidates.Select(cluster => cluster.Key));
+        return candidates.Where(cluster => !conflicts.ContainsKey(cluster.Key));
     }
 }

@@ -22,22 +22,22 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     /// Records the total size of the cached changes of all pull requests. This size reduces the memory that is available for the next pull
     /// request.
     /// </summary>
-    public void CountKept(long bytes) => memory?.Count(bytes);
+    public void SetCachedBytes(long bytes) => memory?.SetCachedBytes(bytes);
 
     /// <summary>
     /// Returns the proposal with its estimated memory use. If the proposal exceeds the memory budget, the result has <c>IsOverBudget</c>
     /// set.
     /// </summary>
     /// <param name="isTrusted">True if the author has write access to the repository.</param>
-    public Proposal Admit(Proposal proposal, bool isTrusted)
+    public Proposal CheckBudget(Proposal proposal, bool isTrusted)
     {
         try
         {
-            return memory?.Admit(proposal, isTrusted) ?? proposal;
+            return memory?.CheckBudget(proposal, isTrusted) ?? proposal;
         }
-        catch (OverBudgetException e)
+        catch (OverBudgetException exception)
         {
-            return Proposal.OverBudget(proposal.Target, proposal.Head, e.Message);
+            return Proposal.CreateOverBudget(proposal.Target, proposal.Head, exception.Message);
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         switch (mirror.Merge(target, head))
         {
             case MergeOutcome.Conflict conflict:
-                return Proposal.Unusable(
+                return Proposal.CreateUnusable(
                     target,
                     head,
                     new(
@@ -60,9 +60,9 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                     )
                 );
             case MergeOutcome.TooLarge tooLarge:
-                return Proposal.Unusable(target, head, TooLarge(tooLarge.Message));
+                return Proposal.CreateUnusable(target, head, CreateSizeBlocker(tooLarge.Message));
             case MergeOutcome.Unrelated:
-                return Proposal.Unusable(
+                return Proposal.CreateUnusable(
                     target,
                     head,
                     new(
@@ -85,12 +85,12 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         Targets.Read(target);
         try
         {
-            using var meter = memory?.BeginHead();
-            return Compare(target, head, tree, mirror.ReadTree(tree, "the merge result", meter is null ? null : meter.Spend), meter);
+            using var meter = memory?.CreateHeadMeter();
+            return Compare(target, head, tree, mirror.ReadTree(tree, "the merge result", meter is null ? null : meter.TrackMemory), meter);
         }
-        catch (OverBudgetException e)
+        catch (OverBudgetException exception)
         {
-            return Proposal.OverBudget(target, head, e.Message);
+            return Proposal.CreateOverBudget(target, head, exception.Message);
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                 "Keep at least one YAML file in the folder that the operator watches",
                 []
             ),
-            RevisionFiles.TooLarge tooLarge => TooLarge(tooLarge.Message),
+            RevisionFiles.TooLarge tooLarge => CreateSizeBlocker(tooLarge.Message),
             RevisionFiles.BuildFailed { Error: var error } => new ReviewBlocker(
                 ProposalBlockers.BuildFailed,
                 $"{error.Location}: {error.Message.TrimEnd('.')}",
@@ -122,74 +122,74 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         };
         if (blocker is not null)
         {
-            return Proposal.Unusable(target, head, blocker);
+            return Proposal.CreateUnusable(target, head, blocker);
         }
 
-        var read = (RevisionFiles.Read)files;
-        var before = Target(target);
-        var after = _reader.ReadBeside(read.Files, read.Refused, read.Skipped, meter);
-        var findings = read.Findings.AddRange(after.Findings);
-        var places = FindDefiningFiles(before);
+        var content = (RevisionFiles.Read)files;
+        var before = ReadState(target);
+        var after = _reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter);
+        var findings = content.Findings.AddRange(after.Findings);
+        var paths = FindDefiningFiles(before);
         var truncations = new ProposedTruncations(mirror, _reader, target, tree);
-        truncations.AddKeptClusters(places);
-        findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge, before));
-        var introduced = Targets.Read(target).Existing.FindIntroduced(findings, read.Files);
+        truncations.AddKeptClusters(paths);
+        findings = findings.AddRange(FindLostManifests(paths, after, findings, new(content), truncations.AfterMerge, before));
+        var newFindings = Targets.Read(target).Existing.FindIntroduced(findings, content.Files);
 
         // Report a removed cluster even if the target branch already has an unreadable file. Such a file only delays the moment when the
         // operator stops managing the cluster.
-        var deciding = findings.RemoveAll(finding => finding.Subject is null && !introduced.Contains(finding));
+        var relevantFindings = findings.RemoveAll(finding => finding.Subject is null && !newFindings.Contains(finding));
         return new(
             target,
             head,
-            places.Keys.Union(after.Documents.Select(document => document.Key)).Count(),
-            ProposedChanges.Between(before, after with { Findings = deciding }, places),
-            introduced,
-            findings.Except(introduced).Count(finding => finding.Severity == FindingSeverity.Error),
+            paths.Keys.Union(after.Documents.Select(document => document.Key)).Count(),
+            ProposedChanges.Compute(before, after with { Findings = relevantFindings }, paths),
+            newFindings,
+            findings.Except(newFindings).Count(finding => finding.Severity == FindingSeverity.Error),
             null
         )
         {
             Approvals = after.Approvals,
-            Invalid = ProposedChanges.FindInvalid(before, after with { Findings = deciding }, places),
+            InvalidClusters = ProposedChanges.FindInvalid(before, after with { Findings = relevantFindings }, paths),
             Bytes = after.Bytes,
         };
     }
 
     /// <summary>Returns the valid manifests of a revision, keyed by cluster.</summary>
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
-    public IReadOnlyDictionary<ClusterKey, ClusterDocument> At(string revision) =>
-        Target(revision).Documents.ToDictionary(document => document.Key);
+    public IReadOnlyDictionary<ClusterKey, ClusterDocument> ReadManifests(string revision) =>
+        ReadState(revision).Documents.ToDictionary(document => document.Key);
 
-    /// <summary>Returns the same result as <see cref="At"/>, or no manifests if the local Git mirror lacks the revision.</summary>
-    public IReadOnlyDictionary<ClusterKey, ClusterDocument> FindAt(string revision) =>
-        mirror.Has(revision) ? At(revision) : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
+    /// <summary>Returns the same result as <see cref="ReadManifests"/>, or no manifests if the local Git mirror lacks the revision.</summary>
+    public IReadOnlyDictionary<ClusterKey, ClusterDocument> FindManifests(string revision) =>
+        mirror.HasCommit(revision) ? ReadManifests(revision) : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
 
     /// <summary>
     /// Returns true if the revision has no manifest for the cluster. Returns false if the revision has an error that could hide the
     /// manifest.
     /// </summary>
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
-    public bool IsWithdrawn(string revision, ClusterKey cluster) => Target(revision).IsWithdrawn(cluster);
+    public bool IsWithdrawn(string revision, ClusterKey cluster) => ReadState(revision).IsRemovedFromGit(cluster);
 
     /// <summary>
-    /// Extends a pull request's changes with the unapplied changes on the target branch. <c>inForce</c> is the revision that the clusters
+    /// Extends a pull request's changes with the unapplied changes on the target branch. <c>effectiveRevision</c> is the revision that the clusters
     /// still run.
     /// </summary>
     /// <exception cref="IOException">A revision is missing, or the local Git mirror is damaged.</exception>
-    public Proposal Since(string inForce, Proposal proposal)
+    public Proposal IncludeChangesSince(string effectiveRevision, Proposal proposal)
     {
-        var before = Target(inForce);
-        var target = Target(proposal.Target);
-        var changed = proposal.Changes.Select(change => change.Cluster).ToHashSet();
+        var before = ReadState(effectiveRevision);
+        var target = ReadState(proposal.Target);
+        var changedKeys = proposal.Changes.Select(change => change.Cluster).ToHashSet();
         var after = target with
         {
             Documents =
             [
-                .. target.Documents.Where(document => !changed.Contains(document.Key)),
+                .. target.Documents.Where(document => !changedKeys.Contains(document.Key)),
                 .. proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>(),
             ],
-            Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changed.Contains(subject)),
+            Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changedKeys.Contains(subject)),
         };
-        return proposal with { Changes = ProposedChanges.Between(before, after, FindDefiningFiles(before)) };
+        return proposal with { Changes = ProposedChanges.Compute(before, after, FindDefiningFiles(before)) };
     }
 
     /// <summary>
@@ -197,14 +197,14 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     /// revision.
     /// </summary>
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
-    public ImmutableArray<Finding> ErrorsLeft(Proposal merged, string revision)
+    public ImmutableArray<Finding> FindRemainingErrors(Proposal proposal, string revision)
     {
-        var now = Target(revision);
-        var errors = now.Findings.Where(IsError).ToList();
-        var truncated = new TruncatedFiles(_reader, path => mirror.ReadFileVersions(revision, path));
+        var state = ReadState(revision);
+        var errors = state.Findings.Where(IsError).ToList();
+        var truncations = new TruncatedFiles(_reader, path => mirror.ReadFileVersions(revision, path));
         return
         [
-            .. merged
+            .. proposal
                 .Findings.Where(IsError)
                 .DistinctBy(finding => finding.Subject is { } subject ? $"{subject}" : finding.Location.Path)
                 .Select(finding => errors.Find(error => IsOfSameDocument(error, finding)) ?? (IsStillLost(finding) ? finding : null))
@@ -212,20 +212,20 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         ];
 
         bool IsStillLost(Finding finding) =>
-            (finding.Rule == RepositoryRules.NothingDefined.Id || finding.Rule == RepositoryRules.FileTruncated.Id)
+            (finding.Rule == RepositoryValidationRules.NothingDefined.Id || finding.Rule == RepositoryValidationRules.FileTruncated.Id)
             && finding is { Subject: { } cluster, Location.Path: var file }
-            && mirror.Has(revision, file)
-            && Lost(new() { [cluster] = file }, now, now.Findings, Targets.Read(revision).Paths, truncated).Any();
+            && mirror.HasPath(revision, file)
+            && FindLostManifests(new() { [cluster] = file }, state, state.Findings, Targets.Read(revision).Paths, truncations).Any();
     }
 
-    private static bool IsOfSameDocument(Finding one, Finding other) =>
-        one.Subject == other.Subject && (one.Subject is not null || one.Location.Path == other.Location.Path);
+    private static bool IsOfSameDocument(Finding first, Finding other) =>
+        first.Subject == other.Subject && (first.Subject is not null || first.Location.Path == other.Location.Path);
 
     /// <summary>Updates the changes of a merged pull request to use the manifests from the actual merge commit.</summary>
     /// <exception cref="IOException">The commit is missing, or the local Git mirror is damaged.</exception>
-    public Proposal AsMerged(Proposal proposal, string mergeCommit)
+    public Proposal WithMergedManifests(Proposal proposal, string mergeCommit)
     {
-        var documents = At(mergeCommit);
+        var documents = ReadManifests(mergeCommit);
         return proposal with
         {
             Changes =
@@ -241,44 +241,44 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     /// Returns an error for each cluster whose manifest file would be empty, invalid or truncated after the merge. The operator would keep
     /// managing these clusters.
     /// </summary>
-    private IEnumerable<Finding> Lost(
-        Dictionary<ClusterKey, string> places,
+    private IEnumerable<Finding> FindLostManifests(
+        Dictionary<ClusterKey, string> paths,
         DesiredState after,
         ImmutableArray<Finding> findings,
         RevisionPaths files,
-        TruncatedFiles truncated,
+        TruncatedFiles truncations,
         DesiredState? before = null
     ) =>
         LostManifests.Find(
-            places,
+            paths,
             new("", mirror.Options.Url, mirror.Options.Path, []),
             files,
             after.Documents,
             findings,
             exists: _ => false,
-            isLetGo: _ => false,
-            truncated,
+            isReleased: _ => false,
+            truncations,
             cluster => before?.Documents.FirstOrDefault(document => document.Key == cluster)?.Origin
         );
 
     /// <summary>Returns the file that defines each cluster, including clusters whose manifests are invalid.</summary>
     private Dictionary<ClusterKey, string> FindDefiningFiles(DesiredState state)
     {
-        var places = state.Documents.ToDictionary(document => document.Key, document => document.Location.Path);
-        foreach (var broken in state.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))
+        var paths = state.Documents.ToDictionary(document => document.Key, document => document.Location.Path);
+        foreach (var error in state.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))
         {
-            places.TryAdd(broken.Subject!.Value, broken.Location.Path);
+            paths.TryAdd(error.Subject!.Value, error.Location.Path);
         }
 
-        return places;
+        return paths;
     }
 
     private bool IsCluster(ClusterKey key) => kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain);
 
     private static bool IsError(Finding finding) => finding.Severity == FindingSeverity.Error;
 
-    private static ReviewBlocker TooLarge(string message) =>
+    private static ReviewBlocker CreateSizeBlocker(string message) =>
         new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Reduce the size of the pull request", []);
 
-    private DesiredState Target(string revision) => Targets.Read(revision).State;
+    private DesiredState ReadState(string revision) => Targets.Read(revision).State;
 }

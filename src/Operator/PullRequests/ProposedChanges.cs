@@ -7,59 +7,64 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <summary>Lists the clusters that a merge adds, changes or removes.</summary>
 internal static class ProposedChanges
 {
-    /// <param name="places">The manifest file of each cluster that the target branch defines.</param>
-    public static ImmutableArray<ProposedChange> Between(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> places)
+    /// <param name="paths">The manifest file of each cluster that the target branch defines.</param>
+    public static ImmutableArray<ProposedChange> Compute(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> paths)
     {
-        var were = before.Documents.ToDictionary(document => document.Key);
-        var remaining = after.Documents.Select(document => document.Key).ToHashSet();
-        var changed = after.Documents.Select(document => Change(were.GetValueOrDefault(document.Key), document, places));
+        var oldManifests = before.Documents.ToDictionary(document => document.Key);
+        var newKeys = after.Documents.Select(document => document.Key).ToHashSet();
+        var changes = after.Documents.Select(document => CreateChange(oldManifests.GetValueOrDefault(document.Key), document, paths));
 
         // A manifest that becomes invalid does not count as removed. The cluster keeps its previous manifest, and the review reports the
         // validation error.
-        var removed = places
-            .Where(place => !remaining.Contains(place.Key) && after.IsWithdrawn(place.Key))
-            .Select(place => new ProposedChange(place.Key, place.Value, DocumentChange.Removed, [], null));
-        return [.. changed.OfType<ProposedChange>().Concat(removed).OrderBy(change => change.Cluster)];
+        var removals = paths
+            .Where(entry => !newKeys.Contains(entry.Key) && after.IsRemovedFromGit(entry.Key))
+            .Select(entry => new ProposedChange(entry.Key, entry.Value, DocumentChange.Removed, [], null));
+        return [.. changes.OfType<ProposedChange>().Concat(removals).OrderBy(change => change.Cluster)];
     }
 
     /// <summary>
     /// Returns the clusters whose manifests are invalid after the merge, or whose only change is an invalid selected resource.
     /// </summary>
-    public static ImmutableArray<ClusterKey> FindInvalid(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> places)
+    public static ImmutableArray<ClusterKey> FindInvalid(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> paths)
     {
-        var were = before.Documents.ToDictionary(document => document.Key);
-        var remaining = after.Documents.ToDictionary(document => document.Key);
+        var oldManifests = before.Documents.ToDictionary(document => document.Key);
+        var newManifests = after.Documents.ToDictionary(document => document.Key);
         return
         [
-            .. places.Keys.Where(key => remaining.TryGetValue(key, out var becomes) ? LosesResource(becomes) : !after.IsWithdrawn(key)),
+            .. paths.Keys.Where(key =>
+                newManifests.TryGetValue(key, out var proposed) ? LosesResource(proposed) : !after.IsRemovedFromGit(key)
+            ),
         ];
 
-        bool LosesResource(ClusterDocument becomes) =>
-            were.TryGetValue(becomes.Key, out var was)
-            && becomes.After(was) is var followed
-            && !ReferenceEquals(followed, becomes)
-            && followed.Fields.SequenceEqual(was.Fields)
-            && !becomes.Fields.SequenceEqual(was.Fields);
+        bool LosesResource(ClusterDocument proposed) =>
+            oldManifests.TryGetValue(proposed.Key, out var previous)
+            && proposed.WithLastKnownGood(previous) is var effective
+            && !ReferenceEquals(effective, proposed)
+            && effective.Fields.SequenceEqual(previous.Fields)
+            && !proposed.Fields.SequenceEqual(previous.Fields);
     }
 
-    private static ProposedChange? Change(ClusterDocument? was, ClusterDocument becomes, Dictionary<ClusterKey, string> places)
+    private static ProposedChange? CreateChange(ClusterDocument? previous, ClusterDocument proposed, Dictionary<ClusterKey, string> paths)
     {
-        var key = becomes.Key;
+        var key = proposed.Key;
 
         // If the merge would make a selected resource such as a monitor invalid, the cluster keeps the previous version of that resource.
-        var followed = was is null ? becomes : becomes.After(was);
-        var fields = FieldChange.Between(was?.Fields ?? ImmutableSortedDictionary<string, string>.Empty, followed.Fields);
+        var effective = previous is null ? proposed : proposed.WithLastKnownGood(previous);
+        var fields = FieldChange.Compare(previous?.Fields ?? ImmutableSortedDictionary<string, string>.Empty, effective.Fields);
         if (fields.IsEmpty)
         {
             return null;
         }
 
         // Fixing an invalid manifest does not count as adding a cluster.
-        var isNew = !places.ContainsKey(key);
+        var isNew = !paths.ContainsKey(key);
 
         // Share unchanged fields with the previous manifest to save memory. A Prometheus manifest holds the fields of all its monitors, and
         // the manifest remains cached while the pull request is open.
-        var document = was is null ? becomes : becomes.ShareFieldsWith(was);
-        return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
+        var document = previous is null ? proposed : proposed.ShareFieldsWith(previous);
+        return new(key, proposed.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document)
+        {
+            PreviousDocument = previous,
+        };
     }
 }

@@ -12,24 +12,28 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
     /// The pull request's changes, or null if its head commit has changed in the meantime. After a null result, the next poll retries.
     /// </returns>
     /// <exception cref="IOException">The head cannot be fetched, or the local Git mirror is damaged.</exception>
-    public Task<Proposal?> ReadAsync(PullRequest pull, PullRequestMemory known, string target, CancellationToken cancellationToken) =>
-        ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, cancellationToken);
+    public Task<Proposal?> FetchProposalAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        string target,
+        CancellationToken cancellationToken
+    ) => FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", pull.Head, cache, target, cancellationToken);
 
     /// <param name="name">The name under which the local Git mirror stores the head commit.</param>
     /// <returns>
     /// The proposed changes, or null if the ref was deleted or points to another commit. After a null result, the next poll retries.
     /// </returns>
     /// <exception cref="IOException">The head cannot be fetched, or the local Git mirror is damaged.</exception>
-    public async Task<Proposal?> ReadAsync(
+    public async Task<Proposal?> FetchProposalAsync(
         string remoteRef,
         string name,
         string head,
-        PullRequestMemory known,
+        PullRequestCache cache,
         string target,
         CancellationToken cancellationToken
     )
     {
-        if (known.Fetched != head || !mirror.Has(head))
+        if (cache.FetchedHead != head || !mirror.HasCommit(head))
         {
             var (commit, error) = await mirror.FetchProposalAsync(remoteRef, name, cancellationToken);
             if (error is { Kind: SyncErrorKind.RefMissing })
@@ -39,7 +43,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
 
             if (error is { Kind: SyncErrorKind.TooLarge })
             {
-                return Proposal.Unusable(
+                return Proposal.CreateUnusable(
                     target,
                     head,
                     new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Reduce the size of the pull request", [])
@@ -48,7 +52,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
 
             if (error is { Kind: SyncErrorKind.Full })
             {
-                return Proposal.OverBudget(target, head, error.Message);
+                return Proposal.CreateOverBudget(target, head, error.Message);
             }
 
             if (error is not null)
@@ -56,7 +60,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
                 throw new IOException(error.Message);
             }
 
-            known.Fetched = commit;
+            cache.FetchedHead = commit;
             if (commit != head)
             {
                 return null;

@@ -9,23 +9,23 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal sealed class ProposedTruncations(GitMirror mirror, DocumentReader reader, string target, string tree)
 {
     public TruncatedFiles AfterMerge { get; } =
-        new(reader, path => mirror.ReadFileOfTree(tree, path) is { } merged ? mirror.ReadFileVersions(target, path).Prepend(merged) : []);
+        new(reader, path => mirror.ReadFileOfTree(tree, path) is { } file ? mirror.ReadFileVersions(target, path).Prepend(file) : []);
 
     /// <summary>
-    /// Finds clusters that lost their manifest when a file on the target branch was truncated, and adds those clusters to <c>places</c>.
+    /// Finds clusters that lost their manifest when a file on the target branch was truncated, and adds those clusters to <c>paths</c>.
     /// Only files that the pull request changes are checked. The operator still manages these clusters, but it may stop managing them after
     /// the merge.
     /// </summary>
-    /// <param name="places">The file of each cluster that the target branch defines.</param>
+    /// <param name="paths">The file of each cluster that the target branch defines.</param>
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
-    public void AddKeptClusters(Dictionary<ClusterKey, string> places)
+    public void AddKeptClusters(Dictionary<ClusterKey, string> paths)
     {
         var before = new TruncatedFiles(reader, path => mirror.ReadFileVersions(target, path));
-        foreach (var path in mirror.FindChangedFiles(target, tree, places.Values.Distinct()))
+        foreach (var path in mirror.FindChangedFiles(target, tree, paths.Values.Distinct()))
         {
             foreach (var cluster in before.FindLostClusters(path))
             {
-                places.TryAdd(cluster, path);
+                paths.TryAdd(cluster, path);
             }
         }
     }

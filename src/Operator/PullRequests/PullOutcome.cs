@@ -13,7 +13,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal static class PullOutcome
 {
     /// <param name="url">The URL of the review comment.</param>
-    public static CommitStatus Status(string context, Review review, string? url) =>
+    public static CommitStatus CreateStatus(string context, Review review, string? url) =>
         new(
             context,
             review.Verdict.ToAdvice() switch
@@ -24,7 +24,7 @@ internal static class PullOutcome
                 MergeAdvice.ActFirst => CommitState.ActionRequired,
                 _ => CommitState.Failure,
             },
-            ReviewMessages.Verdict(review),
+            ReviewMessages.DescribeVerdict(review),
             url
         );
 
@@ -33,7 +33,7 @@ internal static class PullOutcome
     /// review of the same manifest still applies. Otherwise, a failed review would allow a riskier change after the merge.
     /// </summary>
     /// <param name="findEarlier">Returns the plan that was last shown for a manifest, or null if no plan was shown.</param>
-    public static ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> Promised(
+    public static ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> ListReviewedPlans(
         int number,
         Proposal proposal,
         Review review,
@@ -41,22 +41,22 @@ internal static class PullOutcome
     )
     {
         var reviews = review.Clusters.ToDictionary(cluster => cluster.Cluster);
-        var promised = ImmutableArray.CreateBuilder<(ClusterDocument, ReviewedPlan)>();
+        var plans = ImmutableArray.CreateBuilder<(ClusterDocument, ReviewedPlan)>();
         foreach (var document in proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>())
         {
             var cluster = reviews.GetValueOrDefault(document.Key);
-            var reviewed = cluster switch
+            var reviewedPlan = cluster switch
             {
                 { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlier(document),
                 { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}"),
                 _ => null,
             };
-            if (reviewed is not null)
+            if (reviewedPlan is not null)
             {
-                promised.Add((document, reviewed));
+                plans.Add((document, reviewedPlan));
             }
         }
 
-        return promised.ToImmutable();
+        return plans.ToImmutable();
     }
 }

@@ -7,12 +7,12 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="Failures">The number of consecutive failures.</param>
 internal sealed record PullRequestBackoff(string? Head, int Failures, DateTimeOffset Until)
 {
-    private static readonly Backoff Pause = new(TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));
+    private static readonly Backoff Delays = new(TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));
 
-    public static PullRequestBackoff After(PullRequestBackoff? before, string? head, DateTimeOffset now)
+    public static PullRequestBackoff CreateNext(PullRequestBackoff? before, string? head, DateTimeOffset now)
     {
         var failures = before is not null && before.Head == head ? before.Failures + 1 : 1;
-        return new(head, failures, now + Pause.After(failures));
+        return new(head, failures, now + Delays.GetDelay(failures));
     }
 
     public bool IsActive(string? head, DateTimeOffset now) => head == Head && now < Until;

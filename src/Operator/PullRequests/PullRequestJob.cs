@@ -8,8 +8,8 @@ namespace GitOpsOperator.Operator.PullRequests;
 [DisallowConcurrentExecution]
 internal sealed class PullRequestJob(IReadOnlyDictionary<string, PullRequestPass> repositories) : IJob
 {
-    public static JobKey KeyOf(string repository) => new(repository, "pull-requests");
+    public static JobKey CreateKey(string repository) => new(repository, "pull-requests");
 
     public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken) =>
-        await repositories[context.JobDetail.Key.Name].PassAsync(cancellationToken);
+        await repositories[context.JobDetail.Key.Name].RunPassAsync(cancellationToken);
 }

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// Updates the comment and commit status of every open pull request in a repository. Also reports rollout progress on merged pull requests.
 /// If a pull request has not changed after its last review, the operator sends no write request for it.
 /// </summary>
-/// <param name="conflict">
+/// <param name="findConflict">
 /// Returns an error if an operator in another Kubernetes cluster uses the same operator ID. Returns null if there is no conflict.
 /// </param>
 internal sealed partial class PullRequestPass(
@@ -23,7 +23,7 @@ internal sealed partial class PullRequestPass(
     Reviewer reviewer,
     OpenPullRequests openPullRequests,
     ReviewedPlans reviewedPlans,
-    Func<SyncError?> conflict,
+    Func<SyncError?> findConflict,
     TimeProvider time,
     ILogger<PullRequestPass> logger
 )
@@ -33,8 +33,8 @@ internal sealed partial class PullRequestPass(
 
     private static readonly TimeSpan OverBudgetPause = TimeSpan.FromMinutes(10);
 
-    private readonly PullRequestTracker _known = new(settings.Repository, time, logger);
-    private readonly PlanCommentWriter _comments = new(forge, PlanComment.StartFor(settings.OperatorId, settings.Repository), time);
+    private readonly PullRequestTracker _tracker = new(settings.Repository, time, logger);
+    private readonly PlanCommentWriter _comments = new(forge, PlanComment.GetMarkerPrefix(settings.OperatorId, settings.Repository), time);
     private readonly ProposedHeads _heads = new(forge, mirror, proposals);
     private readonly MergeQueue _queue = new(settings, forge, mirror, new(forge, mirror, proposals), reviewer, reviewedPlans, time, logger);
     private readonly OptionalRequest _mergedSearch = new(settings.Repository, "the merged pull requests", time, logger);
@@ -45,7 +45,7 @@ internal sealed partial class PullRequestPass(
 
     private bool _hasUnreadableRows;
     private string? _error;
-    private bool _isListCut;
+    private bool _isListTruncated;
 
     /// <summary>The repository's name in the configuration.</summary>
     public string Repository => settings.Repository;
@@ -53,10 +53,10 @@ internal sealed partial class PullRequestPass(
     /// <summary>Adds an alert preview to the reviews of trusted pull requests. Null if reviews have no preview.</summary>
     public ProposalPreviewer? Previewer { get; init; }
 
-    private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _known, _comments);
+    private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments);
 
     /// <summary>Processes every pull request once. Calls to this method never overlap.</summary>
-    public async Task PassAsync(CancellationToken cancellationToken)
+    public async Task RunPassAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -69,13 +69,13 @@ internal sealed partial class PullRequestPass(
             ReportErrorChange(error.Message);
         }
 
-        proposals.CountKept(_known.Bytes);
+        proposals.SetCachedBytes(_tracker.Bytes);
     }
 
     private async Task PollPullRequestsAsync(CancellationToken cancellationToken)
     {
         // After a restart, the operator knows the last accepted revision, but the local Git mirror may not contain that commit yet.
-        if (mirror.Revision is not { } target || !mirror.Has(target))
+        if (mirror.Revision is not { } target || !mirror.HasCommit(target))
         {
             return;
         }
@@ -87,76 +87,78 @@ internal sealed partial class PullRequestPass(
         }
 
         // Two operators with the same ID in different Kubernetes clusters would keep overwriting each other's comments.
-        if (conflict() is { } other)
+        if (findConflict() is { } conflictError)
         {
-            throw new IOException(other.Message);
+            throw new IOException(conflictError.Message);
         }
 
         await _queue.ReviewQueuedMergesAsync(target, cancellationToken);
-        await _mergedSearch.RunAsync(() => Merged.ResumeAsync(target, cancellationToken));
-        var open = await ListOpenAsync(cancellationToken);
-        await CheckOldestCommentAsync(open, cancellationToken);
-        await ReviewAllAsync(open, target, cancellationToken);
+        await _mergedSearch.RunAsync(() => Merged.ResumeTrackingAsync(target, cancellationToken));
+        var pulls = await ListOpenAsync(cancellationToken);
+        await CheckOldestCommentAsync(pulls, cancellationToken);
+        await ReviewAllAsync(pulls, target, cancellationToken);
         openPullRequests.Set(
             settings.Repository,
             [
-                .. open.Select(pull => (pull, _known.Find(pull.Number)?.Review))
+                .. pulls
+                    .Select(pull => (pull, _tracker.Find(pull.Number)?.Review))
                     .Where(pull => pull.Review is not null)
                     .Select(pull => new OpenPull(settings.Repository, pull.pull.Number, pull.pull.Title, pull.pull.Author, pull.Review!)),
             ]
         );
-        foreach (var number in _known.Except(open.Select(pull => pull.Number)))
+        foreach (var number in _tracker.ListNumbersExcept(pulls.Select(pull => pull.Number)))
         {
-            _commentAttempts.Forget(number);
-            await _known.RunWithBackoffAsync(number, null, known => Merged.FollowUpAsync(number, known, cancellationToken));
+            _commentAttempts.Remove(number);
+            await _tracker.RunWithBackoffAsync(number, null, cache => Merged.UpdateClosedPullAsync(number, cache, cancellationToken));
         }
     }
 
-    private async Task CheckOldestCommentAsync(IReadOnlyList<PullRequest> open, CancellationToken cancellationToken)
+    private async Task CheckOldestCommentAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken)
     {
-        var due = open.Where(pull =>
-            _known.Find(pull.Number) is { } known && _comments.IsToBeChecked(known) && !_commentAttempts.IsPaused(pull)
+        var duePulls = pulls.Where(pull =>
+            _tracker.Find(pull.Number) is { } cache && _comments.IsCheckDue(cache) && !_commentAttempts.IsPaused(pull)
         );
-        if (due.MinBy(pull => _known.Find(pull.Number)!.CommentSeen) is { } oldest)
+        if (duePulls.MinBy(pull => _tracker.Find(pull.Number)!.CommentCheckedAt) is { } oldest)
         {
             await _commentAttempts.RunWithBackoffAsync(
                 oldest.Number,
                 oldest.Head,
-                _ => _comments.CheckAsync(oldest.Number, _known.Find(oldest.Number)!, cancellationToken)
+                _ => _comments.DetectEditAsync(oldest.Number, _tracker.Find(oldest.Number)!, cancellationToken)
             );
         }
     }
 
-    private async Task ReviewAllAsync(IReadOnlyList<PullRequest> open, string target, CancellationToken cancellationToken)
+    private async Task ReviewAllAsync(IReadOnlyList<PullRequest> pulls, string target, CancellationToken cancellationToken)
     {
         Dictionary<int, string> activities = [];
-        await _activitySearch.RunAsync(async () => activities = await forge.ReadStatusActivityAsync(open, cancellationToken));
-        var idleChecks = open.Where(pull => !_known.IsPaused(pull))
-            .OrderBy(pull => _known.Find(pull.Number)?.StatusTargetSeen)
+        await _activitySearch.RunAsync(async () => activities = await forge.ReadStatusActivityAsync(pulls, cancellationToken));
+        var idleChecks = pulls
+            .Where(pull => !_tracker.IsPaused(pull))
+            .OrderBy(pull => _tracker.Find(pull.Number)?.StatusTargetCheckedAt)
             .Take(IdleChecksPerPoll)
             .ToHashSet();
 
         // New commits come first, because a rate limit ends the poll.
-        foreach (var pull in open.OrderBy(pull => _known.Find(pull.Number)?.Status?.Commit == pull.Head))
+        foreach (var pull in pulls.OrderBy(pull => _tracker.Find(pull.Number)?.Status?.Commit == pull.Head))
         {
-            await _known.RunWithBackoffAsync(
+            await _tracker.RunWithBackoffAsync(
                 pull.Number,
                 pull.Head,
-                async known =>
+                async cache =>
                 {
-                    var activity = activities.GetValueOrDefault(pull.Number) ?? known.StatusActivity;
-                    if (activity != known.StatusActivity || idleChecks.Contains(pull))
+                    var activity = activities.GetValueOrDefault(pull.Number) ?? cache.StatusActivity;
+                    if (activity != cache.StatusActivity || idleChecks.Contains(pull))
                     {
-                        known.RecordStatusTarget(
+                        cache.RecordStatusTarget(
                             await forge.FindStatusTargetAsync(pull.Number, cancellationToken),
                             activity,
                             time.GetUtcNow()
                         );
                     }
 
-                    if (!AwaitsMergeNotice(pull, known.Proposal, target))
+                    if (!AwaitsMergeNotice(pull, cache.Proposal, target))
                     {
-                        await ReviewAsync(pull, known, target, cancellationToken);
+                        await ReviewAsync(pull, cache, target, cancellationToken);
                     }
                 }
             );
@@ -164,67 +166,70 @@ internal sealed partial class PullRequestPass(
     }
 
     /// <summary>The merge can be fetched before the provider closes the pull request. Another review would find no changes.</summary>
-    private bool AwaitsMergeNotice(PullRequest pull, Proposal? reviewed, string target) =>
-        reviewed is { Changes.IsEmpty: false }
-        && reviewed.Head == pull.Head
-        && reviewed.Target != target
+    private bool AwaitsMergeNotice(PullRequest pull, Proposal? proposal, string target) =>
+        proposal is { Changes.IsEmpty: false }
+        && proposal.Head == pull.Head
+        && proposal.Target != target
         && mirror.Contains(target, pull.Head);
 
     private async Task<IReadOnlyList<PullRequest>> ListOpenAsync(CancellationToken cancellationToken)
     {
-        var listed = await forge.ListOpenAsync(settings.Branch, cancellationToken);
-        if (listed.IsCut && !_isListCut)
+        var listing = await forge.ListOpenAsync(settings.Branch, cancellationToken);
+        if (listing.IsTruncated && !_isListTruncated)
         {
-            LogTooMany(settings.Repository, OpenPulls.MaxRows);
+            LogTooManyPulls(settings.Repository, OpenPulls.MaxRows);
         }
 
-        if (listed.HasUnreadableRows && !_hasUnreadableRows)
+        if (listing.HasUnreadableRows && !_hasUnreadableRows)
         {
-            LogForge(settings.Repository, "skipped a pull request that the Git provider returned incompletely. The others are reviewed");
+            LogProviderError(
+                settings.Repository,
+                "skipped a pull request that the Git provider returned incompletely. The others are reviewed"
+            );
         }
 
-        _hasUnreadableRows = listed.HasUnreadableRows;
-        _isListCut = listed.IsCut;
-        return listed.Into(settings.Branch);
+        _hasUnreadableRows = listing.HasUnreadableRows;
+        _isListTruncated = listing.IsTruncated;
+        return listing.ListByTarget(settings.Branch);
     }
 
-    private async Task ReviewAsync(PullRequest pull, PullRequestMemory known, string target, CancellationToken cancellationToken)
+    private async Task ReviewAsync(PullRequest pull, PullRequestCache cache, string target, CancellationToken cancellationToken)
     {
         if (
-            known.Proposal is not { } proposal
+            cache.Proposal is not { } proposal
             || proposal.Target != target
             || proposal.Head != pull.Head
-            || known.ReadAgainAt <= time.GetUtcNow()
+            || cache.ReadAgainAt <= time.GetUtcNow()
         )
         {
-            proposals.CountKept(_known.Bytes - (known.Proposal?.Bytes ?? 0));
-            if (await _heads.ReadAsync(pull, known, target, cancellationToken) is not { } read)
+            proposals.SetCachedBytes(_tracker.Bytes - (cache.Proposal?.Bytes ?? 0));
+            if (await _heads.FetchProposalAsync(pull, cache, target, cancellationToken) is not { } newProposal)
             {
-                LogMoved(settings.Repository, pull.Number);
+                LogHeadChanged(settings.Repository, pull.Number);
                 return;
             }
 
-            known.Proposal = proposal = proposals.Admit(read, isTrusted: settings.Distrust(pull) is null);
-            known.WithHeld = null;
-            known.Preview = null;
-            known.ReadAgainAt = proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
+            cache.Proposal = proposal = proposals.CheckBudget(newProposal, isTrusted: settings.FindUntrustedReason(pull) is null);
+            cache.FullProposal = null;
+            cache.Preview = null;
+            cache.ReadAgainAt = proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
         }
 
-        known.RecordLockState(pull.IsLocked);
-        known.WithHeld = proposal = await IncludeHeldAsync(proposal, cancellationToken);
-        var review = await reviewer.ReviewAsync(proposal, settings.Distrust(pull), cancellationToken) with
+        cache.RecordLockState(pull.IsLocked);
+        cache.FullProposal = proposal = await IncludeHeldAsync(proposal, cancellationToken);
+        var review = await reviewer.ReviewAsync(proposal, settings.FindUntrustedReason(pull), cancellationToken) with
         {
-            AsOf = settings.Distrust(pull) is null ? time.GetUtcNow() : null,
+            AsOf = settings.FindUntrustedReason(pull) is null ? time.GetUtcNow() : null,
         };
         if (Previewer is not null && review.WithoutLiveState is null)
         {
-            review = review with { Alerts = await Previewer.PreviewAsync(proposal, known, time.GetUtcNow(), cancellationToken) };
+            review = review with { Alerts = await Previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken) };
         }
 
-        var links = new ReviewLinks(place => settings.Links?.Line(pull.Head, place.Path, place.Line), settings.PageUrl);
-        var comment = _comments.Render(room => ReviewMarkdown.Write(review, room, links));
-        var status = Status();
-        if ((comment.Digest == known.Digest || _commentAttempts.IsPaused(pull)) && known.Status == (pull.Head, status))
+        var links = new ReviewLinks(location => settings.Links?.GetLineUrl(pull.Head, location.Path, location.Line), settings.PageUrl);
+        var comment = _comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
+        var status = CreateStatus();
+        if ((comment.Digest == cache.Digest || _commentAttempts.IsPaused(pull)) && cache.Status == (pull.Head, status))
         {
             // A commit to the target branch can change the merged manifests without changing the comment.
             StorePlans();
@@ -232,41 +237,45 @@ internal sealed partial class PullRequestPass(
         }
 
         // The pull request may have changed during planning. In that case, discard the review. The next poll reviews the new head commit.
-        if (await forge.FindAsync(pull.Number, cancellationToken) is not { State: PullRequestState.Open } now || now.Head != pull.Head)
+        if (
+            await forge.FindAsync(pull.Number, cancellationToken) is not { State: PullRequestState.Open } latest
+            || latest.Head != pull.Head
+        )
         {
-            LogMoved(settings.Repository, pull.Number);
+            LogHeadChanged(settings.Repository, pull.Number);
             return;
         }
 
-        known.Review = review;
-        known.Reviewed = comment.Text;
-        var worthAComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
-        var wasMuted = known.IsMuted;
-        if (_commentAttempts.Find(pull.Number)?.Pause is not null)
+        cache.Review = review;
+        cache.ReviewText = comment.Text;
+        var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
+        var wasMuted = cache.IsMuted;
+        if (_commentAttempts.Find(pull.Number)?.Backoff is not null)
         {
             // Another server error for the comment would end this poll before the status is set.
             StorePlans();
-            await SetStatusAsync(pull, known, status, cancellationToken);
+            await SetStatusAsync(pull, cache, status, cancellationToken);
         }
 
         await _commentAttempts.RunWithBackoffAsync(
             pull.Number,
             pull.Head,
-            _ => _comments.WriteCommentAsync(pull.Number, known, comment, worthAComment, cancellationToken)
+            _ => _comments.WriteCommentAsync(pull.Number, cache, comment, needsComment, cancellationToken)
         );
 
-        if (known.IsMuted && !wasMuted)
+        if (cache.IsMuted && !wasMuted)
         {
             LogLocked(settings.Repository, pull.Number);
         }
 
         StorePlans();
-        await SetStatusAsync(pull, known, Status(), cancellationToken);
+        await SetStatusAsync(pull, cache, CreateStatus(), cancellationToken);
 
-        void StorePlans() => reviewedPlans.Set(pull.Number, PullOutcome.Promised(pull.Number, proposal, review, reviewedPlans.Find));
+        void StorePlans() =>
+            reviewedPlans.Set(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
 
-        CommitStatus Status() =>
-            PullOutcome.Status(settings.StatusContext, review, known.Comment?.Url) with
+        CommitStatus CreateStatus() =>
+            PullOutcome.CreateStatus(settings.StatusContext, review, cache.Comment?.Url) with
             {
                 Findings = forge.ShowsFindings ? review.Findings : [],
             };
@@ -277,23 +286,23 @@ internal sealed partial class PullRequestPass(
     /// merge, both sets of changes are either applied together or blocked together.
     /// </summary>
     private async Task<Proposal> IncludeHeldAsync(Proposal proposal, CancellationToken cancellationToken) =>
-        proposal.Blocker is null && await clusters.FindHeldAtAsync(cancellationToken) is { } inForce && mirror.Has(inForce)
-            ? proposals.Since(inForce, proposal)
+        proposal.Blocker is null && await clusters.FindHeldRevisionAsync(cancellationToken) is { } revision && mirror.HasCommit(revision)
+            ? proposals.IncludeChangesSince(revision, proposal)
             : proposal;
 
-    private async Task SetStatusAsync(PullRequest pull, PullRequestMemory known, CommitStatus status, CancellationToken cancellationToken)
+    private async Task SetStatusAsync(PullRequest pull, PullRequestCache cache, CommitStatus status, CancellationToken cancellationToken)
     {
-        if (known.Status == (pull.Head, status))
+        if (cache.Status == (pull.Head, status))
         {
             return;
         }
 
-        if (!await forge.SetStatusAsync(pull, status, cancellationToken) && known.Status is null)
+        if (!await forge.SetStatusAsync(pull, status, cancellationToken) && cache.Status is null)
         {
             LogNoStatus(settings.Repository, pull.Number);
         }
 
-        known.Status = (pull.Head, status);
+        cache.Status = (pull.Head, status);
     }
 
     private void ReportErrorChange(string? error)
@@ -301,18 +310,18 @@ internal sealed partial class PullRequestPass(
         if (error != _error)
         {
             _error = error;
-            LogForge(settings.Repository, error ?? "resumed polling for pull requests");
+            LogProviderError(settings.Repository, error ?? "resumed polling for pull requests");
         }
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: {Error}")]
-    private partial void LogForge(string repository, string error);
+    private partial void LogProviderError(string repository, string error);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "repository {Repository}: too many open pull requests. Only the oldest {Count} are reviewed. Close any you do not need"
     )]
-    private partial void LogTooMany(string repository, int count);
+    private partial void LogTooManyPulls(string repository, int count);
 
     [LoggerMessage(
         Level = LogLevel.Information,
@@ -330,5 +339,5 @@ internal sealed partial class PullRequestPass(
         Level = LogLevel.Information,
         Message = "repository {Repository}: pull request {Number} changed during the review. The operator retries automatically"
     )]
-    private partial void LogMoved(string repository, int number);
+    private partial void LogHeadChanged(string repository, int number);
 }

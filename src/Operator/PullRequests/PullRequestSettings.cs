@@ -26,7 +26,7 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
     /// <summary>
     /// Returns the reason why a pull request must not be planned against the live clusters, or null if the pull request is trusted.
     /// </summary>
-    public string? Distrust(PullRequest pull)
+    public string? FindUntrustedReason(PullRequest pull)
     {
         if (pull.FromFork)
         {

@@ -6,58 +6,58 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="repository">The repository's name in the configuration.</param>
 internal sealed partial class PullRequestTracker(string repository, TimeProvider time, ILogger logger)
 {
-    private readonly Dictionary<int, PullRequestMemory> _pulls = [];
+    private readonly Dictionary<int, PullRequestCache> _pulls = [];
 
     /// <summary>The estimated size of the cached changes of all pull requests, in bytes.</summary>
-    public long Bytes => _pulls.Values.Sum(known => known.Proposal?.Bytes ?? 0);
+    public long Bytes => _pulls.Values.Sum(cache => cache.Proposal?.Bytes ?? 0);
 
-    public PullRequestMemory? Find(int number) => _pulls.GetValueOrDefault(number);
+    public PullRequestCache? Find(int number) => _pulls.GetValueOrDefault(number);
 
-    public void Set(int number, PullRequestMemory known) => _pulls[number] = known;
+    public void Set(int number, PullRequestCache cache) => _pulls[number] = cache;
 
-    public bool IsPaused(PullRequest pull) => Find(pull.Number)?.Pause?.IsActive(pull.Head, time.GetUtcNow()) == true;
+    public bool IsPaused(PullRequest pull) => Find(pull.Number)?.Backoff?.IsActive(pull.Head, time.GetUtcNow()) == true;
 
-    public void Forget(int number) => _pulls.Remove(number);
+    public void Remove(int number) => _pulls.Remove(number);
 
     /// <returns>The tracked pull request numbers that are not in the given list.</returns>
-    public IReadOnlyList<int> Except(IEnumerable<int> numbers) => [.. _pulls.Keys.Except(numbers)];
+    public IReadOnlyList<int> ListNumbersExcept(IEnumerable<int> numbers) => [.. _pulls.Keys.Except(numbers)];
 
     /// <summary>
     /// Runs an action for a pull request. Each pull request has its own backoff, so that one failing pull request does not block the
     /// others.
     /// </summary>
     /// <param name="head">The head commit to process. A new head commit bypasses the backoff.</param>
-    public async Task RunWithBackoffAsync(int number, string? head, Func<PullRequestMemory, Task> look)
+    public async Task RunWithBackoffAsync(int number, string? head, Func<PullRequestCache, Task> action)
     {
-        var known = _pulls.TryGetValue(number, out var before) ? before : _pulls[number] = new();
-        if (known.Pause is { } pause && pause.IsActive(head, time.GetUtcNow()))
+        var cache = _pulls.TryGetValue(number, out var before) ? before : _pulls[number] = new();
+        if (cache.Backoff is { } backoff && backoff.IsActive(head, time.GetUtcNow()))
         {
             return;
         }
 
         try
         {
-            await look(known);
-            known.Error = null;
-            known.Pause = null;
+            await action(cache);
+            cache.Error = null;
+            cache.Backoff = null;
         }
         catch (ForgeException error) when (error.RetryAt is not null || error.Kind == ForgeErrorKind.Auth)
         {
             // Rethrow to pause all requests to the Git provider. After a server error, also back off this pull request, so that the other
             // pull requests are processed first on the next attempt.
-            known.Pause = error.Kind is ForgeErrorKind.Server or ForgeErrorKind.Unreachable
-                ? PullRequestBackoff.After(known.Pause, head, time.GetUtcNow())
-                : known.Pause;
+            cache.Backoff = error.Kind is ForgeErrorKind.Server or ForgeErrorKind.Unreachable
+                ? PullRequestBackoff.CreateNext(cache.Backoff, head, time.GetUtcNow())
+                : cache.Backoff;
             throw;
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            known.Pause = PullRequestBackoff.After(known.Pause, head, time.GetUtcNow());
+            cache.Backoff = PullRequestBackoff.CreateNext(cache.Backoff, head, time.GetUtcNow());
 
             // Log each distinct error only once.
-            if (error.Message != known.Error)
+            if (error.Message != cache.Error)
             {
-                known.Error = error.Message;
+                cache.Error = error.Message;
                 LogUnreadable(repository, number, error is IOException or ForgeException ? error.Message : $"{error}");
             }
         }

@@ -23,42 +23,42 @@ internal sealed partial class Reviewer(
     ILogger<Reviewer> logger
 )
 {
-    /// <param name="withoutLiveState">The reason why live state must not be used, or null if it may be used.</param>
-    public async Task<Review> ReviewAsync(Proposal proposal, string? withoutLiveState, CancellationToken cancellationToken)
+    /// <param name="offlineReason">The reason why live state must not be used, or null if it may be used.</param>
+    public async Task<Review> ReviewAsync(Proposal proposal, string? offlineReason, CancellationToken cancellationToken)
     {
-        var ofOthers = withoutLiveState is null
+        var conflicts = offlineReason is null
             ? clusters.FindOwnedByOthers(proposal.Changes.Where(change => change.Document is not null).Select(change => change.Cluster))
             : ImmutableDictionary<ClusterKey, string>.Empty;
         var reviews = ImmutableArray.CreateBuilder<ClusterReview>();
-        foreach (var change in proposal.Changes.Where(change => !ofOthers.ContainsKey(change.Cluster)))
+        foreach (var change in proposal.Changes.Where(change => !conflicts.ContainsKey(change.Cluster)))
         {
-            reviews.Add(await ReviewAsync(proposal, change, withoutLiveState is null, cancellationToken));
+            reviews.Add(await ReviewAsync(proposal, change, offlineReason is null, cancellationToken));
         }
 
-        var held = FindBulkRefusal(proposal);
-        var rollout = await waves.DescribeAsync(proposal, withoutLiveState is null, cancellationToken);
+        var refusal = FindBulkRefusal(proposal);
+        var rollout = await waves.ForecastRolloutAsync(proposal, offlineReason is null, cancellationToken);
         return new()
         {
             Head = proposal.Head,
-            ClustersInAll = proposal.ClustersInAll,
+            TotalClusters = proposal.TotalClusters,
             Clusters = reviews.ToImmutable(),
             Findings =
             [
                 .. proposal.Findings,
                 .. proposal
-                    .Changes.Where(change => ofOthers.ContainsKey(change.Cluster))
-                    .Select(change => RepositoryRules.CreateOwnershipConflict(change.Document!, ofOthers[change.Cluster])),
-                .. Renamed(proposal),
-                .. held is null
+                    .Changes.Where(change => conflicts.ContainsKey(change.Cluster))
+                    .Select(change => RepositoryValidationRules.CreateOwnershipConflict(change.Document!, conflicts[change.Cluster])),
+                .. FindRenames(proposal),
+                .. refusal is null
                     ? Array.Empty<Finding>()
-                    : [new(FindingSeverity.Warning, new(proposal.Changes[0].Path, 1, 1), "", $"{held}", BulkChangeLimit.Rule.Id)],
+                    : [new(FindingSeverity.Warning, new(proposal.Changes[0].Path, 1, 1), "", $"{refusal}", BulkChangeLimit.Rule.Id)],
             ],
-            Held = held?.Reason ?? rollout.Blocked,
+            HoldReason = refusal?.Reason ?? rollout.BlockedReason,
             Waves = rollout.Lines,
-            NotChecked = withoutLiveState is null ? DescribeOtherShards(proposal) : [],
+            NotChecked = offlineReason is null ? DescribeOtherShards(proposal) : [],
             ErrorsBefore = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
-            WithoutLiveState = withoutLiveState,
+            WithoutLiveState = offlineReason,
         };
     }
 
@@ -66,16 +66,16 @@ internal sealed partial class Reviewer(
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
     {
         const int MaxNames = 3;
-        var others = proposal
+        var keys = proposal
             .Changes.Where(change => change.Document is not null && clusters.BelongsToAnotherShard(change.Cluster))
             .Select(change => change.Cluster)
             .ToList();
-        if (others.Count == 0)
+        if (keys.Count == 0)
         {
             return [];
         }
 
-        var names = string.Join(", ", others.Take(MaxNames)) + (others.Count > MaxNames ? $" and {others.Count - MaxNames} more" : "");
+        var names = string.Join(", ", keys.Take(MaxNames)) + (keys.Count > MaxNames ? $" and {keys.Count - MaxNames} more" : "");
         return
         [
             $"whether this repository may manage the clusters on other shards ({names}). "
@@ -89,7 +89,7 @@ internal sealed partial class Reviewer(
     /// </summary>
     private BulkRefusal? FindBulkRefusal(Proposal proposal) =>
         limit.Check(
-            waves.HasWaves ? [] : [.. Changed(proposal).Select(change => change.Document!)],
+            waves.HasWaves ? [] : [.. ListSpecChanges(proposal).Select(change => change.Document!)],
             [.. proposal.Changes.Where(change => change.Change == DocumentChange.Removed).Select(change => change.Cluster)],
             proposal.Approvals
         );
@@ -97,25 +97,30 @@ internal sealed partial class Reviewer(
     /// <summary>
     /// Returns the changes to the desired state of existing clusters. Clusters whose manifests disable reconciliation are excluded.
     /// </summary>
-    private static IEnumerable<ProposedChange> Changed(Proposal proposal) =>
+    private static IEnumerable<ProposedChange> ListSpecChanges(Proposal proposal) =>
         proposal.Changes.Where(change =>
-            change is { Change: DocumentChange.Changed, Document.IsSwitchedOff: false }
-            && change.Fields.Any(field => ClusterDocument.IsDesired(field.Path))
+            change is { Change: DocumentChange.Changed, Document.IsSuspended: false }
+            && change.Fields.Any(field => ClusterDocument.IsDesiredField(field.Path))
         );
 
     /// <summary>
     /// Warns if a cluster replaces another cluster in the same file. The change looks like a rename, but it creates a new, empty cluster.
     /// </summary>
-    private static IEnumerable<Finding> Renamed(Proposal proposal) =>
-        from added in proposal.Changes
-        where added.Change == DocumentChange.Added
-        let gone = proposal.Changes.FirstOrDefault(change =>
-            change.Change == DocumentChange.Removed && change.Cluster.Domain == added.Cluster.Domain && change.Path == added.Path
+    private static IEnumerable<Finding> FindRenames(Proposal proposal) =>
+        from addition in proposal.Changes
+        where addition.Change == DocumentChange.Added
+        let removal = proposal.Changes.FirstOrDefault(change =>
+            change.Change == DocumentChange.Removed && change.Cluster.Domain == addition.Cluster.Domain && change.Path == addition.Path
         )
-        where gone is not null
-        select RenamedClusters.Warn(added.Document!, gone.Cluster);
+        where removal is not null
+        select RenamedClusters.CreateWarning(addition.Document!, removal.Cluster);
 
-    private async Task<ClusterReview> ReviewAsync(Proposal proposal, ProposedChange change, bool live, CancellationToken cancellationToken)
+    private async Task<ClusterReview> ReviewAsync(
+        Proposal proposal,
+        ProposedChange change,
+        bool useLiveState,
+        CancellationToken cancellationToken
+    )
     {
         var review = new ClusterReview(change.Cluster, change.Change, change.Fields);
         if (change.Document is not { } document)
@@ -124,7 +129,7 @@ internal sealed partial class Reviewer(
         }
 
         review = review with { Location = document.Location };
-        if (!live)
+        if (!useLiveState)
         {
             return review;
         }
@@ -135,16 +140,16 @@ internal sealed partial class Reviewer(
             {
                 Approvals = proposal.Approvals,
                 IsProposal = true,
-                Note = windows.State(change.Cluster)?.Reason,
+                Note = windows.FindDenial(change.Cluster)?.Reason,
             };
             var plan = await clusters.PlanAsync(document, source, cancellationToken);
-            return await AddLeftOutAsync(review, change, plan, source, cancellationToken) with
+            return await AddSkippedAsync(review, change, plan, source, cancellationToken) with
             {
                 Plan = plan,
                 Approved = plan.Stop?.Approval is { } approval
-                    ? await clusters.PlanAsync(Approving(document, approval), source, cancellationToken)
+                    ? await clusters.PlanAsync(WithApproval(document, approval), source, cancellationToken)
                     : null,
-                Drift = await clusters.DriftAsync(document, source, cancellationToken),
+                Drift = await clusters.FindDriftAsync(document, source, cancellationToken),
             };
         }
         catch (Exception error) when (error is SecretsDeniedException or not CommandException && !cancellationToken.IsCancellationRequested)
@@ -166,7 +171,7 @@ internal sealed partial class Reviewer(
     /// the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be on an
     /// older commit or belong to another shard.
     /// </summary>
-    private async Task<ClusterReview> AddLeftOutAsync(
+    private async Task<ClusterReview> AddSkippedAsync(
         ClusterReview review,
         ProposedChange change,
         PlanForecast plan,
@@ -174,24 +179,24 @@ internal sealed partial class Reviewer(
         CancellationToken cancellationToken
     )
     {
-        if (plan.LeftOut.IsEmpty || change.Former is not { } former)
+        if (plan.Skipped.IsEmpty || change.PreviousDocument is not { } oldManifest)
         {
-            return review with { LeftOut = plan.LeftOut };
+            return review with { Skipped = plan.Skipped };
         }
 
-        var without = await clusters.PlanAsync(former, source, cancellationToken);
-        if (without is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        var baseline = await clusters.PlanAsync(oldManifest, source, cancellationToken);
+        if (baseline is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             return review with { Error = failure.Reason };
         }
 
         return review with
         {
-            LeftOut = SkippedByChange.FindIntroduced(change.Fields, without.LeftOut, plan.LeftOut),
+            Skipped = SkippedByChange.FindIntroduced(change.Fields, baseline.Skipped, plan.Skipped),
         };
     }
 
-    private static ClusterDocument Approving(ClusterDocument document, string approval) =>
+    private static ClusterDocument WithApproval(ClusterDocument document, string approval) =>
         document with
         {
             Annotations = document.Annotations.SetItem(

@@ -33,8 +33,8 @@ internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, P
             return _last;
         }
 
-        using var meter = memory?.BeginTarget(revision);
-        var files = ReadLastBuildable(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read ?? new([], [], []);
+        using var meter = memory?.CreateTargetMeter(revision);
+        var files = ReadLastBuildable(revision, meter is null ? null : meter.TrackMemory) as RevisionFiles.Read ?? new([], [], []);
         var state = reader.Read(files.Files, files.Refused, meter: meter);
         state = state with { Findings = files.Findings.AddRange(state.Findings) };
         return _last = new(revision, state, new(state.Findings, files.Files), new(files), files.Sources);
@@ -44,12 +44,12 @@ internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, P
     /// Reads the newest commit whose Kustomize build succeeds. While later commits fail to build, the clusters keep running that commit. A
     /// pull request that fixes the build must therefore be compared with that commit.
     /// </summary>
-    private RevisionFiles ReadLastBuildable(string revision, Action<long>? spend)
+    private RevisionFiles ReadLastBuildable(string revision, Action<long>? chargeBytes)
     {
-        for (var skipped = 0; ; skipped++)
+        for (var skipCount = 0; ; skipCount++)
         {
-            var files = mirror.ReadFiles(revision, spend);
-            if (files is not RevisionFiles.BuildFailed || skipped == MaxFailedCommits || mirror.ParentOf(revision) is not { } parent)
+            var files = mirror.ReadFiles(revision, chargeBytes);
+            if (files is not RevisionFiles.BuildFailed || skipCount == MaxFailedCommits || mirror.FindParent(revision) is not { } parent)
             {
                 return files;
             }

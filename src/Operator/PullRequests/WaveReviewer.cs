@@ -37,9 +37,9 @@ internal sealed class WaveReviewer(
 
     /// <param name="usesLiveState">False if the review must not reveal the state of the clusters.</param>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
-    public async Task<RolloutForecast> DescribeAsync(Proposal proposal, bool usesLiveState, CancellationToken cancellationToken)
+    public async Task<RolloutForecast> ForecastRolloutAsync(Proposal proposal, bool usesLiveState, CancellationToken cancellationToken)
     {
-        if (waves.IsEmpty || (proposal.Changes.IsEmpty && proposal.Invalid.IsEmpty))
+        if (waves.IsEmpty || (proposal.Changes.IsEmpty && proposal.InvalidClusters.IsEmpty))
         {
             return RolloutForecast.None;
         }
@@ -51,49 +51,50 @@ internal sealed class WaveReviewer(
         }
 
         var state = usesLiveState ? live : null;
-        var merged = CreateTarget(proposal, state);
-        if (state is not null && await state.CreateInputAsync(merged, cancellationToken) is { Rollout.Base: not null } input)
+        var mergeTarget = CreateTarget(proposal, state);
+        if (state is not null && await state.CreateInputAsync(mergeTarget, cancellationToken) is { Rollout.Base: not null } input)
         {
-            return Describe(proposal, input);
+            return CreateForecast(proposal, input);
         }
 
-        var idle = Rollout.None with { Base = proposal.Target, Seen = proposal.Target };
-        var assumed = Describe(proposal, new(waves, idle, merged, _ => null, DateTimeOffset.UnixEpoch));
+        var idleRollout = Rollout.None with { Base = proposal.Target, SeenRevision = proposal.Target };
+        var forecast = CreateForecast(proposal, new(waves, idleRollout, mergeTarget, _ => null, DateTimeOffset.UnixEpoch));
 
         // The change could be a rollback, so an assumed hold does not affect the verdict.
-        return assumed.Lines.IsEmpty ? RolloutForecast.None : new(assumed.Lines.Add(Assumption), Blocked: null);
+        return forecast.Lines.IsEmpty ? RolloutForecast.None : new(forecast.Lines.Add(Assumption), BlockedReason: null);
     }
 
-    private RolloutForecast Describe(Proposal proposal, RolloutInput input)
+    private RolloutForecast CreateForecast(Proposal proposal, RolloutInput input)
     {
         // An invalid manifest affects the rollout only if its cluster already exists.
-        var unusable = proposal.Invalid.RemoveAll(cluster => input.FindRunning(cluster) is null);
+        var invalidKeys = proposal.InvalidClusters.RemoveAll(cluster => input.FindRunningManifest(cluster) is null);
         return RolloutForecast.Create(
-            input.WithTarget(input.Target with { Unusable = unusable }),
-            proposal.Changes.Select(change => change.Cluster).Concat(unusable.Where(Read(proposal.Target).ContainsKey))
+            input.WithTarget(input.Target with { InvalidClusters = invalidKeys }),
+            proposal.Changes.Select(change => change.Cluster).Concat(invalidKeys.Where(GetManifests(proposal.Target).ContainsKey))
         );
     }
 
     private RolloutTarget CreateTarget(Proposal proposal, LiveRollout? state)
     {
         // While the bulk change limit holds a commit, the changes include its edits of manifests that the pull request makes invalid.
-        var changes = proposal.Changes.ExceptBy(proposal.Invalid, change => change.Cluster).ToDictionary(change => change.Cluster);
-        var unchanged = Read(proposal.Target).Values.ExceptBy(changes.Keys.Concat(proposal.Invalid), document => document.Cluster);
+        var changes = proposal.Changes.ExceptBy(proposal.InvalidClusters, change => change.Cluster).ToDictionary(change => change.Cluster);
+        var unchanged = GetManifests(proposal.Target)
+            .Values.ExceptBy(changes.Keys.Concat(proposal.InvalidClusters), document => document.Cluster);
         var changed = changes.Values.Select(change => change.Document).OfType<ClusterDocument>();
         return new(
             Merge,
             [.. unchanged, .. changed.Select(document => new SourcedDocument(document, new("", Merge)))],
-            Unusable: [],
-            IsWhole: false,
-            Read,
+            InvalidClusters: [],
+            IsComplete: false,
+            GetManifests,
             state?.IsLive ?? (document => changes.GetValueOrDefault(document.Key)?.Change == DocumentChange.Changed),
             (cluster, _, _) => proposal.Findings.Any(finding => finding.Subject == cluster)
         );
     }
 
-    private IReadOnlyDictionary<ClusterKey, SourcedDocument> Read(string revision) =>
-        _revisions.TryGetValue(revision, out var known)
-            ? known
+    private IReadOnlyDictionary<ClusterKey, SourcedDocument> GetManifests(string revision) =>
+        _revisions.TryGetValue(revision, out var manifests)
+            ? manifests
             : _revisions[revision] = readManifests(revision)
                 .ToDictionary(entry => entry.Key, entry => new SourcedDocument(entry.Value, new("", revision)));
 }

@@ -10,12 +10,12 @@ namespace GitOpsOperator.Operator.Records;
 /// </summary>
 internal static class CompactText
 {
-    private const int Readable = 64 * 1024;
-    private const string Mark = "gzip ";
+    private const int MaxPlainLength = 64 * 1024;
+    private const string GzipPrefix = "gzip ";
 
-    public static string Write(string text)
+    public static string Encode(string text)
     {
-        if (text.Length <= Readable)
+        if (text.Length <= MaxPlainLength)
         {
             return text;
         }
@@ -26,24 +26,24 @@ internal static class CompactText
             gzip.Write(Encoding.UTF8.GetBytes(text));
         }
 
-        return Mark + Convert.ToBase64String(compressed.ToArray());
+        return GzipPrefix + Convert.ToBase64String(compressed.ToArray());
     }
 
-    /// <summary>Restores the text that was passed to <see cref="Write"/>. Returns null if the stored value is corrupt.</summary>
-    public static string? Read(string written)
+    /// <summary>Restores the text that was passed to <see cref="Encode"/>. Returns null if the stored value is corrupt.</summary>
+    public static string? Decode(string storedText)
     {
-        if (!written.StartsWith(Mark, StringComparison.Ordinal))
+        if (!storedText.StartsWith(GzipPrefix, StringComparison.Ordinal))
         {
-            return written;
+            return storedText;
         }
 
         try
         {
-            var compressed = Convert.FromBase64String(written[Mark.Length..]);
+            var compressed = Convert.FromBase64String(storedText[GzipPrefix.Length..]);
             using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);
             using var plain = new MemoryStream();
             gzip.CopyTo(plain);
-            return IsWhole(compressed, plain.Length) ? Encoding.UTF8.GetString(plain.ToArray()) : null;
+            return IsComplete(compressed, plain.Length) ? Encoding.UTF8.GetString(plain.ToArray()) : null;
         }
         catch (Exception error) when (error is FormatException or InvalidDataException)
         {
@@ -55,6 +55,6 @@ internal static class CompactText
     /// Returns true if the gzip stream is complete. The gzip reader does not report truncation, so this method checks the uncompressed
     /// length that is stored at the end of the stream.
     /// </summary>
-    private static bool IsWhole(ReadOnlySpan<byte> compressed, long length) =>
+    private static bool IsComplete(ReadOnlySpan<byte> compressed, long length) =>
         compressed.Length > sizeof(uint) && BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) == length;
 }

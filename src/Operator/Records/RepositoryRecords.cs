@@ -35,16 +35,16 @@ internal sealed partial class RepositoryRecords(
 )
 {
     /// <summary>The interval after which a value is written again even if it has not changed, in case the ConfigMap was deleted.</summary>
-    private static readonly TimeSpan Freshness = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
 
-    private readonly ConcurrentDictionary<string, (string Text, long At)> _written = [];
+    private readonly ConcurrentDictionary<string, (string Text, long At)> _lastWrites = [];
     private long? _refusedAt;
 
     /// <summary>
     /// True if the API server recently denied access to the ConfigMap. The flag expires because the permission can be restored, for example
     /// when a RoleBinding is recreated.
     /// </summary>
-    private bool IsRefused => _refusedAt is { } refused && time.GetElapsedTime(refused) < Freshness;
+    private bool IsRefused => _refusedAt is { } deniedAt && time.GetElapsedTime(deniedAt) < RefreshInterval;
 
     /// <summary>The ConfigMap's <c>NAMESPACE/NAME</c>.</summary>
     public string Location => $"{@namespace}/{name}";
@@ -58,11 +58,11 @@ internal sealed partial class RepositoryRecords(
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<(string? Text, bool IsDenied)> TryReadAsync(string key, CancellationToken cancellationToken)
     {
-        V1ConfigMap? found = null;
+        V1ConfigMap? map = null;
         var status = await CallAsync(async () =>
-            found = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
+            map = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
         );
-        var text = found?.Data is { } data && data.TryGetValue(key, out var stored) ? CompactText.Read(stored) : null;
+        var text = map?.Data is { } data && data.TryGetValue(key, out var value) ? CompactText.Decode(value) : null;
         return (text, status == HttpStatusCode.Forbidden);
     }
 
@@ -84,7 +84,11 @@ internal sealed partial class RepositoryRecords(
             return RecordWrite.Inactive;
         }
 
-        if (_written.TryGetValue(key, out var written) && written.Text == text && time.GetElapsedTime(written.At) < Freshness)
+        if (
+            _lastWrites.TryGetValue(key, out var lastWrite)
+            && lastWrite.Text == text
+            && time.GetElapsedTime(lastWrite.At) < RefreshInterval
+        )
         {
             return RecordWrite.Stored;
         }
@@ -94,14 +98,14 @@ internal sealed partial class RepositoryRecords(
             ApiVersion = "v1",
             Kind = "ConfigMap",
             Metadata = new() { Name = name, NamespaceProperty = @namespace },
-            Data = new Dictionary<string, string> { [key] = CompactText.Write(text) },
+            Data = new Dictionary<string, string> { [key] = CompactText.Encode(text) },
         };
         if (
             await CallAsync(() => PatchAsync(map, cancellationToken)) == HttpStatusCode.OK
             || await CallAsync(() => CreateAsync(map, cancellationToken)) == HttpStatusCode.OK
         )
         {
-            _written[key] = (text, time.GetTimestamp());
+            _lastWrites[key] = (text, time.GetTimestamp());
             return RecordWrite.Stored;
         }
 
@@ -123,7 +127,7 @@ internal sealed partial class RepositoryRecords(
         {
             await client.CoreV1.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken);
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Conflict)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Conflict)
         {
             // Another repository's write created the ConfigMap in the meantime, so patch the ConfigMap instead.
             await PatchAsync(map, cancellationToken);
@@ -138,11 +142,11 @@ internal sealed partial class RepositoryRecords(
             await call();
             return HttpStatusCode.OK;
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return HttpStatusCode.NotFound;
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             if (_refusedAt is null)
             {
@@ -152,9 +156,9 @@ internal sealed partial class RepositoryRecords(
             _refusedAt = time.GetTimestamp();
             return HttpStatusCode.Forbidden;
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
-            throw new IOException($"cannot access the ConfigMap that stores repository state: {e.Message}", e);
+            throw new IOException($"cannot access the ConfigMap that stores repository state: {exception.Message}", exception);
         }
     }
 

@@ -13,7 +13,10 @@ internal sealed class AcceptedRevisions(RepositoryRecords records)
     /// <returns>The revision, or null if the record is missing or unreadable.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<string?> ReadAsync(string repository, string source, CancellationToken cancellationToken) =>
-        (await records.ReadAsync(repository, cancellationToken))?.Split(' ', 2) is [var revision, var of] && of == source ? revision : null;
+        (await records.ReadAsync(repository, cancellationToken))?.Split(' ', 2) is [var revision, var storedSource]
+        && storedSource == source
+            ? revision
+            : null;
 
     /// <inheritdoc cref="ReadAsync"/>
     public Task WriteAsync(string repository, string source, string revision, CancellationToken cancellationToken) =>

@@ -12,27 +12,30 @@ namespace GitOpsOperator.Operator.Repositories;
 /// </summary>
 internal sealed class AdmittedDocuments(string repository, RepositoryRecords records)
 {
-    private readonly string _key = KeyFor(repository);
+    private readonly string _key = GetRecordKey(repository);
     private ImmutableDictionary<ClusterKey, ClusterDocument>? _documents;
 
     /// <summary>
     /// A revision that passed the bulk change limit but could not be written to the repository records ConfigMap. Null if no write is
     /// pending.
     /// </summary>
-    private (string Revision, ImmutableDictionary<ClusterKey, ClusterDocument> Documents)? _unwritten;
+    private (string Revision, ImmutableDictionary<ClusterKey, ClusterDocument> Documents)? _pendingWrite;
 
     /// <summary>Returns the ConfigMap key that stores the last revision that passed the bulk change limit.</summary>
-    public static string KeyFor(string repository) => $"{repository}.admitted";
+    public static string GetRecordKey(string repository) => $"{repository}.admitted";
 
     /// <summary>
     /// Returns the manifests that last passed the bulk change limit, keyed by cluster. Clusters whose manifests are unknown are omitted.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<IReadOnlyDictionary<ClusterKey, ClusterDocument>> ReadAsync(DocumentsAt at, CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<ClusterKey, ClusterDocument>> ReadAsync(
+        RevisionManifestReader readManifests,
+        CancellationToken cancellationToken
+    )
     {
-        await RetryAsync(cancellationToken);
+        await RetryWriteAsync(cancellationToken);
         return _documents ??= await records.ReadAsync(_key, cancellationToken) is { } revision
-            ? at(revision).ToImmutableDictionary(document => document.Key, document => document.Value.Document)
+            ? readManifests(revision).ToImmutableDictionary(document => document.Key, document => document.Value.Document)
             : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
     }
 
@@ -41,26 +44,26 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords rec
     /// later commits are still compared with the old baseline.
     /// </summary>
     /// <param name="documents">The valid manifests of the revision.</param>
-    /// <param name="gone">The clusters that no longer have a manifest.</param>
+    /// <param name="removedClusters">The clusters that no longer have a manifest.</param>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task AdmitAsync(
+    public async Task SetBaselineAsync(
         string revision,
         IEnumerable<ClusterDocument> documents,
-        IEnumerable<ClusterKey> gone,
+        IEnumerable<ClusterKey> removedClusters,
         CancellationToken cancellationToken
     )
     {
-        _unwritten = null;
-        var admitted = (_documents ?? ImmutableDictionary<ClusterKey, ClusterDocument>.Empty)
-            .RemoveRange(gone)
+        _pendingWrite = null;
+        var baseline = (_documents ?? ImmutableDictionary<ClusterKey, ClusterDocument>.Empty)
+            .RemoveRange(removedClusters)
             .SetItems(documents.Select(document => KeyValuePair.Create(document.Key, document)));
         if (await records.WriteAsync(_key, revision, cancellationToken))
         {
-            _documents = admitted;
+            _documents = baseline;
         }
         else
         {
-            _unwritten = (revision, admitted);
+            _pendingWrite = (revision, baseline);
         }
     }
 
@@ -69,12 +72,12 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords rec
     /// because a user had stopped the operator.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task RetryAsync(CancellationToken cancellationToken)
+    public async Task RetryWriteAsync(CancellationToken cancellationToken)
     {
-        if (_unwritten is var (revision, documents) && await records.WriteAsync(_key, revision, cancellationToken))
+        if (_pendingWrite is var (revision, documents) && await records.WriteAsync(_key, revision, cancellationToken))
         {
             _documents = documents;
-            _unwritten = null;
+            _pendingWrite = null;
         }
     }
 
@@ -82,5 +85,5 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords rec
     /// Discards the revision that could not be written to the repository records ConfigMap. Call this method when the bulk change limit
     /// blocks a newer revision. The blocked clusters do not change, so the baseline must not change either.
     /// </summary>
-    public void DropUnwritten() => _unwritten = null;
+    public void DropPendingWrite() => _pendingWrite = null;
 }

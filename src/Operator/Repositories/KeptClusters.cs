@@ -10,13 +10,13 @@ internal static class KeptClusters
 {
     /// <summary>Returns each cluster that has an error, with the blocker to show in its status.</summary>
     /// <param name="wasAccepted">Returns whether a manifest was ever accepted for a cluster.</param>
-    public static Dictionary<ClusterKey, Blocker> By(ImmutableArray<Finding> findings, Func<ClusterKey, bool> wasAccepted) =>
+    public static Dictionary<ClusterKey, Blocker> FromFindings(ImmutableArray<Finding> findings, Func<ClusterKey, bool> wasAccepted) =>
         findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: not null })
             .GroupBy(finding => finding.Subject!.Value)
-            .ToDictionary(errors => errors.Key, errors => Why(errors.First(), wasAccepted(errors.Key)));
+            .ToDictionary(errors => errors.Key, errors => CreateBlocker(errors.First(), wasAccepted(errors.Key)));
 
-    private static Blocker Why(Finding error, bool wasAccepted)
+    private static Blocker CreateBlocker(Finding error, bool wasAccepted)
     {
         if (error.Rule == BulkChangeLimit.Rule.Id)
         {
@@ -30,14 +30,14 @@ internal static class KeptClusters
         return new(
             ReconcileBlockers.DocumentUnusable,
             $"the latest manifest is invalid: {error.Location}: {field}{error.Message}",
-            wasAccepted ? $"{Advise(error)}. The last accepted manifest remains in effect for now" : "Correct the manifest in Git"
+            wasAccepted ? $"{DescribeFix(error)}. The last accepted manifest remains in effect for now" : "Correct the manifest in Git"
         )
         {
             RefusesDocument = true,
         };
     }
 
-    private static string Advise(Finding error) =>
+    private static string DescribeFix(Finding error) =>
         error.Rule == DocumentRules.NamespaceNotAllowed.Id
             ? "Allow the namespace again in the operator's configuration. Do not change the manifest's namespace, "
                 + "because that would create a new, empty cluster"

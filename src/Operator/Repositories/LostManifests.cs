@@ -13,80 +13,82 @@ namespace GitOpsOperator.Operator.Repositories;
 /// </summary>
 internal static class LostManifests
 {
-    /// <param name="before">The file that defined each of the repository's clusters. The path is empty if the file is unknown.</param>
+    /// <param name="previousPaths">The file that defined each of the repository's clusters. The path is empty if the file is unknown.</param>
     /// <param name="files">The files that were read from the revision.</param>
     /// <param name="documents">The valid manifests in those files.</param>
     /// <param name="findings">The findings for those files. An invalid manifest still counts as defining its cluster.</param>
     /// <param name="exists">Returns whether a file exists in the revision, including outside the configured folder.</param>
-    /// <param name="isLetGo">Returns true if the operator had already stopped managing a cluster before this revision.</param>
-    /// <param name="originOf">
+    /// <param name="isReleased">Returns true if the operator had already stopped managing a cluster before this revision.</param>
+    /// <param name="findOrigin">
     /// Returns the Kustomize, Flux or Argo CD source that included a cluster's last manifest. Returns null if the manifest was a plain file
     /// or is unknown.
     /// </param>
     public static IEnumerable<Finding> Find(
-        IReadOnlyDictionary<ClusterKey, string> before,
+        IReadOnlyDictionary<ClusterKey, string> previousPaths,
         RepositoryScope scope,
         RevisionPaths files,
         ImmutableArray<ClusterDocument> documents,
         ImmutableArray<Finding> findings,
         Func<string, bool> exists,
-        Func<ClusterKey, bool> isLetGo,
-        TruncatedFiles truncated,
-        Func<ClusterKey, ManifestOrigin?> originOf
+        Func<ClusterKey, bool> isReleased,
+        TruncatedFiles truncations,
+        Func<ClusterKey, ManifestOrigin?> findOrigin
     )
     {
-        var unclear = findings
+        var fileErrors = findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: null } || RevisionFiles.Read.IsSkipped(finding))
             .DistinctBy(finding => finding.Location.Path)
             .ToList();
-        var defining = documents.Select(document => document.Location.Path).ToHashSet();
-        var defined = documents.Select(document => document.Key).Concat(findings.Select(finding => finding.Subject).OfType<ClusterKey>());
-        return before
-            .ExceptBy(defined, entry => entry.Key)
+        var manifestPaths = documents.Select(document => document.Location.Path).ToHashSet();
+        var definedKeys = documents
+            .Select(document => document.Key)
+            .Concat(findings.Select(finding => finding.Subject).OfType<ClusterKey>());
+        return previousPaths
+            .ExceptBy(definedKeys, entry => entry.Key)
             .Where(entry => entry.Value.Length > 0)
             .OrderBy(entry => entry.Key)
-            .Select(entry => Judge(entry.Key, entry.Value))
+            .Select(entry => EvaluateRemoval(entry.Key, entry.Value))
             .OfType<Finding>();
 
-        Finding? Judge(ClusterKey cluster, string file)
+        Finding? EvaluateRemoval(ClusterKey cluster, string file)
         {
-            if (files.IsReadWhole(file) && !defining.Contains(file))
+            if (files.IsFullyRead(file) && !manifestPaths.Contains(file))
             {
-                return NothingDefined(cluster, file);
+                return CreateEmptyFileError(cluster, file);
             }
 
-            var sources = files.FindSources(file, searchesIncluded: !isLetGo(cluster));
-            if (sources.FirstOrDefault(source => IsCutOff(cluster, truncated.FindLostClusters(source))) is { } cut)
+            var sources = files.FindSources(file, searchesIncluded: !isReleased(cluster));
+            if (sources.FirstOrDefault(source => IsTruncated(cluster, truncations.FindLostClusters(source))) is { } truncatedFile)
             {
-                return Truncated(cluster, cut);
+                return CreateTruncationError(cluster, truncatedFile);
             }
 
-            var origin = originOf(cluster);
+            var origin = findOrigin(cluster);
             var includers = origin?.Inputs.Paths ?? [file];
-            if (!isLetGo(cluster) && includers.FirstOrDefault(truncated.EndsAbruptly) is { } includer)
+            if (!isReleased(cluster) && includers.FirstOrDefault(truncations.EndsAbruptly) is { } includer)
             {
-                return Truncated(cluster, includer);
+                return CreateTruncationError(cluster, includer);
             }
 
             var cause =
-                unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
+                fileErrors.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
                 ?? findings.FirstOrDefault(finding =>
                     finding.Severity == FindingSeverity.Error && (finding.Location.Path == file || sources.Contains(finding.Location.Path))
                 );
-            if (cause is not null && !isLetGo(cluster))
+            if (cause is not null && !isReleased(cluster))
             {
-                return MaybeDefined(cluster, file, cause);
+                return CreateInvalidFileError(cluster, file, cause);
             }
 
             // A Kustomize base is normally outside the configured folder, and it remains in the repository after an overlay stops including
             // it.
-            return origin is null && !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
+            return origin is null && !scope.Contains(file) && exists(file) ? CreateOutsidePathError(cluster, file, scope.Path) : null;
         }
 
         // Treat a managed cluster as affected if the truncated file lost any manifest of the same workload type. The names do not have to
         // match, because a Kustomize overlay can override the name and namespace.
-        bool IsCutOff(ClusterKey cluster, ImmutableHashSet<ClusterKey> lost) =>
-            lost.Contains(cluster) || (lost.Any(other => other.Domain == cluster.Domain) && !isLetGo(cluster));
+        bool IsTruncated(ClusterKey cluster, ImmutableHashSet<ClusterKey> lostKeys) =>
+            lostKeys.Contains(cluster) || (lostKeys.Any(other => other.Domain == cluster.Domain) && !isReleased(cluster));
     }
 
     /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>
@@ -99,7 +101,7 @@ internal static class LostManifests
         ImmutableArray<Finding> findings
     )
     {
-        if (findings.FirstOrDefault(finding => finding is { Severity: FindingSeverity.Error, Subject: null }) is not { } unclear)
+        if (findings.FirstOrDefault(finding => finding is { Severity: FindingSeverity.Error, Subject: null }) is not { } fileError)
         {
             return [];
         }
@@ -109,32 +111,32 @@ internal static class LostManifests
             .Except(documents.Select(document => document.Key))
             .Except(errors.Select(error => error.Subject).OfType<ClusterKey>())
             .Order()
-            .Select(cluster => MaybeMoved(cluster, unclear));
+            .Select(cluster => CreateMovedError(cluster, fileError));
     }
 
-    private static Finding MaybeMoved(ClusterKey cluster, Finding cause) =>
+    private static Finding CreateMovedError(ClusterKey cluster, Finding cause) =>
         new(
             FindingSeverity.Error,
             new(cause.Location.Path, 1, 1),
             "",
             $"the manifest for {cluster} is missing and might be in this file, which cannot be read. "
                 + $"The cluster keeps its last accepted manifest. Correct the error at {cause.Location}: {cause.Message}",
-            RepositoryRules.NothingDefined.Id,
+            RepositoryValidationRules.NothingDefined.Id,
             cluster
         );
 
-    private static Finding NothingDefined(ClusterKey cluster, string file) =>
+    private static Finding CreateEmptyFileError(ClusterKey cluster, string file) =>
         new(
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
             $"this file used to define {cluster}, but no longer defines any cluster. The cluster keeps its last accepted manifest. "
                 + "Restore the manifest, or delete the file to stop managing the cluster",
-            RepositoryRules.NothingDefined.Id,
+            RepositoryValidationRules.NothingDefined.Id,
             cluster
         );
 
-    private static Finding Truncated(ClusterKey cluster, string file) =>
+    private static Finding CreateTruncationError(ClusterKey cluster, string file) =>
         new(
             FindingSeverity.Error,
             new(file, 1, 1),
@@ -142,29 +144,29 @@ internal static class LostManifests
             $"the file appears to be truncated and no longer defines {cluster}. The cluster keeps its last accepted manifest. "
                 + "Restore the file. If you meant to stop managing the cluster, remove the trailing --- or add a comment as the first "
                 + "line, so that the file no longer looks truncated",
-            RepositoryRules.FileTruncated.Id,
+            RepositoryValidationRules.FileTruncated.Id,
             cluster
         );
 
-    private static Finding MaybeDefined(ClusterKey cluster, string file, Finding cause) =>
+    private static Finding CreateInvalidFileError(ClusterKey cluster, string file, Finding cause) =>
         new(
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
             $"the file that defined {cluster} now has an error, so the cluster keeps its last accepted manifest. Correct the error at "
                 + $"{cause.Location}: {cause.Message}",
-            RepositoryRules.NothingDefined.Id,
+            RepositoryValidationRules.NothingDefined.Id,
             cluster
         );
 
-    private static Finding OutsidePath(ClusterKey cluster, string file, string folder) =>
+    private static Finding CreateOutsidePathError(ClusterKey cluster, string file, string folder) =>
         new(
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
             $"the file that defines {cluster} is outside the configured path '{folder}'. The cluster keeps its last accepted manifest. "
                 + "Correct the configured path or move the file. To stop managing the cluster, delete the file",
-            RepositoryRules.OutsidePath.Id,
+            RepositoryValidationRules.OutsidePath.Id,
             cluster
         );
 }

@@ -10,30 +10,30 @@ namespace GitOpsOperator.Operator.Repositories;
 /// </summary>
 internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, RepositoryRecords records)
 {
-    private SourceSummary? _applied;
+    private SourceSummary? _appliedSources;
 
     /// <summary>
     /// Loads the Flux, Argo CD and Kustomize sources of the revision that was applied before the restart. Only the first call has an
     /// effect.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
-    public async Task RecallAsync(string newest, CancellationToken cancellationToken)
+    public async Task LoadSourcesAsync(string head, CancellationToken cancellationToken)
     {
-        if (_applied is not null || mirror.Renderer is null)
+        if (_appliedSources is not null || mirror.Renderer is null)
         {
             return;
         }
 
-        var admitted = await records.ReadAsync(AdmittedDocuments.KeyFor(scope.Name), cancellationToken);
-        var files = admitted is not null && admitted != newest && mirror.Has(admitted) ? mirror.ReadFiles(admitted) : null;
-        _applied = (files as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
+        var baseline = await records.ReadAsync(AdmittedDocuments.GetRecordKey(scope.Name), cancellationToken);
+        var files = baseline is not null && baseline != head && mirror.HasCommit(baseline) ? mirror.ReadFiles(baseline) : null;
+        _appliedSources = (files as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
     }
 
     /// <summary>
     /// Returns a failure if a source from the applied revision can no longer be resolved. Otherwise, returns the given files.
     /// </summary>
-    public RevisionFiles Check(string revision, RevisionFiles files) =>
-        files.RejectLostSource(_applied ?? SourceSummary.Empty, path => mirror.Has(revision, path));
+    public RevisionFiles RejectLostSources(string revision, RevisionFiles files) =>
+        files.RejectLostSource(_appliedSources ?? SourceSummary.Empty, path => mirror.HasPath(revision, path));
 
-    public void MarkApplied(RevisionFiles.Read read) => _applied = read.Sources;
+    public void MarkApplied(RevisionFiles.Read files) => _appliedSources = files.Sources;
 }

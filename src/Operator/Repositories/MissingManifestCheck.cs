@@ -9,48 +9,48 @@ namespace GitOpsOperator.Operator.Repositories;
 /// <summary>Reports the running clusters whose manifests a revision has lost or renamed.</summary>
 internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirror, ClusterSupervisor clusters)
 {
-    /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
-    public IEnumerable<Finding> FindRenamed(ImmutableArray<SourcedDocument> desired, HashSet<ClusterKey> defined)
+    /// <param name="definedKeys">The clusters that the revision defines, including clusters with invalid manifests.</param>
+    public IEnumerable<Finding> FindRenamed(ImmutableArray<SourcedDocument> desired, HashSet<ClusterKey> definedKeys)
     {
-        var running = clusters.RunningFrom(scope.Name).ToDictionary();
+        var origins = clusters.ListRunning(scope.Name).ToDictionary();
         return from document in desired
-            let former = RenamedClusters.FormerOf(document.Document, defined, running)
-            where former is not null
-            select RenamedClusters.Warn(document.Document, former.Value);
+            let formerKey = RenamedClusters.FindReplacedCluster(document.Document, definedKeys, origins)
+            where formerKey is not null
+            select RenamedClusters.CreateWarning(document.Document, formerKey.Value);
     }
 
-    /// <param name="managed">The repository's clusters, each with its file, or null if the file is unknown.</param>
+    /// <param name="managedPaths">The repository's clusters, each with its file, or null if the file is unknown.</param>
     public IEnumerable<Finding> FindLost(
         string revision,
-        RevisionFiles.Read read,
-        RevisionDocuments said,
-        IReadOnlyDictionary<ClusterKey, string?> managed,
+        RevisionFiles.Read files,
+        RevisionDocuments manifests,
+        IReadOnlyDictionary<ClusterKey, string?> managedPaths,
         RepositoryDocuments documents,
         ImmutableArray<Finding> findings
     )
     {
         // An orphan has no manifest that could be lost, regardless of what its former file contains now.
-        ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
-        var places = clusters
-            .RunningFrom(scope.Name)
-            .ExceptBy(defined.Select(document => document.Key), running => running.Key)
-            .Where(running => !IsOrphan(running.Key))
-            .ToDictionary(running => running.Key, running => running.Value.Path);
-        foreach (var (cluster, file) in managed)
+        ImmutableArray<ClusterDocument> validManifests = [.. manifests.Documents.Select(document => document.Document)];
+        var paths = clusters
+            .ListRunning(scope.Name)
+            .ExceptBy(validManifests.Select(document => document.Key), entry => entry.Key)
+            .Where(entry => !IsOrphan(entry.Key))
+            .ToDictionary(entry => entry.Key, entry => entry.Value.Path);
+        foreach (var (cluster, file) in managedPaths)
         {
-            places[cluster] = file ?? places.GetValueOrDefault(cluster, "");
+            paths[cluster] = file ?? paths.GetValueOrDefault(cluster, "");
         }
 
-        ImmutableArray<Finding> lost =
+        ImmutableArray<Finding> errors =
         [
             .. LostManifests.Find(
-                places,
+                paths,
                 scope,
-                new(read),
-                defined,
+                new(files),
+                validManifests,
                 findings,
-                file => mirror.Has(revision, file),
-                IsLetGo,
+                file => mirror.HasPath(revision, file),
+                IsReleased,
                 documents.FindTruncatedFiles(revision),
                 clusters.FindManifestOrigin
             ),
@@ -58,13 +58,13 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
 
         // Check only the clusters whose manifests this process has never read. The other clusters need no check, because the operator keeps
         // managing them while any file is unreadable.
-        var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
-        return lost.Concat(LostManifests.FindMoved(unseen, defined, findings.AddRange(lost)));
+        var unreadKeys = paths.Keys.Where(cluster => managedPaths.GetValueOrDefault(cluster) is null && !IsReleased(cluster));
+        return errors.Concat(LostManifests.FindMoved(unreadKeys, validManifests, findings.AddRange(errors)));
 
-        bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
+        bool IsReleased(ClusterKey cluster) => !managedPaths.ContainsKey(cluster) && !documents.WasManaged(cluster);
 
         // Unlike IsLetGo, this requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.
         bool IsOrphan(ClusterKey cluster) =>
-            !managed.ContainsKey(cluster) && (clusters.IsOrphaned(scope.Name, cluster) || documents.WasOrphaned(cluster));
+            !managedPaths.ContainsKey(cluster) && (clusters.IsOrphaned(scope.Name, cluster) || documents.WasOrphaned(cluster));
     }
 }

@@ -19,31 +19,31 @@ internal static class ReadingDifference
             return earlier is null ? null : "the folder cannot be rendered";
         }
 
-        var (before, after) = (Index(earlier), Index(rendered));
-        var common = before.Keys.Intersect(after.Keys);
+        var (before, after) = (IndexManifests(earlier), IndexManifests(rendered));
+        var commonKeys = before.Keys.Intersect(after.Keys);
         var newErrors = FindUnreadableFiles(rendered).Except(FindUnreadableFiles(earlier));
         string?[] effects =
         [
-            List("add", after.Keys.Except(before.Keys).Order()),
-            List("no longer manage", before.Keys.Except(after.Keys).Order()),
-            List("change", common.Where(key => !IsSame(before[key], after[key])).Order()),
-            List("reject", newErrors),
+            DescribeEffect("add", after.Keys.Except(before.Keys).Order()),
+            DescribeEffect("no longer manage", before.Keys.Except(after.Keys).Order()),
+            DescribeEffect("change", commonKeys.Where(key => !IsSame(before[key], after[key])).Order()),
+            DescribeEffect("reject", newErrors),
         ];
-        return effects.OfType<string>().ToList() is { Count: > 0 } listed ? $"the operator would {string.Join("; ", listed)}" : null;
+        return effects.OfType<string>().ToList() is { Count: > 0 } clauses ? $"the operator would {string.Join("; ", clauses)}" : null;
     }
 
     /// <summary>
     /// Returns the manifest of every cluster and selected resource in the state. The value is null if the manifest has an error.
     /// </summary>
-    private static Dictionary<ClusterKey, ClusterDocument?> Index(DesiredState? state)
+    private static Dictionary<ClusterKey, ClusterDocument?> IndexManifests(DesiredState? state)
     {
-        var defined = (state?.Documents ?? []).Concat(state?.Parts ?? []).ToDictionary(one => one.Key, ClusterDocument? (one) => one);
+        var byKey = (state?.Documents ?? []).Concat(state?.Resources ?? []).ToDictionary(item => item.Key, ClusterDocument? (item) => item);
         foreach (var subject in FindErrors(state).Select(error => error.Subject).OfType<ClusterKey>())
         {
-            defined.TryAdd(subject, null);
+            byKey.TryAdd(subject, null);
         }
 
-        return defined;
+        return byKey;
     }
 
     private static bool IsSame(ClusterDocument? before, ClusterDocument? after) =>
@@ -55,10 +55,10 @@ internal static class ReadingDifference
     private static IEnumerable<string> FindUnreadableFiles(DesiredState? state) =>
         FindErrors(state).Where(error => error.Subject is null).Select(error => error.Location.Path);
 
-    private static string? List<T>(string verb, IEnumerable<T> items)
+    private static string? DescribeEffect<T>(string verb, IEnumerable<T> items)
     {
-        var all = items.ToList();
-        var rest = all.Count > MaxNames ? $" and {all.Count - MaxNames} more" : "";
-        return all.Count == 0 ? null : $"{verb} {string.Join(", ", all.Take(MaxNames))}{rest}";
+        var names = items.ToList();
+        var suffix = names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "";
+        return names.Count == 0 ? null : $"{verb} {string.Join(", ", names.Take(MaxNames))}{suffix}";
     }
 }

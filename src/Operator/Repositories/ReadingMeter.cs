@@ -7,20 +7,20 @@ namespace GitOpsOperator.Operator.Repositories;
 /// <summary>
 /// Aborts a read operation that exceeds its memory or CPU time budget. Disposing of the meter releases its reserved memory.
 /// </summary>
-/// <param name="what">The name of the content that is being read. The name must be capitalized, because it starts an error message.</param>
-internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadingMeter, IDisposable
+/// <param name="subject">The name of the content that is being read. The name must be capitalized, because it starts an error message.</param>
+internal sealed class ReadingMeter(string subject, BudgetAccount account) : IReadingMeter, IDisposable
 {
     /// <summary>CLOCK_THREAD_CPUTIME_ID, whose value differs between macOS and Linux.</summary>
     private static readonly int ThreadClock = OperatingSystem.IsMacOS() ? 16 : 3;
 
-    private readonly BudgetClaim _claim = account.Reserve();
-    private readonly TimeSpan _began = GetThreadCpuTime();
-    private long _spent;
+    private readonly BudgetClaim _claim = account.CreateTemporaryClaim();
+    private readonly TimeSpan _startCpuTime = GetThreadCpuTime();
+    private long _spentBytes;
 
     /// <summary>
     /// The number of bytes that the read operation may use for free. Only additional bytes count against the repository's memory budget.
     /// </summary>
-    public long Credit { get; init; }
+    public long CreditBytes { get; init; }
 
     /// <summary>
     /// The maximum number of bytes that the read operation may use, even if the repository's memory budget has more available.
@@ -37,44 +37,44 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
     /// A callback that reserves memory for the parsed manifests after the read operation finishes. The callback throws if the memory budget
     /// is insufficient.
     /// </summary>
-    public Action<DesiredState>? Admit { get; init; }
+    public Action<DesiredState>? ReserveMemory { get; init; }
 
-    public long Spent => _spent;
+    public long SpentBytes => _spentBytes;
 
     /// <exception cref="OverBudgetException">The read has exceeded its budget.</exception>
-    public void Spend(long bytes)
+    public void TrackMemory(long bytes)
     {
-        if (GetThreadCpuTime() - _began > MaxTime)
+        if (GetThreadCpuTime() - _startCpuTime > MaxTime)
         {
             throw new OverBudgetException(
-                $"{what} takes more than {MaxTime.Value.TotalSeconds:0.##} s of CPU time to read, so no changes are applied. "
+                $"{subject} takes more than {MaxTime.Value.TotalSeconds:0.##} s of CPU time to read, so no changes are applied. "
                     + "Reduce the number or complexity of the manifests, or raise limits.maxReadSeconds."
             );
         }
 
-        _spent += bytes;
-        if (_spent > MaxBytes || !_claim.TryResize(Math.Max(0, _spent - Credit)))
+        _spentBytes += bytes;
+        if (_spentBytes > MaxBytes || !_claim.TryResize(Math.Max(0, _spentBytes - CreditBytes)))
         {
             _claim.Set(0);
-            throw Refusal(what, account, Math.Min(MaxBytes, account.Room));
+            throw CreateError(subject, account, Math.Min(MaxBytes, account.AvailableBytes));
         }
     }
 
     public void Finish(DesiredState state)
     {
-        if (Admit is not null)
+        if (ReserveMemory is not null)
         {
             _claim.Set(0);
-            Admit(state);
+            ReserveMemory(state);
         }
     }
 
     public void Dispose() => _claim.Dispose();
 
-    /// <param name="room">The number of bytes that were available.</param>
-    public static OverBudgetException Refusal(string what, BudgetAccount account, long room) =>
+    /// <param name="freeBytes">The number of bytes that were available.</param>
+    public static OverBudgetException CreateError(string subject, BudgetAccount account, long freeBytes) =>
         new(
-            $"{what} is too large: {account.Describe(room)}. No changes are applied. "
+            $"{subject} is too large: {account.DescribeShortage(freeBytes)}. No changes are applied. "
                 + "Reduce the number or size of the manifests and open pull requests, or increase the operator's memory."
         );
 

@@ -10,43 +10,53 @@ namespace GitOpsOperator.Operator.Repositories;
 internal static class RenamedClusters
 {
     /// <summary>Returns the cluster that a new manifest replaces, or null if the manifest does not replace a cluster.</summary>
-    /// <param name="defined">The clusters that the current manifests define.</param>
-    /// <param name="made">The running clusters, each with the file that it was created from.</param>
-    public static ClusterKey? FormerOf(
+    /// <param name="definedKeys">The clusters that the current manifests define.</param>
+    /// <param name="origins">The running clusters, each with the file that it was created from.</param>
+    public static ClusterKey? FindReplacedCluster(
         ClusterDocument document,
-        IReadOnlySet<ClusterKey> defined,
-        IReadOnlyDictionary<ClusterKey, ClusterOrigin> made
+        IReadOnlySet<ClusterKey> definedKeys,
+        IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins
     )
     {
-        if (made.ContainsKey(document.Key))
+        if (origins.ContainsKey(document.Key))
         {
             return null;
         }
 
-        var gone = made.Where(cluster => cluster.Key.Domain == document.Key.Domain && !defined.Contains(cluster.Key))
+        var removedKeys = origins
+            .Where(cluster => cluster.Key.Domain == document.Key.Domain && !definedKeys.Contains(cluster.Key))
             .Where(cluster =>
                 document.Origin is null ? IsSameFile(cluster.Value.Path, document.Location.Path) : cluster.Value.Path == document.Entry.Path
             )
             .Select(cluster => cluster.Key)
             .ToList();
-        return gone.Count == 0 ? null : gone.Min();
+        return removedKeys.Count == 0 ? null : removedKeys.Min();
     }
 
     /// <summary>Describes the effect of the attempted rename on the old and new clusters. The text has no trailing period.</summary>
-    public static string Explain(ClusterKey added, ClusterKey former) =>
+    public static string DescribeRename(ClusterKey added, ClusterKey former) =>
         $"clusters cannot be renamed, so {added} will be a new, empty cluster. {former} keeps running with its data, but is no longer "
         + "managed. To migrate the data, see docs/git/removed-manifests.md#rename-a-cluster";
 
     /// <summary>Returns a warning that explains the attempted rename to the author of the commit.</summary>
-    public static Finding Warn(ClusterDocument added, ClusterKey former) =>
-        new(FindingSeverity.Warning, added.Location, "metadata.name", Explain(added.Key, former), RepositoryRules.NotRenamed.Id, added.Key);
+    public static Finding CreateWarning(ClusterDocument added, ClusterKey former) =>
+        new(
+            FindingSeverity.Warning,
+            added.Location,
+            "metadata.name",
+            DescribeRename(added.Key, former),
+            RepositoryValidationRules.NotRenamed.Id,
+            added.Key
+        );
 
     /// <summary>
     /// Returns true if two paths refer to the same file. A cluster records its manifest's full path in the repository, but a command may
     /// receive only a subfolder or a single file. The paths are therefore compared by suffix. Suffix matching is not suitable for Kustomize
     /// builds, because every overlay has a file with the same name.
     /// </summary>
-    private static bool IsSameFile(string made, string path) =>
-        made.Length > 0
-        && (made == path || made.EndsWith($"/{path}", StringComparison.Ordinal) || path.EndsWith($"/{made}", StringComparison.Ordinal));
+    private static bool IsSameFile(string origin, string path) =>
+        origin.Length > 0
+        && (
+            origin == path || origin.EndsWith($"/{path}", StringComparison.Ordinal) || path.EndsWith($"/{origin}", StringComparison.Ordinal)
+        );
 }

@@ -30,7 +30,7 @@ internal sealed class RenderChoice(
 
     private bool _isDecided;
     private bool _isEarlierModeKept;
-    private (string Revision, Finding Warning)? _reported;
+    private (string Revision, Finding Warning)? _lastWarning;
 
     private string RecordKey => $"{scope.Name}.render";
 
@@ -46,21 +46,21 @@ internal sealed class RenderChoice(
     /// </summary>
     /// <param name="revision">The newest revision.</param>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
-    public async Task DecideAsync(string revision, CancellationToken cancellationToken)
+    public async Task SelectModeAsync(string revision, CancellationToken cancellationToken)
     {
         if (_isDecided || mirror.Renderer is null)
         {
             return;
         }
 
-        var inForce = await FindModeInForceAsync(revision, cancellationToken);
+        var effectiveMode = await FindEffectiveModeAsync(revision, cancellationToken);
         if (mirror.Mode is RenderMode.Auto or RenderMode.Kustomize)
         {
-            _isEarlierModeKept = (inForce, mirror.Mode) is (RenderMode.KustomizeV1, _) or (RenderMode.Plain, RenderMode.Auto);
-            mirror.Mode = _isEarlierModeKept ? inForce!.Value : RenderMode.KustomizeV2;
+            _isEarlierModeKept = (effectiveMode, mirror.Mode) is (RenderMode.KustomizeV1, _) or (RenderMode.Plain, RenderMode.Auto);
+            mirror.Mode = _isEarlierModeKept ? effectiveMode!.Value : RenderMode.KustomizeV2;
         }
 
-        PreviousMode = inForce == mirror.Mode ? null : inForce;
+        PreviousMode = effectiveMode == mirror.Mode ? null : effectiveMode;
         _isDecided = true;
     }
 
@@ -69,7 +69,7 @@ internal sealed class RenderChoice(
     /// was applied in the new mode.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task RememberAsync(CancellationToken cancellationToken)
+    public async Task StoreModeAsync(CancellationToken cancellationToken)
     {
         if (
             _isDecided
@@ -81,75 +81,75 @@ internal sealed class RenderChoice(
     }
 
     /// <returns>The mode that the installation depends on, or null if it depends on none.</returns>
-    private async Task<RenderMode?> FindModeInForceAsync(string revision, CancellationToken cancellationToken)
+    private async Task<RenderMode?> FindEffectiveModeAsync(string revision, CancellationToken cancellationToken)
     {
-        var running = clusters.RunningInAllShardsFrom(scope.Name).ToList();
-        RenderMode? recorded = RecordedModes.TryGetValue(await records.ReadAsync(RecordKey, cancellationToken) ?? "", out var mode)
+        var origins = clusters.ListRunningInAllShards(scope.Name).ToList();
+        RenderMode? storedMode = RecordedModes.TryGetValue(await records.ReadAsync(RecordKey, cancellationToken) ?? "", out var mode)
             ? mode
             : null;
 
         // The first version may have found no cluster where the second version would create some.
-        if (recorded != RenderMode.KustomizeV1 && (running.Count == 0 || recorded is not null))
+        if (storedMode != RenderMode.KustomizeV1 && (origins.Count == 0 || storedMode is not null))
         {
-            return running.Count == 0 ? null : recorded;
+            return origins.Count == 0 ? null : storedMode;
         }
 
         // Compare the render modes at the revision that the clusters run, because a newer revision may already rely on Kustomize.
-        var admitted = await records.ReadAsync(AdmittedDocuments.KeyFor(scope.Name), cancellationToken);
-        var inForce = admitted is not null && mirror.Has(admitted) ? admitted : revision;
-        var first = mirror.ReadFiles(inForce, mode: RenderMode.KustomizeV1);
-        var second = mirror.ReadFiles(inForce, mode: RenderMode.KustomizeV2);
-        if (recorded is null && running.Exists(cluster => WasRendered(cluster, second) && !Defines(first, cluster.Key)))
+        var baseline = await records.ReadAsync(AdmittedDocuments.GetRecordKey(scope.Name), cancellationToken);
+        var effectiveRevision = baseline is not null && mirror.HasCommit(baseline) ? baseline : revision;
+        var filesV1 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV1);
+        var filesV2 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV2);
+        if (storedMode is null && origins.Exists(cluster => WasRendered(cluster, filesV2) && !DefinesCluster(filesV1, cluster.Key)))
         {
             return RenderMode.KustomizeV2;
         }
 
-        if (recorded is null && !running.Exists(cluster => WasRendered(cluster, first)))
+        if (storedMode is null && !origins.Exists(cluster => WasRendered(cluster, filesV1)))
         {
-            var plain = mirror.ReadFiles(inForce, mode: RenderMode.Plain);
-            return Compare(plain, second, meter: null) is null ? null : RenderMode.Plain;
+            var plainFiles = mirror.ReadFiles(effectiveRevision, mode: RenderMode.Plain);
+            return CompareResults(plainFiles, filesV2, meter: null) is null ? null : RenderMode.Plain;
         }
 
         var canSwitch =
-            mirror.Mode != RenderMode.KustomizeV1 && second is RevisionFiles.Read && Compare(first, second, meter: null) is null;
+            mirror.Mode != RenderMode.KustomizeV1 && filesV2 is RevisionFiles.Read && CompareResults(filesV1, filesV2, meter: null) is null;
         return canSwitch ? RenderMode.KustomizeV2 : RenderMode.KustomizeV1;
     }
 
-    private bool Defines(RevisionFiles files, ClusterKey cluster) =>
-        files is RevisionFiles.Read read && read.Files.Any(file => reader.ListClusters(file).Contains(cluster));
+    private bool DefinesCluster(RevisionFiles files, ClusterKey cluster) =>
+        files is RevisionFiles.Read content && content.Files.Any(file => reader.ListClusters(file).Contains(cluster));
 
     /// <summary>If an earlier mode was kept, returns a warning that describes what the current mode would change.</summary>
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
-    public IEnumerable<Finding> Report(string revision, IReadingMeter? meter)
+    public IEnumerable<Finding> GetWarnings(string revision, IReadingMeter? meter)
     {
         if (!_isEarlierModeKept)
         {
             return [];
         }
 
-        if (_reported?.Revision != revision)
+        if (_lastWarning?.Revision != revision)
         {
-            var (kept, next, rule) =
+            var (oldMode, newMode, rule) =
                 mirror.Mode == RenderMode.Plain
-                    ? ("plain", "kustomize", RepositoryRules.PlainReadingKept)
-                    : ("kustomizeV1", "kustomizeV2", RepositoryRules.PreviousReadingKept);
+                    ? ("plain", "kustomize", RepositoryValidationRules.PlainReadingKept)
+                    : ("kustomizeV1", "kustomizeV2", RepositoryValidationRules.PreviousReadingKept);
             var message =
-                $"the operator keeps the render mode {kept} from before its upgrade. With {next}, {DescribeDifference(revision, meter)}. "
-                + $"Preview the change with \"plan PATH --render {next}\". Then set \"render: {next}\" for the repository in the "
-                + $"operator's configuration, or set \"render: {kept}\" to keep the current mode";
+                $"the operator keeps the render mode {oldMode} from before its upgrade. With {newMode}, {DescribeDifference(revision, meter)}. "
+                + $"Preview the change with \"plan PATH --render {newMode}\". Then set \"render: {newMode}\" for the repository in the "
+                + $"operator's configuration, or set \"render: {oldMode}\" to keep the current mode";
             var folder = mirror.Options.Path.Length == 0 ? "." : mirror.Options.Path;
-            _reported = (revision, new(FindingSeverity.Warning, new(folder, 1, 1), "", message, rule.Id));
+            _lastWarning = (revision, new(FindingSeverity.Warning, new(folder, 1, 1), "", message, rule.Id));
         }
 
-        return [_reported.Value.Warning];
+        return [_lastWarning.Value.Warning];
     }
 
     private string DescribeDifference(string revision, IReadingMeter? meter)
     {
         try
         {
-            var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.Spend, RenderMode.KustomizeV2);
-            return Compare(mirror.ReadFiles(revision), rendered, meter is null ? null : new SpendOnlyMeter(meter))
+            var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.TrackMemory, RenderMode.KustomizeV2);
+            return CompareResults(mirror.ReadFiles(revision), rendered, meter is null ? null : new SpendOnlyMeter(meter))
                 ?? "the manifests are now the same";
         }
         catch (OverBudgetException)
@@ -159,16 +159,17 @@ internal sealed class RenderChoice(
     }
 
     /// <returns>A clause that describes the difference between the two modes, or null if their results are equal.</returns>
-    private string? Compare(RevisionFiles earlier, RevisionFiles rendered, IReadingMeter? meter) =>
+    private string? CompareResults(RevisionFiles earlier, RevisionFiles rendered, IReadingMeter? meter) =>
         rendered is RevisionFiles.BuildFailed { Error: var error }
             ? $"the build fails at {error.Location}: {error.Message.TrimEnd('.')}"
-            : ReadingDifference.Describe(Interpret(earlier, meter), Interpret(rendered, meter));
+            : ReadingDifference.Describe(ParseManifests(earlier, meter), ParseManifests(rendered, meter));
 
-    private DesiredState? Interpret(RevisionFiles files, IReadingMeter? meter) =>
-        files is RevisionFiles.Read read && reader.ReadBeside(read.Files, read.Refused, read.Skipped, meter) is var state
+    private DesiredState? ParseManifests(RevisionFiles files, IReadingMeter? meter) =>
+        files is RevisionFiles.Read content
+        && reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter) is var state
             ? state with
             {
-                Findings = read.Findings.AddRange(state.Findings),
+                Findings = content.Findings.AddRange(state.Findings),
             }
             : null;
 
@@ -181,9 +182,9 @@ internal sealed class RenderChoice(
         var path = cluster.Value.Path;
         return Path.GetFileNameWithoutExtension(path) is "kustomization" or "Kustomization"
             || (
-                rendered is RevisionFiles.Read read
-                && read.Entries.Contains(path)
-                && read.Files.Any(file => file.EntryPath == path && file.Path != path && reader.ListClusters(file).Contains(cluster.Key))
+                rendered is RevisionFiles.Read content
+                && content.Entries.Contains(path)
+                && content.Files.Any(file => file.EntryPath == path && file.Path != path && reader.ListClusters(file).Contains(cluster.Key))
             );
     }
 
@@ -193,7 +194,7 @@ internal sealed class RenderChoice(
     /// </summary>
     private sealed class SpendOnlyMeter(IReadingMeter inner) : IReadingMeter
     {
-        public void Spend(long bytes) => inner.Spend(bytes);
+        public void TrackMemory(long bytes) => inner.TrackMemory(bytes);
 
         public void Finish(DesiredState state) { }
     }

@@ -12,10 +12,10 @@ internal sealed class RepositoryBudgets
     /// The heap size that the operator needs regardless of its repositories. It covers the runtime, responses from pods and temporary
     /// allocations.
     /// </summary>
-    private const long OwnBytes = 128 * Mebibyte;
+    private const long BaseHeapBytes = 128 * Mebibyte;
 
     /// <summary>The minimum memory for Git. A typical Git process uses a few megabytes.</summary>
-    private const long LeastForGit = 16 * Mebibyte;
+    private const long MinGitBytes = 16 * Mebibyte;
 
     private readonly SharedBudget _disk;
     private readonly ChildMemory _children;
@@ -25,21 +25,27 @@ internal sealed class RepositoryBudgets
     /// </param>
     public RepositoryBudgets(IReadOnlyCollection<string> repositories, long memoryBytes)
     {
-        var memory = memoryBytes > 0 ? memoryBytes : MemoryOfContainer();
-        _disk = new("disk", "limits.diskBytes", long.MaxValue / 2, sharedPart: 0.5, repositories);
+        var memory = memoryBytes > 0 ? memoryBytes : GetContainerMemory();
+        _disk = new("disk", "limits.diskBytes", long.MaxValue / 2, guaranteedFraction: 0.5, repositories);
 
         // The runtime limits the heap to 75% of the container's memory. Most of the memory budget is shared among all repositories, because
         // one repository often has most of the clusters.
-        Memory = new("memory", MemoryOption, Math.Max((memory / 4 * 3) - OwnBytes, memory / 4), sharedPart: 0.25, repositories);
+        Memory = new(
+            "memory",
+            MemoryOption,
+            Math.Max((memory / 4 * 3) - BaseHeapBytes, memory / 4),
+            guaranteedFraction: 0.25,
+            repositories
+        );
 
         // Keep one eighth of the memory free, because a child process can grow between two measurements of its size.
-        _children = new(memory / 8 * 7, Math.Max(Memory.Share, LeastForGit), MemoryOption);
+        _children = new(memory / 8 * 7, Math.Max(Memory.Share, MinGitBytes), MemoryOption);
     }
 
     /// <summary>The memory budget for manifests, clusters, statuses and pull requests.</summary>
     public SharedBudget Memory { get; }
 
-    public RepositoryShare ShareOf(string repository) => new(repository, _disk[repository], _children);
+    public RepositoryShare GetShare(string repository) => new(repository, _disk[repository], _children);
 
     /// <summary>
     /// Sets the disk budget from the size of the state directory. One sixteenth of the space is kept free for data that the budget does not
@@ -51,5 +57,5 @@ internal sealed class RepositoryBudgets
     /// Derives the memory limit from the runtime's high-load threshold. The threshold is 90% of the container's limit, or of the machine's
     /// memory if the container has no limit.
     /// </summary>
-    private static long MemoryOfContainer() => GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes / 9 * 10;
+    private static long GetContainerMemory() => GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes / 9 * 10;
 }

@@ -22,13 +22,13 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
     /// Removes the clusters that belong to other repositories. For each removed cluster, adds a validation message that explains the
     /// ownership conflict.
     /// </summary>
-    public RevisionDocuments Without(IReadOnlyDictionary<ClusterKey, string> others) =>
+    public RevisionDocuments WithoutConflicts(IReadOnlyDictionary<ClusterKey, string> conflicts) =>
         new(
-            Documents.RemoveAll(document => others.ContainsKey(document.Cluster)),
+            Documents.RemoveAll(document => conflicts.ContainsKey(document.Cluster)),
             Findings.AddRange(
                 Documents
-                    .Where(document => others.ContainsKey(document.Cluster))
-                    .Select(document => RepositoryRules.CreateOwnershipConflict(document.Document, others[document.Cluster]))
+                    .Where(document => conflicts.ContainsKey(document.Cluster))
+                    .Select(document => RepositoryValidationRules.CreateOwnershipConflict(document.Document, conflicts[document.Cluster]))
             )
         );
 }
@@ -42,7 +42,7 @@ internal sealed class RepositoryDocuments(
     GitMirror mirror,
     DocumentReader reader,
     DriftMode mode,
-    ReviewedPlans reviewed,
+    ReviewedPlans reviewedPlans,
     MaintenanceWindows windows,
     Func<CancellationToken, Task<RecordedClusterStatuses>> readStatuses
 )
@@ -53,7 +53,7 @@ internal sealed class RepositoryDocuments(
     /// The error from the last attempt to read the status branch, or null if the attempt succeeded. The operator creates no new clusters
     /// while the status branch is unreadable.
     /// </summary>
-    public string? StatusUnread { get; private set; }
+    public string? StatusReadError { get; private set; }
 
     /// <summary>
     /// True if the status branch may contain statuses that this process has not read yet. If the branch's newest commit is unreadable, the
@@ -62,47 +62,47 @@ internal sealed class RepositoryDocuments(
     public bool AwaitsStatuses { get; private set; } = true;
 
     /// <summary>The repository URL and settings that clusters use while the operator cannot read any revision of the repository.</summary>
-    public DocumentSource Unread => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
+    public DocumentSource FallbackSource => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
 
     public async Task ReadStatusesAsync(CancellationToken cancellationToken)
     {
         try
         {
             _statuses = await readStatuses(cancellationToken);
-            StatusUnread = null;
+            StatusReadError = null;
             AwaitsStatuses = false;
         }
-        catch (IOException e)
+        catch (IOException exception)
         {
-            StatusUnread = e.Message;
-            AwaitsStatuses &= e is not UnreadableTipException;
+            StatusReadError = exception.Message;
+            AwaitsStatuses &= exception is not UnreadableTipException;
         }
     }
 
-    public RevisionDocuments Interpret(string revision, RevisionFiles.Read read, IReadingMeter? meter = null)
+    public RevisionDocuments ParseManifests(string revision, RevisionFiles.Read files, IReadingMeter? meter = null)
     {
-        var state = reader.Read(read.Files, read.Refused, read.Skipped, meter);
-        var commits = mirror.LastCommitsThatChanged(revision, state.Documents.Concat(state.Parts).Select(document => document.Files));
-        var partCommits = state
-            .Parts.Where(part => commits.ContainsKey(part.Files))
-            .DistinctBy(part => part.Location.Path)
-            .ToDictionary(part => part.Location.Path, part => commits[part.Files]);
+        var state = reader.Read(files.Files, files.Refused, files.Skipped, meter);
+        var commits = mirror.FindLastChanges(revision, state.Documents.Concat(state.Resources).Select(document => document.Files));
+        var resourceCommits = state
+            .Resources.Where(resource => commits.ContainsKey(resource.Files))
+            .DistinctBy(resource => resource.Location.Path)
+            .ToDictionary(resource => resource.Location.Path, resource => commits[resource.Files]);
         return new(
             [
                 .. state.Documents.Select(document => new SourcedDocument(
                     document,
-                    SourceOf(document.Key, commits.GetValueOrDefault(document.Files, revision), state.Approvals) with
+                    CreateSource(document.Key, commits.GetValueOrDefault(document.Files, revision), state.Approvals) with
                     {
-                        Reviewed = reviewed.Find(document),
-                        Note = windows.State(document.Key)?.Reason,
-                        PartCommits = document
-                            .PartFiles.Distinct()
-                            .Where(partCommits.ContainsKey)
-                            .ToImmutableDictionary(path => path, path => partCommits[path]),
+                        Reviewed = reviewedPlans.Find(document),
+                        Note = windows.FindDenial(document.Key)?.Reason,
+                        ResourceCommits = document
+                            .ResourceFiles.Distinct()
+                            .Where(resourceCommits.ContainsKey)
+                            .ToImmutableDictionary(path => path, path => resourceCommits[path]),
                     }
                 )),
             ],
-            read.Findings.AddRange(state.Findings)
+            files.Findings.AddRange(state.Findings)
         );
     }
 
@@ -112,15 +112,15 @@ internal sealed class RepositoryDocuments(
     /// </summary>
     /// <param name="commit">The last commit that changed the manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
-    public DocumentSource SourceOf(ClusterKey cluster, string commit, ImmutableArray<string> approvals)
+    public DocumentSource CreateSource(ClusterKey cluster, string commit, ImmutableArray<string> approvals)
     {
         var statuses = _statuses;
         return new(mirror.Options.Url, commit, mode)
         {
             Policy = reader.Policy,
-            Known = statuses.Find(cluster),
-            Written = () => statuses.ReportOf(cluster),
-            StatusUnread = StatusUnread,
+            RecordedStatus = statuses.Find(cluster),
+            ReadStoredReport = () => statuses.FindReport(cluster),
+            StatusReadError = StatusReadError,
             Approvals = approvals,
         };
     }
@@ -132,14 +132,14 @@ internal sealed class RepositoryDocuments(
 
     /// <summary>Returns whether the status branch lists the cluster as managed rather than orphaned.</summary>
     public bool WasManaged(ClusterKey cluster) =>
-        _statuses.Find(cluster) is not null || _statuses.ReportOf(cluster) is { Phase: not ClusterPhase.Orphaned };
+        _statuses.Find(cluster) is not null || _statuses.FindReport(cluster) is { Phase: not ClusterPhase.Orphaned };
 
     /// <summary>Returns whether the status branch lists the cluster as orphaned.</summary>
-    public bool WasOrphaned(ClusterKey cluster) => _statuses.ReportOf(cluster) is { Phase: ClusterPhase.Orphaned };
+    public bool WasOrphaned(ClusterKey cluster) => _statuses.FindReport(cluster) is { Phase: ClusterPhase.Orphaned };
 
     /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>
-    public IReadOnlyDictionary<ClusterKey, SourcedDocument> At(string revision, RenderMode? render = null) =>
-        mirror.Has(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read read
-            ? Interpret(revision, read).Documents.ToDictionary(document => document.Cluster)
+    public IReadOnlyDictionary<ClusterKey, SourcedDocument> ReadManifests(string revision, RenderMode? render = null) =>
+        mirror.HasCommit(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read files
+            ? ParseManifests(revision, files).Documents.ToDictionary(document => document.Cluster)
             : ImmutableDictionary<ClusterKey, SourcedDocument>.Empty;
 }

@@ -21,9 +21,9 @@ internal sealed partial class RepositoryFollower(
     RepositoryDocuments documents,
     RevisionHandover handover,
     ClusterSupervisor clusters,
-    RepositorySnapshots known,
-    AcceptedRevisions accepted,
-    SuspendedOrOrphanedClusters leftAlone,
+    RepositorySnapshots snapshots,
+    AcceptedRevisions acceptedRevisions,
+    SuspendedOrOrphanedClusters inactiveClusters,
     RepositoryMemory memory,
     TimeProvider time,
     ILogger<RepositoryFollower> logger
@@ -42,53 +42,53 @@ internal sealed partial class RepositoryFollower(
     private const int PauseFactor = 10;
 
     /// <summary>The last revision that exceeded the memory or CPU time budget, with the error and the earliest time for a retry.</summary>
-    private (string Revision, string Why, DateTimeOffset Until)? _refused;
+    private (string Revision, string Reason, DateTimeOffset Until)? _lastRefusal;
 
     /// <summary>
     /// True if the last accepted revision has been loaded from the repository records ConfigMap. Until then, the local Git mirror may be
     /// outdated, because another replica may have accepted newer commits.
     /// </summary>
-    private bool _isRecalled;
+    private bool _isRevisionLoaded;
 
     public string Name => scope.Name;
 
     public string Url => mirror.Options.Url;
 
-    public RepositoryReport Report => known[Name].Report;
+    public RepositoryReport Report => snapshots[Name].Report;
 
-    public async Task PassAsync(CancellationToken cancellationToken)
+    public async Task SyncAsync(CancellationToken cancellationToken)
     {
-        var began = time.GetTimestamp();
-        var before = known[Name];
+        var startedAt = time.GetTimestamp();
+        var before = snapshots[Name];
         var after = before;
         var failure = await PollAsync(isApplied: true, cancellationToken);
         var error = failure?.ToString();
-        var revision = _isRecalled ? mirror.Revision : null;
+        var revision = _isRevisionLoaded ? mirror.Revision : null;
         if (
             revision is not null
             && (
                 revision != before.Applied?.Revision
-                || documents.StatusUnread is not null
+                || documents.StatusReadError is not null
                 || handover.Rollout is not null
-                || handover.HasUnreadClusters
+                || handover.HaveConflictsChanged
             )
         )
         {
             await ReadStatusesAsync(cancellationToken);
             try
             {
-                await rendering.DecideAsync(revision, cancellationToken);
-                await sources.RecallAsync(revision, cancellationToken);
-                (after, var unusable) = await ApplyAsync(before, revision, cancellationToken);
+                await rendering.SelectModeAsync(revision, cancellationToken);
+                await sources.LoadSourcesAsync(revision, cancellationToken);
+                (after, var revisionError) = await ApplyRevisionAsync(before, revision, cancellationToken);
 
                 // If the history was rewritten, report that error instead of the error in the unusable revision. The user may have
                 // force-pushed to undo that revision.
-                error = failure?.Kind == SyncErrorKind.Rewritten ? error : unusable ?? error;
+                error = failure?.Kind == SyncErrorKind.Rewritten ? error : revisionError ?? error;
             }
-            catch (IOException unread)
+            catch (IOException exception)
             {
                 // If the local Git mirror is damaged, the next poll fetches the repository again and then applies the revision.
-                error ??= unread.Message;
+                error ??= exception.Message;
             }
         }
 
@@ -101,16 +101,16 @@ internal sealed partial class RepositoryFollower(
         clusters.RefreshOrphans(Name);
         try
         {
-            await handover.RememberAsync(cancellationToken);
-            await RememberAsync(after, error, cancellationToken);
+            await handover.RetryBaselineWriteAsync(cancellationToken);
+            await StoreOrRestoreStateAsync(after, error, cancellationToken);
         }
-        catch (IOException unanswered)
+        catch (IOException exception)
         {
             // The next poll retries the request to the API server.
-            error ??= unanswered.Message;
+            error ??= exception.Message;
         }
 
-        known.Set(
+        snapshots.Set(
             after with
             {
                 Report = after.Report with
@@ -123,7 +123,7 @@ internal sealed partial class RepositoryFollower(
                 LastPolled = error is null ? time.GetTimestamp() : before.LastPolled,
                 IsPolled = true,
                 AwaitsStatuses = documents.AwaitsStatuses,
-                PollBegan = began,
+                PollStartedAt = startedAt,
                 MirrorBytes = mirror.Size,
             }
         );
@@ -133,16 +133,21 @@ internal sealed partial class RepositoryFollower(
     /// Stores the state that the operator needs if Git is unreadable after a restart. If this process has never read a revision, the method
     /// loads the stored state instead. The operator uses that state to keep reconciling the clusters.
     /// </summary>
-    private async Task RememberAsync(RepositorySnapshot after, string? error, CancellationToken cancellationToken)
+    private async Task StoreOrRestoreStateAsync(RepositorySnapshot after, string? error, CancellationToken cancellationToken)
     {
         if (after.Applied is not null)
         {
-            await leftAlone.WriteAsync(Name, clusters.LeftAlone(Name), cancellationToken);
-            await memory.RememberDocumentsAsync(cancellationToken);
+            await inactiveClusters.WriteAsync(Name, clusters.ListInactive(Name), cancellationToken);
+            await memory.StoreManifestSizeAsync(cancellationToken);
         }
         else if (error is not null)
         {
-            clusters.KeepUnread(Name, error, await leftAlone.ReadAsync(Name, cancellationToken), documents.Unread);
+            clusters.KeepAcceptedWhileUnreadable(
+                Name,
+                error,
+                await inactiveClusters.ReadAsync(Name, cancellationToken),
+                documents.FallbackSource
+            );
         }
     }
 
@@ -157,16 +162,16 @@ internal sealed partial class RepositoryFollower(
 
         await ReadStatusesAsync(cancellationToken);
         var revision = mirror.Revision!;
-        await rendering.DecideAsync(revision, cancellationToken);
-        await sources.RecallAsync(revision, cancellationToken);
-        var files = sources.Check(revision, mirror.ReadFiles(revision));
-        if (files is not RevisionFiles.Read read)
+        await rendering.SelectModeAsync(revision, cancellationToken);
+        await sources.LoadSourcesAsync(revision, cancellationToken);
+        var files = sources.RejectLostSources(revision, mirror.ReadFiles(revision));
+        if (files is not RevisionFiles.Read content)
         {
             throw new IOException(((RevisionFiles.Unusable)files).Message);
         }
 
-        var all = WithoutOthers(documents.Interpret(revision, read));
-        return all with { Revision = revision, Findings = all.Findings.AddRange(rendering.Report(revision, meter: null)) };
+        var manifests = ExcludeForeignClusters(documents.ParseManifests(revision, content));
+        return manifests with { Revision = revision, Findings = manifests.Findings.AddRange(rendering.GetWarnings(revision, meter: null)) };
     }
 
     /// <param name="isApplied">
@@ -178,31 +183,31 @@ internal sealed partial class RepositoryFollower(
         var source = $"{mirror.Options.Url} {mirror.Options.Ref}";
         try
         {
-            if (!_isRecalled)
+            if (!_isRevisionLoaded)
             {
-                if (await accepted.ReadAsync(Name, source, cancellationToken) is { } last)
+                if (await acceptedRevisions.ReadAsync(Name, source, cancellationToken) is { } lastRevision)
                 {
-                    mirror.Recall(last);
+                    mirror.SetAcceptedRevision(lastRevision);
                 }
 
-                _isRecalled = true;
+                _isRevisionLoaded = true;
             }
 
-            if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
+            if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failure)
             {
-                return failed.Error;
+                return failure.Error;
             }
 
             if (isApplied)
             {
-                await accepted.WriteAsync(Name, source, mirror.Revision!, cancellationToken);
+                await acceptedRevisions.WriteAsync(Name, source, mirror.Revision!, cancellationToken);
             }
 
             return null;
         }
-        catch (IOException e)
+        catch (IOException exception)
         {
-            return new(SyncErrorKind.Unreachable, e.Message);
+            return new(SyncErrorKind.Unreachable, exception.Message);
         }
     }
 
@@ -210,83 +215,83 @@ internal sealed partial class RepositoryFollower(
     private async Task ReadStatusesAsync(CancellationToken cancellationToken)
     {
         await documents.ReadStatusesAsync(cancellationToken);
-        if (documents.StatusUnread is { } error)
+        if (documents.StatusReadError is { } error)
         {
             LogStatusUnread(Name, error);
         }
     }
 
-    private RevisionDocuments WithoutOthers(RevisionDocuments all) =>
-        all.Without(clusters.Owners.FindOwnedByOthers(all.Documents.Select(document => document.Cluster), Name));
+    private RevisionDocuments ExcludeForeignClusters(RevisionDocuments manifests) =>
+        manifests.WithoutConflicts(clusters.Owners.FindOwnedByOthers(manifests.Documents.Select(document => document.Cluster), Name));
 
     /// <returns>
     /// The updated snapshot, and an error if the whole revision is unusable. The error is null if the revision was applied.
     /// </returns>
-    private async Task<(RepositorySnapshot After, string? Error)> ApplyAsync(
+    private async Task<(RepositorySnapshot After, string? Error)> ApplyRevisionAsync(
         RepositorySnapshot before,
         string revision,
         CancellationToken cancellationToken
     )
     {
-        if (_refused is { } refused && refused.Revision == revision && time.GetUtcNow() < refused.Until)
+        if (_lastRefusal is { } refusal && refusal.Revision == revision && time.GetUtcNow() < refusal.Until)
         {
-            return (before, refused.Why);
+            return (before, refusal.Reason);
         }
 
-        var began = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         try
         {
-            using var meter = memory.BeginReading(revision);
-            return sources.Check(revision, mirror.ReadFiles(revision, meter.Spend)) switch
+            using var meter = memory.CreateMeter(revision);
+            return sources.RejectLostSources(revision, mirror.ReadFiles(revision, meter.TrackMemory)) switch
             {
                 RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
                 RevisionFiles.Unusable unusable => (before, unusable.Message),
-                RevisionFiles.Read read => (await ApplyAsync(before, revision, read, meter, cancellationToken), null),
+                RevisionFiles.Read content => (await ApplyFilesAsync(before, revision, content, meter, cancellationToken), null),
                 _ => throw new InvalidOperationException("Unknown result from reading a revision"),
             };
         }
-        catch (OverBudgetException e)
+        catch (OverBudgetException exception)
         {
-            _refused = (revision, e.Message, time.GetUtcNow() + (time.GetElapsedTime(began) * PauseFactor));
-            return (before, e.Message);
+            _lastRefusal = (revision, exception.Message, time.GetUtcNow() + (time.GetElapsedTime(startedAt) * PauseFactor));
+            return (before, exception.Message);
         }
     }
 
-    private async Task<RepositorySnapshot> ApplyAsync(
+    private async Task<RepositorySnapshot> ApplyFilesAsync(
         RepositorySnapshot before,
         string revision,
-        RevisionFiles.Read read,
+        RevisionFiles.Read content,
         ReadingMeter meter,
         CancellationToken cancellationToken
     )
     {
-        var said = documents.Interpret(revision, read, meter);
-        var difference = ReportRendering(revision);
-        var findings = await handover.ApplyAsync(revision, read, said, documents, rendering.PreviousMode, cancellationToken);
-        sources.MarkApplied(read);
+        var manifests = documents.ParseManifests(revision, content, meter);
+        var renderWarnings = GetRenderWarnings(revision);
+        var findings = await handover.ApplyAsync(revision, content, manifests, documents, rendering.PreviousMode, cancellationToken);
+        sources.MarkApplied(content);
         if (!findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id) || rendering.PreviousMode is null)
         {
-            await rendering.RememberAsync(cancellationToken);
+            await rendering.StoreModeAsync(cancellationToken);
         }
 
-        findings = findings.AddRange(difference);
+        findings = findings.AddRange(renderWarnings);
         if (revision != before.Applied?.Revision)
         {
-            LogHandedOver(Name, revision, said.Documents.Length, findings.Length);
+            LogRevisionLoaded(Name, revision, manifests.Documents.Length, findings.Length);
         }
 
         return before with
         {
             Report = before.Report with { Findings = findings, Rollout = handover.Rollout },
             Applied = mirror.Describe(revision),
-            Commits = mirror.NewestCommits(revision, MaxCommits),
+            Commits = mirror.ListNewestCommits(revision, MaxCommits),
         };
     }
 
-    private List<Finding> ReportRendering(string revision)
+    private List<Finding> GetRenderWarnings(string revision)
     {
-        using var meter = memory.BeginReading(revision);
-        return [.. rendering.Report(revision, meter)];
+        using var meter = memory.CreateMeter(revision);
+        return [.. rendering.GetWarnings(revision, meter)];
     }
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "repository {Repository}: polled (revision: {Revision}, error: {Error})")]
@@ -296,7 +301,7 @@ internal sealed partial class RepositoryFollower(
         Level = LogLevel.Information,
         Message = "repository {Repository}: loaded revision {Revision} (clusters: {Documents}, errors and warnings: {Findings})"
     )]
-    private partial void LogHandedOver(string repository, string revision, int documents, int findings);
+    private partial void LogRevisionLoaded(string repository, string revision, int documents, int findings);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

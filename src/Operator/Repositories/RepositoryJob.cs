@@ -9,8 +9,8 @@ namespace GitOpsOperator.Operator.Repositories;
 [DisallowConcurrentExecution]
 internal sealed class RepositoryJob(IReadOnlyDictionary<string, RepositoryFollower> repositories) : IJob
 {
-    public static JobKey KeyOf(string repository) => new(repository, "repositories");
+    public static JobKey CreateKey(string repository) => new(repository, "repositories");
 
     public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken) =>
-        await repositories[context.JobDetail.Key.Name].PassAsync(cancellationToken);
+        await repositories[context.JobDetail.Key.Name].SyncAsync(cancellationToken);
 }

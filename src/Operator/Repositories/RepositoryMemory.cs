@@ -24,9 +24,9 @@ internal sealed class RepositoryMemory(
 
     private const long Mebibyte = 1024 * 1024;
 
-    private readonly BudgetClaim _followed = account.Claim();
-    private readonly BudgetClaim _statuses = account.Claim();
-    private readonly BudgetClaim _earlierFiles = account.Claim();
+    private readonly BudgetClaim _revisionClaim = account.CreateClaim();
+    private readonly BudgetClaim _statuses = account.CreateClaim();
+    private readonly BudgetClaim _earlierFiles = account.CreateClaim();
 
     /// <summary>
     /// The size in bytes of the manifests in the last revision that passed the memory check. The initial value is <c>long.MaxValue</c>. The
@@ -37,7 +37,7 @@ internal sealed class RepositoryMemory(
     /// <summary>
     /// The number of bytes that the manifests used before the restart. This memory remains reserved until a revision is accepted.
     /// </summary>
-    private long _recalledBytes;
+    private long _restoredBytes;
 
     private string RecordKey => $"{repository}.mebibytes";
 
@@ -45,18 +45,18 @@ internal sealed class RepositoryMemory(
     /// Reserves memory for the clusters that are already running at startup. Otherwise, another repository that is read first could use
     /// that memory.
     /// </summary>
-    public void CountRunning() => _followed.Set(clusters.RunningFrom(repository).Count() * BytesPerCluster);
+    public void ReserveForRunningClusters() => _revisionClaim.Set(clusters.ListRunning(repository).Count() * BytesPerCluster);
 
     /// <summary>
-    /// Reserves the memory that the manifests used before the restart. Call this method once, after <see cref="CountRunning"/>.
+    /// Reserves the memory that the manifests used before the restart. Call this method once, after <see cref="ReserveForRunningClusters"/>.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task RecallDocumentsAsync(CancellationToken cancellationToken)
+    public async Task RestoreReservationAsync(CancellationToken cancellationToken)
     {
         if (uint.TryParse(await records.ReadAsync(RecordKey, cancellationToken), CultureInfo.InvariantCulture, out var mebibytes))
         {
-            _recalledBytes = mebibytes * Mebibyte;
-            _followed.Set(_followed.Bytes + _recalledBytes);
+            _restoredBytes = mebibytes * Mebibyte;
+            _revisionClaim.Set(_revisionClaim.Bytes + _restoredBytes);
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class RepositoryMemory(
     /// most commits do not cause a write.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public Task RememberDocumentsAsync(CancellationToken cancellationToken) =>
+    public Task StoreManifestSizeAsync(CancellationToken cancellationToken) =>
         _documentBytes == long.MaxValue
             ? Task.CompletedTask
             : records.WriteAsync(RecordKey, (_documentBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
@@ -74,36 +74,37 @@ internal sealed class RepositoryMemory(
     /// Creates a meter that enforces the budget while a revision is read. The meter allows some extra memory, so that a repository with an
     /// exhausted budget can still read a commit that removes manifests.
     /// </summary>
-    public ReadingMeter BeginReading(string revision) =>
-        new(Describe(revision), account)
+    public ReadingMeter CreateMeter(string revision) =>
+        new(DescribeRevision(revision), account)
         {
-            Credit = (_followed.Bytes / 4) + _recalledBytes,
+            CreditBytes = (_revisionClaim.Bytes / 4) + _restoredBytes,
             MaxTime = maxReadTime,
-            Admit = state => Admit(revision, state),
+            ReserveMemory = state => ReserveForRevision(revision, state),
         };
 
     /// <summary>Replaces the previous revision's memory reservation with a reservation for the new revision.</summary>
     /// <exception cref="OverBudgetException">The new revision exceeds the budget. The previous revision remains in effect.</exception>
-    private void Admit(string revision, DesiredState state)
+    private void ReserveForRevision(string revision, DesiredState state)
     {
-        var defined = state.Documents.Select(document => document.Key).Where(key => !clusters.BelongsToAnotherShard(key)).ToHashSet();
-        var managed = clusters
+        var definedKeys = state.Documents.Select(document => document.Key).Where(key => !clusters.BelongsToAnotherShard(key)).ToHashSet();
+        var managedKeys = clusters
             .ListByRepository(repository)
-            .Keys.Union(clusters.RunningFrom(repository).Select(running => running.Key))
+            .Keys.Union(clusters.ListRunning(repository).Select(entry => entry.Key))
             .ToHashSet();
 
         // A cluster whose manifest was removed still has its reconcile loop and cached objects.
-        var needed = state.Bytes + (defined.Union(managed).Count() * BytesPerCluster);
-        var addsNothing = defined.IsSubsetOf(managed) && state.Bytes <= _documentBytes;
-        if (!addsNothing && !_followed.TryResize(needed))
+        var requiredBytes = state.Bytes + (definedKeys.Union(managedKeys).Count() * BytesPerCluster);
+        var addsNothing = definedKeys.IsSubsetOf(managedKeys) && state.Bytes <= _documentBytes;
+        if (!addsNothing && !_revisionClaim.TryResize(requiredBytes))
         {
-            var what = $"{Describe(revision)} (clusters: {defined.Count}, memory required: {ByteCount.Format(needed)})";
-            throw ReadingMeter.Refusal(what, account, _followed.Bytes + account.Room);
+            var subject =
+                $"{DescribeRevision(revision)} (clusters: {definedKeys.Count}, memory required: {ByteCount.Format(requiredBytes)})";
+            throw ReadingMeter.CreateError(subject, account, _revisionClaim.Bytes + account.AvailableBytes);
         }
 
-        _followed.Set(needed);
+        _revisionClaim.Set(requiredBytes);
         _documentBytes = state.Bytes;
-        _recalledBytes = 0;
+        _restoredBytes = 0;
     }
 
     /// <summary>
@@ -113,9 +114,9 @@ internal sealed class RepositoryMemory(
     /// <exception cref="OverBudgetException">The status branch exceeds the budget.</exception>
     public async Task<T> ReadStatusesAsync<T>(Func<Action<long>, Task<T>> read)
     {
-        using var meter = new ReadingMeter("The status branch", account) { Credit = _statuses.Bytes };
-        var statuses = await read(meter.Spend);
-        _statuses.Set(meter.Spent);
+        using var meter = new ReadingMeter("The status branch", account) { CreditBytes = _statuses.Bytes };
+        var statuses = await read(meter.TrackMemory);
+        _statuses.Set(meter.SpentBytes);
         return statuses;
     }
 
@@ -128,10 +129,10 @@ internal sealed class RepositoryMemory(
     {
         // Before the restart, these files were covered by the memory estimate for each cluster. Allow extra memory for the files, so that a
         // restart does not need a larger budget.
-        using var meter = new ReadingMeter("The status branch", account) { Credit = _followed.Bytes / 4 };
-        await read(meter.Spend);
-        _earlierFiles.Set(Math.Max(0, meter.Spent - meter.Credit));
+        using var meter = new ReadingMeter("The status branch", account) { CreditBytes = _revisionClaim.Bytes / 4 };
+        await read(meter.TrackMemory);
+        _earlierFiles.Set(Math.Max(0, meter.SpentBytes - meter.CreditBytes));
     }
 
-    private static string Describe(string revision) => $"Revision {revision[..12]}";
+    private static string DescribeRevision(string revision) => $"Revision {revision[..12]}";
 }

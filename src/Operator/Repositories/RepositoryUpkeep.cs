@@ -23,7 +23,7 @@ internal sealed partial class RepositoryUpkeep(
     }
 
     private async Task PruneAsync(
-        string what,
+        string subject,
         Func<CancellationToken, Task<(long Before, long After)?>> prune,
         CancellationToken cancellationToken
     )
@@ -32,14 +32,14 @@ internal sealed partial class RepositoryUpkeep(
         {
             if (await prune(cancellationToken) is var (before, after))
             {
-                LogPruned(scope.Name, what, before, after);
+                LogPruned(scope.Name, subject, before, after);
             }
         }
         catch (IOException error)
         {
             // Only log the error. If the local Git mirror is damaged, the next poll reports the damage. If the disk is full, space may be
             // available on the next run.
-            LogNotPruned(scope.Name, what, error.Message);
+            LogNotPruned(scope.Name, subject, error.Message);
         }
     }
 

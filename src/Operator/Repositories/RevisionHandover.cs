@@ -21,21 +21,21 @@ internal sealed class RevisionHandover(
     RepositoryScope scope,
     GitMirror mirror,
     ClusterSupervisor clusters,
-    RepositorySnapshots known,
+    RepositorySnapshots snapshots,
     BulkChangeLimit limit,
     RepositoryRollout rollout,
     MaintenanceWindows windows,
     RepositoryRecords records
 )
 {
-    private readonly MissingManifestCheck _missing = new(scope, mirror, clusters);
-    private readonly BulkChangeCheck _bulk = new(limit, clusters);
-    private readonly AdmittedDocuments _admitted = new(scope.Name, records);
+    private readonly MissingManifestCheck _missingCheck = new(scope, mirror, clusters);
+    private readonly BulkChangeCheck _bulkCheck = new(limit, clusters);
+    private readonly AdmittedDocuments _baseline = new(scope.Name, records);
 
     /// <summary>
     /// The clusters that the last revision defines but that this repository was not allowed to own, each with the reason.
     /// </summary>
-    private IReadOnlyDictionary<ClusterKey, string> _notTaken = ImmutableDictionary<ClusterKey, string>.Empty;
+    private IReadOnlyDictionary<ClusterKey, string> _conflicts = ImmutableDictionary<ClusterKey, string>.Empty;
 
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout => rollout.Report;
@@ -43,11 +43,11 @@ internal sealed class RevisionHandover(
     /// <summary>
     /// True if an ownership conflict with another repository has changed or been resolved. If so, the last revision must be applied again.
     /// </summary>
-    public bool HasUnreadClusters =>
-        _notTaken.Count > 0 && clusters.Owners is var owners && _notTaken.Any(entry => WhyNot(owners, entry.Key) != entry.Value);
+    public bool HaveConflictsChanged =>
+        _conflicts.Count > 0 && clusters.Owners is var owners && _conflicts.Any(entry => FindConflict(owners, entry.Key) != entry.Value);
 
-    /// <param name="read">The files of the revision.</param>
-    /// <param name="said">The manifests and findings from those files.</param>
+    /// <param name="files">The files of the revision.</param>
+    /// <param name="manifests">The manifests and findings from those files.</param>
     /// <param name="documents">The manifest reader of the same repository.</param>
     /// <param name="previousMode">
     /// The render mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
@@ -56,121 +56,145 @@ internal sealed class RevisionHandover(
     /// <exception cref="IOException">The rollout state cannot be persisted. No cluster starts the change.</exception>
     public async Task<ImmutableArray<Finding>> ApplyAsync(
         string revision,
-        RevisionFiles.Read read,
-        RevisionDocuments said,
+        RevisionFiles.Read files,
+        RevisionDocuments manifests,
         RepositoryDocuments documents,
         RenderMode? previousMode,
         CancellationToken cancellationToken
     )
     {
         var owners = clusters.Owners;
-        var notTaken = said
-            .Documents.Select(document => (document.Cluster, Why: WhyNot(owners, document.Cluster)))
-            .Where(entry => entry.Why is not null)
-            .ToDictionary(entry => entry.Cluster, entry => entry.Why!);
-        var (desired, findings) = said.Without(notTaken);
-        var managed = clusters.ListByRepository(scope.Name);
-        findings = findings.AddRange(_missing.FindLost(revision, read, said, managed, documents, findings));
+        var conflicts = manifests
+            .Documents.Select(document => (document.Cluster, Reason: FindConflict(owners, document.Cluster)))
+            .Where(entry => entry.Reason is not null)
+            .ToDictionary(entry => entry.Cluster, entry => entry.Reason!);
+        var (desired, findings) = manifests.WithoutConflicts(conflicts);
+        var managedPaths = clusters.ListByRepository(scope.Name);
+        findings = findings.AddRange(_missingCheck.FindLost(revision, files, manifests, managedPaths, documents, findings));
 
         // An unreadable file may contain the manifest of any cluster, so the operator keeps managing all clusters while such a file exists.
         // A symlink or submodule has this effect only on clusters that were defined at or below its path. Errors have already been reported
         // for those clusters.
-        var isWhole = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
-        var named = desired.Select(document => document.Cluster).ToHashSet();
-        var running = clusters.RunningFrom(scope.Name).Select(entry => entry.Key).ToHashSet();
-        bool WasAccepted(ClusterKey cluster) => running.Contains(cluster) || managed.GetValueOrDefault(cluster) is not null;
-        var kept = KeptClusters.By(findings, WasAccepted);
-        foreach (var cluster in kept.Keys.Where(cluster => named.Contains(cluster) || WhyNot(owners, cluster) is not null).ToList())
+        var allFilesReadable = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
+        var definedKeys = desired.Select(document => document.Cluster).ToHashSet();
+        var runningKeys = clusters.ListRunning(scope.Name).Select(entry => entry.Key).ToHashSet();
+        bool WasAccepted(ClusterKey cluster) => runningKeys.Contains(cluster) || managedPaths.GetValueOrDefault(cluster) is not null;
+        var blockers = KeptClusters.FromFindings(findings, WasAccepted);
+        foreach (
+            var cluster in blockers
+                .Keys.Where(cluster => definedKeys.Contains(cluster) || FindConflict(owners, cluster) is not null)
+                .ToList()
+        )
         {
-            kept.Remove(cluster);
+            blockers.Remove(cluster);
         }
 
         // Only existing clusters take part in a rollout, so exclude invalid manifests of new clusters, monitors and rules.
-        ImmutableArray<ClusterKey> unusable = [.. kept.Keys.Where(WasAccepted)];
-        if (isWhole)
+        ImmutableArray<ClusterKey> invalidKeys = [.. blockers.Keys.Where(WasAccepted)];
+        if (allFilesReadable)
         {
             findings = findings.AddRange(
-                UnusedPatterns.Find(rollout.Waves, windows, [.. said.Documents.Select(document => document.Document)], [.. kept.Keys])
+                UnusedPatterns.Find(
+                    rollout.Waves,
+                    windows,
+                    [.. manifests.Documents.Select(document => document.Document)],
+                    [.. blockers.Keys]
+                )
             );
         }
 
-        var admitted = await _admitted.ReadAsync(
+        var baseline = await _baseline.ReadAsync(
             commit =>
                 commit == revision && previousMode is null
-                    ? said.Documents.ToDictionary(document => document.Cluster)
-                    : documents.At(commit, previousMode),
+                    ? manifests.Documents.ToDictionary(document => document.Cluster)
+                    : documents.ReadManifests(commit, previousMode),
             cancellationToken
         );
-        var left = isWhole ? BulkChangeCheck.FindLeft(admitted, managed, [.. named, .. kept.Keys, .. notTaken.Keys]) : [];
-        var tooMany = _bulk.FindErrors(desired, admitted, left, said, usesWaves: previousMode is null && !rollout.Waves.IsEmpty);
-        findings = findings.AddRange(tooMany).AddRange(_missing.FindRenamed(desired, [.. named, .. kept.Keys]));
+        var removedClusters = allFilesReadable
+            ? BulkChangeCheck.FindRemovedClusters(baseline, managedPaths, [.. definedKeys, .. blockers.Keys, .. conflicts.Keys])
+            : [];
+        var bulkErrors = _bulkCheck.FindErrors(
+            desired,
+            baseline,
+            removedClusters,
+            manifests,
+            usesWaves: previousMode is null && !rollout.Waves.IsEmpty
+        );
+        findings = findings.AddRange(bulkErrors).AddRange(_missingCheck.FindRenamed(desired, [.. definedKeys, .. blockers.Keys]));
 
         // With waves, a cluster may run a manifest that is older than the admitted one.
-        var unedited = tooMany.IsEmpty || !rollout.Waves.IsEmpty ? [] : _bulk.FindUnedited(desired, admitted);
-        foreach (var (cluster, why) in KeptClusters.By(tooMany, WasAccepted))
+        var uneditedKeys = bulkErrors.IsEmpty || !rollout.Waves.IsEmpty ? [] : _bulkCheck.FindUnedited(desired, baseline);
+        foreach (var (cluster, blocker) in KeptClusters.FromFindings(bulkErrors, WasAccepted))
         {
-            kept[cluster] = why with { SupersedesManifest = !unedited.Contains(cluster) };
+            blockers[cluster] = blocker with { SupersedesManifest = !uneditedKeys.Contains(cluster) };
         }
 
-        var usable = desired.RemoveAll(document => kept.ContainsKey(document.Cluster));
-        if (tooMany.IsEmpty)
+        var validManifests = desired.RemoveAll(document => blockers.ContainsKey(document.Cluster));
+        if (bulkErrors.IsEmpty)
         {
-            await _admitted.AdmitAsync(revision, usable.Select(document => document.Document), left.Keys, cancellationToken);
+            await _baseline.SetBaselineAsync(
+                revision,
+                validManifests.Select(document => document.Document),
+                removedClusters.Keys,
+                cancellationToken
+            );
         }
         else
         {
-            _admitted.DropUnwritten();
+            _baseline.DropPendingWrite();
         }
 
         // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
-        var held = await rollout.DecideAsync(
+        var holds = await rollout.DecideAsync(
             new(
                 revision,
-                usable,
-                unusable,
-                isWhole && kept.Count == 0,
-                commit => documents.At(commit),
+                validManifests,
+                invalidKeys,
+                allFilesReadable && blockers.Count == 0,
+                commit => documents.ReadManifests(commit),
                 clusters.IsChange,
                 new InvalidFiles(mirror, revision, findings).HaveChanged
             ),
             cancellationToken
         );
-        foreach (var newest in usable)
+        foreach (var manifest in validManifests)
         {
-            var inForce = held.TryGetValue(newest.Cluster, out var waiting) ? InForce(newest, waiting) : rollout.RestoreReview(newest);
-            if (inForce is null)
+            var effective = holds.TryGetValue(manifest.Cluster, out var hold)
+                ? FindEffectiveManifest(manifest, hold)
+                : rollout.RestoreReview(manifest);
+            if (effective is null)
             {
-                kept[newest.Cluster] = waiting!.Why;
+                blockers[manifest.Cluster] = hold!.Reason;
             }
-            else if (!IsTaken(inForce, owners))
+            else if (!TryAssignManifest(effective, owners))
             {
-                named.Remove(newest.Cluster);
-                notTaken[newest.Cluster] = $"{newest.Cluster} is now managed by another repository";
-                findings = findings.Add(RepositoryRules.CreateOwnershipConflict(newest.Document, notTaken[newest.Cluster]));
+                definedKeys.Remove(manifest.Cluster);
+                conflicts[manifest.Cluster] = $"{manifest.Cluster} is now managed by another repository";
+                findings = findings.Add(RepositoryValidationRules.CreateOwnershipConflict(manifest.Document, conflicts[manifest.Cluster]));
             }
         }
 
-        ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
-        foreach (var (cluster, why) in kept)
+        ImmutableArray<string> approvals = [.. manifests.Documents.SelectMany(document => document.Document.Approvals)];
+        foreach (var (cluster, blocker) in blockers)
         {
             // KeepAccepted makes this repository the cluster's owner. An invalid manifest must not let the repository claim a cluster whose
             // namespace or kind is not allowed.
-            var source = documents.SourceOf(cluster, revision, approvals) with
+            var source = documents.CreateSource(cluster, revision, approvals) with
             {
-                Held = why,
+                HoldReason = blocker,
             };
-            if (documents.MayDefine(cluster) || running.Contains(cluster) || managed.ContainsKey(cluster))
+            if (documents.MayDefine(cluster) || runningKeys.Contains(cluster) || managedPaths.ContainsKey(cluster))
             {
                 clusters.KeepAccepted(cluster, scope.Name, source);
             }
         }
 
-        if (isWhole)
+        if (allFilesReadable)
         {
-            await clusters.ReleaseOthersAsync(scope.Name, named.Concat(kept.Keys).ToHashSet());
+            await clusters.ReleaseOthersAsync(scope.Name, definedKeys.Concat(blockers.Keys).ToHashSet());
         }
 
-        _notTaken = notTaken;
+        _conflicts = conflicts;
         return findings.RemoveAll(finding => finding.Subject is { } subject && clusters.BelongsToAnotherShard(subject));
     }
 
@@ -179,16 +203,16 @@ internal sealed class RevisionHandover(
     /// because a user had stopped the operator.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public Task RememberAsync(CancellationToken cancellationToken) => _admitted.RetryAsync(cancellationToken);
+    public Task RetryBaselineWriteAsync(CancellationToken cancellationToken) => _baseline.RetryWriteAsync(cancellationToken);
 
     /// <summary>
     /// Returns the reason why this repository cannot own a cluster now, or null if there is no conflict. If two repositories define the
     /// same new cluster, the repository that is listed first in the configuration wins. At startup, a repository therefore claims new
     /// clusters only after all repositories listed before it have been polled.
     /// </summary>
-    private string? WhyNot(ClusterOwners owners, ClusterKey cluster) =>
+    private string? FindConflict(ClusterOwners owners, ClusterKey cluster) =>
         owners.IsNew(cluster)
-        && known.All.TakeWhile(other => other.Name != scope.Name).FirstOrDefault(other => !other.IsPolled) is { } first
+        && snapshots.All.TakeWhile(other => other.Name != scope.Name).FirstOrDefault(other => !other.IsPolled) is { } first
             ? $"cannot create {cluster} until repository '{first.Name}' has synced, because that repository might define the same cluster"
             : owners.FindOwnershipConflict(cluster, scope.Name);
 
@@ -196,31 +220,31 @@ internal sealed class RevisionHandover(
     /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that
     /// manifest. Approval and tombstone annotations wait too, because their effect depends on the spec in the same commit.
     /// </summary>
-    private static SourcedDocument? InForce(SourcedDocument newest, HeldCluster waiting)
+    private static SourcedDocument? FindEffectiveManifest(SourcedDocument manifest, HeldCluster hold)
     {
-        if (waiting.Document is not var (document, source))
+        if (hold.Document is not var (document, source))
         {
             return null;
         }
 
         return new(
             document,
-            newest.Source with
+            manifest.Source with
             {
                 Commit = source.Commit,
-                PartCommits = source.PartCommits,
+                ResourceCommits = source.ResourceCommits,
                 Reviewed = source.Reviewed,
-                Held = waiting.Why,
+                HoldReason = hold.Reason,
             }
         );
     }
 
-    private bool IsTaken(SourcedDocument followed, ClusterOwners owners)
+    private bool TryAssignManifest(SourcedDocument manifest, ClusterOwners owners)
     {
-        var (document, source) = followed;
-        var origin = owners.IsMadeElsewhere(document, scope.Name, source.Repository)
+        var (document, source) = manifest;
+        var origin = owners.HasOutdatedOrigin(document, scope.Name, source.Repository)
             ? new ClusterOrigin(source.Repository, document.Entry.Path)
             : null;
-        return clusters.Desire(scope.Name, document, source, origin);
+        return clusters.TrySetDesired(scope.Name, document, source, origin);
     }
 }

@@ -4,22 +4,22 @@ using GitOpsOperator.Sync.Files;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>Classifies the files of a revision, so that the operator can decide whether a cluster was removed intentionally.</summary>
-internal sealed class RevisionPaths(RevisionFiles.Read read)
+internal sealed class RevisionPaths(RevisionFiles.Read content)
 {
-    private readonly ILookup<string, string> _byEntry = read.Files.ToLookup(file => file.EntryPath, file => file.Path);
-    private readonly ImmutableHashSet<string> _entries = read.Entries;
-    private readonly HashSet<string> _used = [.. read.Files.Select(file => file.Path), .. read.Inputs];
+    private readonly ILookup<string, string> _byEntry = content.Files.ToLookup(file => file.EntryPath, file => file.Path);
+    private readonly ImmutableHashSet<string> _entries = content.Entries;
+    private readonly HashSet<string> _usedPaths = [.. content.Files.Select(file => file.Path), .. content.Inputs];
 
-    private readonly HashSet<string> _whole =
+    private readonly HashSet<string> _fullyReadPaths =
     [
-        .. read.Files.Where(file => file.Rendering is not { IsBuilt: true }).Select(file => file.Path).Except(read.Entries),
+        .. content.Files.Where(file => file.Rendering is not { IsBuilt: true }).Select(file => file.Path).Except(content.Entries),
     ];
 
     /// <summary>
     /// Returns true if all manifests in the file were read. Returns false if the file is part of a Kustomize build, because a patch can
     /// delete a manifest from the build.
     /// </summary>
-    public bool IsReadWhole(string file) => _whole.Contains(file);
+    public bool IsFullyRead(string file) => _fullyReadPaths.Contains(file);
 
     /// <summary>
     /// Returns the files in this revision that may contain a manifest. The search starts at the file that last contained the manifest.
@@ -35,6 +35,6 @@ internal sealed class RevisionPaths(RevisionFiles.Read read)
             return _byEntry[file].ToHashSet();
         }
 
-        return _used.Contains(file) ? [file] : [];
+        return _usedPaths.Contains(file) ? [file] : [];
     }
 }

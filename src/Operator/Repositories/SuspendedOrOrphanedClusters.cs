@@ -14,7 +14,7 @@ internal sealed class SuspendedOrOrphanedClusters(RepositoryRecords records)
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<IReadOnlySet<ClusterKey>?> ReadAsync(string repository, CancellationToken cancellationToken)
     {
-        if (await records.ReadAsync(KeyOf(repository), cancellationToken) is not { } text)
+        if (await records.ReadAsync(GetRecordKey(repository), cancellationToken) is not { } text)
         {
             return null;
         }
@@ -33,7 +33,7 @@ internal sealed class SuspendedOrOrphanedClusters(RepositoryRecords records)
 
     /// <inheritdoc cref="ReadAsync"/>
     public Task WriteAsync(string repository, IEnumerable<ClusterKey> clusters, CancellationToken cancellationToken) =>
-        records.WriteAsync(KeyOf(repository), string.Join('\n', clusters), cancellationToken);
+        records.WriteAsync(GetRecordKey(repository), string.Join('\n', clusters), cancellationToken);
 
-    private static string KeyOf(string repository) => $"{repository}.left-alone";
+    private static string GetRecordKey(string repository) => $"{repository}.left-alone";
 }

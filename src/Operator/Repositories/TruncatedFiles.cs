@@ -16,8 +16,8 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     /// </summary>
     private const int MaxVersions = 20;
 
-    private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lost = [];
-    private readonly Dictionary<string, bool> _abrupt = [];
+    private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lostClusters = [];
+    private readonly Dictionary<string, bool> _endsAbruptly = [];
 
     /// <summary>
     /// Returns the clusters that were defined in the missing part of the file. The result is empty if the file is not truncated.
@@ -25,14 +25,14 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public ImmutableHashSet<ClusterKey> FindLostClusters(string path)
     {
-        if (!_lost.TryGetValue(path, out var lost))
+        if (!_lostClusters.TryGetValue(path, out var clusters))
         {
-            _lost[path] = lost = FindCut(path) is var (current, complete)
+            _lostClusters[path] = clusters = FindTruncation(path) is var (current, complete)
                 ? [.. reader.ListClusters(complete).Except(reader.ListClusters(current))]
                 : [];
         }
 
-        return lost;
+        return clusters;
     }
 
     /// <summary>
@@ -42,9 +42,9 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public bool EndsAbruptly(string path)
     {
-        if (!_abrupt.TryGetValue(path, out var isAbrupt))
+        if (!_endsAbruptly.TryGetValue(path, out var isAbrupt))
         {
-            _abrupt[path] = isAbrupt =
+            _endsAbruptly[path] = isAbrupt =
                 readVersions(path).Take(2).DistinctBy(version => version.BlobId).ToList() is [var current, var previous]
                 && Truncation.EndsAbruptly(current.Content.Span, previous.Content.Span);
         }
@@ -56,7 +56,7 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     /// Finds the last complete version of a truncated file. The search skips consecutive truncated versions, because a failing generator
     /// can truncate a file at a different position in each commit.
     /// </summary>
-    private (SourceFile Current, SourceFile Complete)? FindCut(string path)
+    private (SourceFile Current, SourceFile Complete)? FindTruncation(string path)
     {
         using var versions = readVersions(path).Take(MaxVersions).GetEnumerator();
         if (!versions.MoveNext())
@@ -66,24 +66,27 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
 
         var current = versions.Current;
         var newer = current;
-        var longest = current;
+        var completeVersion = current;
         while (versions.MoveNext())
         {
             var older = versions.Current;
             var hasGrown = newer.Content.Span.StartsWith(older.Content.Span);
-            if (!hasGrown && !Truncation.IsCutOff(newer.Content.Span, older.Content.Span))
+            if (!hasGrown && !Truncation.IsTruncated(newer.Content.Span, older.Content.Span))
             {
                 break;
             }
 
-            if (older.Content.Span.StartsWith(longest.Content.Span) && Truncation.IsCutOff(current.Content.Span, older.Content.Span))
+            if (
+                older.Content.Span.StartsWith(completeVersion.Content.Span)
+                && Truncation.IsTruncated(current.Content.Span, older.Content.Span)
+            )
             {
-                longest = older;
+                completeVersion = older;
             }
 
             newer = older;
         }
 
-        return longest == current ? null : (current, longest);
+        return completeVersion == current ? null : (current, completeVersion);
     }
 }

@@ -6,36 +6,36 @@ using GitOpsOperator.Operator.Webhooks;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>Polls repositories on demand, for callers that need to see a commit that was just pushed.</summary>
-/// <param name="time">The clock that <see cref="RepositorySnapshot.PollBegan"/> uses.</param>
+/// <param name="time">The clock that <see cref="RepositorySnapshot.PollStartedAt"/> uses.</param>
 internal sealed class OnDemandPolls(PollHints hints, RepositorySnapshots repositories, TimeProvider time)
 {
     /// <summary>Waits until each repository has completed a poll that started after this call.</summary>
     /// <param name="names">The repository names from the configuration.</param>
-    /// <param name="waited">How long the caller has already waited. A poll that started within this period also counts.</param>
-    public async Task PollAsync(ImmutableArray<string> names, TimeSpan waited, CancellationToken cancellationToken)
+    /// <param name="elapsed">How long the caller has already waited. A poll that started within this period also counts.</param>
+    public async Task PollAsync(ImmutableArray<string> names, TimeSpan elapsed, CancellationToken cancellationToken)
     {
         var polls = new ChangeSignal();
         void Notify(string repository) => polls.Notify();
-        var asked = time.GetTimestamp() - (long)(waited.TotalSeconds * time.TimestampFrequency);
+        var requestedAt = time.GetTimestamp() - (long)(elapsed.TotalSeconds * time.TimestampFrequency);
         repositories.Polled += Notify;
         try
         {
             foreach (var repository in names)
             {
-                await hints.HintAsync(repository, cancellationToken);
+                await hints.RequestPollAsync(repository, cancellationToken);
             }
 
             while (true)
             {
-                var seen = polls.Count;
+                var pollCount = polls.Count;
 
                 // A poll that started before the request may have missed the latest push.
-                if (names.All(repository => repositories[repository].PollBegan >= asked))
+                if (names.All(repository => repositories[repository].PollStartedAt >= requestedAt))
                 {
                     return;
                 }
 
-                await polls.WaitAsync(seen, cancellationToken);
+                await polls.WaitAsync(pollCount, cancellationToken);
             }
         }
         finally

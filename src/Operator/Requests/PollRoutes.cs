@@ -18,16 +18,16 @@ internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, Viewe
 
     /// <summary>
     /// The query parameter that a client uses when it retries. The value is the time in milliseconds from the client's first request until
-    /// now. Any poll that started within that time satisfies the request. By retrying, a client can wait longer than <see cref="Patience"/>
+    /// now. Any poll that started within that time satisfies the request. By retrying, a client can wait longer than <see cref="PollTimeout"/>
     /// for a slow Git server.
     /// </summary>
-    public const string Waited = "waited";
+    public const string WaitedParameter = "waited";
 
     /// <summary>
     /// How long a request waits for the poll. A slower poll continues in the background, and the status API shows when each repository was
     /// last polled.
     /// </summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(8);
 
     public void Map(IEndpointRouteBuilder routes) => routes.MapPost(Poll, (Delegate)HandleRequestAsync).AddEndpointFilter(viewers);
 
@@ -35,32 +35,32 @@ internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, Viewe
     {
         if (!state.Leadership.IsLeader)
         {
-            return Text(StatusCodes.Status503ServiceUnavailable, "this replica is on standby and does not poll repositories");
+            return CreateTextResult(StatusCodes.Status503ServiceUnavailable, "this replica is on standby and does not poll repositories");
         }
 
         var viewer = ViewerFilter.GetViewer(context);
-        using var limit = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, context.RequestAborted);
+        using var timeout = new CancellationTokenSource(PollTimeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
         try
         {
             await polls.PollAsync(
-                [.. state.Repositories.All.Select(one => one.Name).Where(viewer.Sees)],
-                ReadWaited(context.Request),
-                either.Token
+                [.. state.Repositories.All.Select(repository => repository.Name).Where(viewer.CanView)],
+                ReadElapsedTime(context.Request),
+                linkedSource.Token
             );
-            return Text(StatusCodes.Status200OK, "polled");
+            return CreateTextResult(StatusCodes.Status200OK, "polled");
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return Text(StatusCodes.Status202Accepted, "a repository is still being polled");
+            return CreateTextResult(StatusCodes.Status202Accepted, "a repository is still being polled");
         }
     }
 
     /// <summary>Parses the <c>waited</c> parameter. If the value is missing or invalid, the request is not treated as a retry.</summary>
-    private static TimeSpan ReadWaited(HttpRequest request) =>
-        int.TryParse(request.Query[Waited], NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
+    private static TimeSpan ReadElapsedTime(HttpRequest request) =>
+        int.TryParse(request.Query[WaitedParameter], NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
             ? TimeSpan.FromMilliseconds(milliseconds)
             : TimeSpan.Zero;
 
-    private static IResult Text(int code, string text) => Results.Text($"{text}\n", statusCode: code);
+    private static IResult CreateTextResult(int code, string text) => Results.Text($"{text}\n", statusCode: code);
 }

@@ -17,9 +17,9 @@ internal sealed record ReconcileRequest(string Value, string? Target)
     /// </summary>
     public const string Annotation = "gitops-operator.dev/requested-at";
 
-    public static ReconcileRequest At(DateTimeOffset time, string? target) =>
-        Read($"{time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffffffZ", CultureInfo.InvariantCulture)} {target}".TrimEnd());
+    public static ReconcileRequest Create(DateTimeOffset time, string? target) =>
+        Parse($"{time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffffffZ", CultureInfo.InvariantCulture)} {target}".TrimEnd());
 
-    public static ReconcileRequest Read(string value) =>
+    public static ReconcileRequest Parse(string value) =>
         new(value, value.Split(' ', 2, StringSplitOptions.TrimEntries) is [_, { Length: > 0 } target] ? target : null);
 }

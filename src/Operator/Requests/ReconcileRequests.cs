@@ -24,57 +24,57 @@ internal sealed partial class ReconcileRequests(
     /// <summary>
     /// How long to wait for a reconcile request to finish before starting the next request. A slower request continues in the background.
     /// </summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
-    private string? Requested => map.Current?.GetAnnotation(ReconcileRequest.Annotation);
+    private string? RequestValue => map.Current?.GetAnnotation(ReconcileRequest.Annotation);
 
     /// <summary>Processes requests until canceled. Only the active replica runs this method.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            await map.WaitAsync(_ => Requested is { } value && value != state.HandledRequest?.Value, cancellationToken);
-            if (Requested is { } requested)
+            await map.WaitAsync(_ => RequestValue is { } value && value != state.HandledRequest?.Value, cancellationToken);
+            if (RequestValue is { } annotation)
             {
-                state.HandledRequest = await HandleAsync(ReconcileRequest.Read(requested), cancellationToken);
+                state.HandledRequest = await HandleAsync(ReconcileRequest.Parse(annotation), cancellationToken);
             }
         }
     }
 
     private async Task<HandledRequest> HandleAsync(ReconcileRequest request, CancellationToken cancellationToken)
     {
-        var all = state.Repositories.All.Select(repository => repository.Name).ToImmutableArray();
+        var allNames = state.Repositories.All.Select(repository => repository.Name).ToImmutableArray();
         var cluster = ClusterKey.TryParse(request.Target, out var key) ? key : (ClusterKey?)null;
-        var repositories = FindRepositories(request.Target, cluster, all);
+        var repositories = FindRepositories(request.Target, cluster, allNames);
         if (repositories.IsEmpty)
         {
             return new(
                 request.Value,
                 [],
                 cluster is null
-                    ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", all)}"
+                    ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", allNames)}"
                     : $"no repository defines {cluster}"
             );
         }
 
         LogRequested(string.Join(", ", repositories), cluster?.ToString() ?? "none");
-        using var limit = new CancellationTokenSource(Limit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(RequestTimeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await polls.PollAsync(repositories, waited: TimeSpan.Zero, either.Token);
-            if (cluster is { } looked)
+            await polls.PollAsync(repositories, elapsed: TimeSpan.Zero, linkedSource.Token);
+            if (cluster is { } targetKey)
             {
-                await clusters.ReconcileNowAsync(looked).WaitAsync(either.Token);
+                await clusters.ReconcileNowAsync(targetKey).WaitAsync(linkedSource.Token);
             }
 
             return new(request.Value, repositories, null);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new(request.Value, repositories, $"the reconcile request is still running after {Limit.TotalSeconds:0} s")
+            return new(request.Value, repositories, $"the reconcile request is still running after {RequestTimeout.TotalSeconds:0} s")
             {
-                GoesOn = true,
+                IsInProgress = true,
             };
         }
     }
@@ -82,19 +82,19 @@ internal sealed partial class ReconcileRequests(
     /// <summary>
     /// Returns the repositories that a request targets: all repositories, the target cluster's repository, or the named repository.
     /// </summary>
-    private ImmutableArray<string> FindRepositories(string? target, ClusterKey? cluster, ImmutableArray<string> all)
+    private ImmutableArray<string> FindRepositories(string? target, ClusterKey? cluster, ImmutableArray<string> allNames)
     {
         if (target is null)
         {
-            return all;
+            return allNames;
         }
 
         if (cluster is { } key)
         {
-            return state.Clusters.RepositoryOf(key) is { } repository ? [repository] : [];
+            return state.Clusters.FindRepository(key) is { } repository ? [repository] : [];
         }
 
-        return all.Contains(target) ? [target] : [];
+        return allNames.Contains(target) ? [target] : [];
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "reconcile requested (repositories: {Repositories}, cluster: {Cluster})")]

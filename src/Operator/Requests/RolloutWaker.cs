@@ -17,32 +17,32 @@ internal sealed class RolloutWaker(
     TimeProvider time
 )
 {
-    private readonly ChangeSignal _news = new();
+    private readonly ChangeSignal _changes = new();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        state.Clusters.Changed += Note;
-        state.Repositories.Polled += NotePolled;
+        state.Clusters.Changed += OnClusterChanged;
+        state.Repositories.Polled += OnPolled;
         try
         {
             while (true)
             {
-                var seen = _news.Count;
+                var changeCount = _changes.Count;
                 foreach (var (name, rollout) in rollouts)
                 {
-                    if (rollout.IsNews || rollout.Due <= time.GetUtcNow())
+                    if (rollout.HasOutcomeChanged || rollout.DueAt <= time.GetUtcNow())
                     {
-                        await hints.HintAsync(name, cancellationToken);
+                        await hints.RequestPollAsync(name, cancellationToken);
                     }
                 }
 
-                await WaitAsync(seen, cancellationToken);
+                await WaitForChangeAsync(changeCount, cancellationToken);
             }
         }
         finally
         {
-            state.Clusters.Changed -= Note;
-            state.Repositories.Polled -= NotePolled;
+            state.Clusters.Changed -= OnClusterChanged;
+            state.Repositories.Polled -= OnPolled;
         }
     }
 
@@ -50,28 +50,31 @@ internal sealed class RolloutWaker(
     /// Waits until a cluster changes or the next rollout timer expires. A minimum delay applies, so that a sync that was just triggered has
     /// time to run.
     /// </summary>
-    private async Task WaitAsync(long seen, CancellationToken cancellationToken)
+    private async Task WaitForChangeAsync(long changeCount, CancellationToken cancellationToken)
     {
-        var due = rollouts.Values.Select(rollout => rollout.Due).Min() - time.GetUtcNow();
-        if (due is not { } left)
+        var timeUntilDue = rollouts.Values.Select(rollout => rollout.DueAt).Min() - time.GetUtcNow();
+        if (timeUntilDue is not { } delay)
         {
-            await _news.WaitAsync(seen, cancellationToken);
+            await _changes.WaitAsync(changeCount, cancellationToken);
             return;
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await Task.WhenAny(Task.Delay(left > PollHints.Gap ? left : PollHints.Gap, time, stop.Token), _news.WaitAsync(seen, stop.Token));
+        await Task.WhenAny(
+            Task.Delay(delay > PollHints.MinInterval ? delay : PollHints.MinInterval, time, stop.Token),
+            _changes.WaitAsync(changeCount, stop.Token)
+        );
         await stop.CancelAsync();
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    private void Note(ClusterChangeNotice news)
+    private void OnClusterChanged(ClusterChangeNotice change)
     {
-        if (rollouts.TryGetValue(news.Repository, out var rollout) && rollout.Concerns(news.Cluster))
+        if (rollouts.TryGetValue(change.Repository, out var rollout) && rollout.DependsOn(change.Cluster))
         {
-            _news.Notify();
+            _changes.Notify();
         }
     }
 
-    private void NotePolled(string repository) => _news.Notify();
+    private void OnPolled(string repository) => _changes.Notify();
 }

@@ -14,14 +14,14 @@ internal static class ChangeLedger
 
         // A manifest can become valid without a commit, for example after an upgrade of the operator or a change to its policy.
         if (
-            input.Rollout.Seen != input.Target.Revision
+            input.Rollout.SeenRevision != input.Target.Revision
             || members.Values.Any(member => !member.Edits.IsEmpty || IsCorrected(changes, member))
         )
         {
-            changes = AddRevision(changes, input.Rollout.Seen ?? input.Rollout.Base ?? "", members);
+            changes = AddRevision(changes, input.Rollout.SeenRevision ?? input.Rollout.Base ?? "", members);
         }
 
-        return [.. changes.Select(change => RecordResults(change, members)).Where(change => IsWanted(change, members))];
+        return [.. changes.Select(change => RecordResults(change, members)).Where(change => IsDesired(change, members))];
     }
 
     /// <summary>
@@ -35,12 +35,12 @@ internal static class ChangeLedger
         [
             .. from change in changes
             where change.Parts.Any(part => !part.Value.HasPassed && !part.Value.IsUnreadable)
-            where change.Parts.Any(part => !part.Value.HasPassed && IsWanted(part.Key, part.Value, members))
-            let passed = change.Parts.Where(part => part.Value.HasPassed)
-            let needed = passed.DistinctBy(part => (part.Value.Wave, string.Join(',', part.Value.Edits.Select(edit => edit.Field))))
+            where change.Parts.Any(part => !part.Value.HasPassed && IsDesired(part.Key, part.Value, members))
+            let passes = change.Parts.Where(part => part.Value.HasPassed)
+            let evidence = passes.DistinctBy(part => (part.Value.Wave, string.Join(',', part.Value.Edits.Select(edit => edit.Field))))
             select change with
             {
-                Parts = change.Parts.RemoveRange(passed.Select(part => part.Key).Except(needed.Select(part => part.Key))),
+                Parts = change.Parts.RemoveRange(passes.Select(part => part.Key).Except(evidence.Select(part => part.Key))),
             },
         ];
 
@@ -50,28 +50,28 @@ internal static class ChangeLedger
         IReadOnlyDictionary<ClusterKey, RolloutMember> members
     )
     {
-        var edited = members.Values.Where(member => !member.Edits.IsEmpty).ToList();
-        var edits = edited.ToDictionary(
+        var editedMembers = members.Values.Where(member => !member.Edits.IsEmpty).ToList();
+        var edits = editedMembers.ToDictionary(
             member => member.Key,
-            member => member.IsReturning ? ListUnrecorded(changes, member) : member.Edits
+            member => member.IsReturning ? ListUnrecordedEdits(changes, member) : member.Edits
         );
-        var corrected = members.Values.Where(member => IsCorrected(changes, member)).ToList();
-        var others = edited.ExceptBy(corrected.Select(member => member.Key), member => member.Key);
-        var newestFields = others.SelectMany(member => member.Edits).Select(edit => edit.Field).ToHashSet();
-        var joining = edited.ConvertAll(member => member with { Commits = FindOriginalCommits(changes, member) });
-        var open = changes.Select(change => Join(change, joining)).ToList();
-        foreach (var member in corrected)
+        var correctedMembers = members.Values.Where(member => IsCorrected(changes, member)).ToList();
+        var otherMembers = editedMembers.ExceptBy(correctedMembers.Select(member => member.Key), member => member.Key);
+        var newestFields = otherMembers.SelectMany(member => member.Edits).Select(edit => edit.Field).ToHashSet();
+        var newMembers = editedMembers.ConvertAll(member => member with { Commits = FindOriginalCommits(changes, member) });
+        var openChanges = changes.Select(change => AddMatchingMembers(change, newMembers)).ToList();
+        foreach (var member in correctedMembers)
         {
-            var assigned = AssignCorrection(open, member, newestFields);
-            edits[member.Key] = edits.GetValueOrDefault(member.Key, []).RemoveAll(assigned.Contains);
+            var assignedEdits = AssignCorrection(openChanges, member, newestFields);
+            edits[member.Key] = edits.GetValueOrDefault(member.Key, []).RemoveAll(assignedEdits.Contains);
         }
 
         var parts = ImmutableSortedDictionary.CreateBuilder<ClusterKey, ChangePart>();
         foreach (var member in members.Values)
         {
-            if (edits.GetValueOrDefault(member.Key, []) is { IsEmpty: false } own)
+            if (edits.GetValueOrDefault(member.Key, []) is { IsEmpty: false } ownEdits)
             {
-                parts[member.Key] = CreatePart(member, own);
+                parts[member.Key] = CreatePart(member, ownEdits);
             }
             else if (member.HasUnreadableEdits)
             {
@@ -81,18 +81,18 @@ internal static class ChangeLedger
 
         if (parts.Values.All(part => part.IsUnreadable))
         {
-            return [.. open];
+            return [.. openChanges];
         }
 
         // A review cannot always tell whether a pull request edits an invalid manifest, and it must compute the same ID.
         var content = parts
             .Where(part => !part.Value.IsUnreadable)
             .SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
-        var added = new RolloutChange(ContentDigest.Compute(content.Prepend(previous)), parts.ToImmutable());
-        return [.. open, added, .. InheritedTests.List(added, open, members)];
+        var newChange = new RolloutChange(ContentDigest.Compute(content.Prepend(previous)), parts.ToImmutable());
+        return [.. openChanges, newChange, .. InheritedTests.List(newChange, openChanges, members)];
     }
 
-    private static ImmutableArray<FieldEdit> ListUnrecorded(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
+    private static ImmutableArray<FieldEdit> ListUnrecordedEdits(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
         member.Edits.RemoveAll(edit => changes.Any(change => change.Parts.GetValueOrDefault(member.Key)?.Edits.Any(edit.IsSameAs) == true));
 
     /// <summary>Reverting a correction would make the manifest invalid again, so messages name the commit that preceded it.</summary>
@@ -112,7 +112,12 @@ internal static class ChangeLedger
             member.Commits,
             [
                 .. edits.Select(edit =>
-                    member.RunsKnownGoodSpec && member.Running.Value?.Tests(edit) == true ? edit with { Result = EditResult.Passed } : edit
+                    member.RunsKnownGoodSpec && member.Running.Value?.TestsEdit(edit) == true
+                        ? edit with
+                        {
+                            Result = EditResult.Passed,
+                        }
+                        : edit
                 ),
             ]
         );
@@ -121,22 +126,24 @@ internal static class ChangeLedger
     /// Adds clusters to an earlier change if they now receive an identical edit. Splitting a change into several commits therefore does not
     /// bypass a wave, and another cluster of a wave can take over the test.
     /// </summary>
-    private static RolloutChange Join(RolloutChange change, List<RolloutMember> edited)
+    private static RolloutChange AddMatchingMembers(RolloutChange change, List<RolloutMember> editedMembers)
     {
-        var known = change.Parts.Values.SelectMany(part => part.Edits).Select(edit => (edit.Field, edit.Value)).ToHashSet();
+        var values = change.Parts.Values.SelectMany(part => part.Edits).Select(edit => (edit.Field, edit.Value)).ToHashSet();
         var parts = change.Parts.ToBuilder();
-        foreach (var member in edited)
+        foreach (var member in editedMembers)
         {
             var part = parts.GetValueOrDefault(member.Key);
-            ImmutableArray<FieldEdit> own = part is null || part.Edits[0].Field == FieldEdit.Unreadable.Field ? [] : part.Edits;
-            var added = member.Edits.Where(edit => known.Contains((edit.Field, edit.Value)) && !own.Any(edit.IsSameAs)).ToList();
-            if (added.Count > 0)
+            ImmutableArray<FieldEdit> ownEdits = part is null || part.Edits[0].Field == FieldEdit.Unreadable.Field ? [] : part.Edits;
+            var newEdits = member.Edits.Where(edit => values.Contains((edit.Field, edit.Value)) && !ownEdits.Any(edit.IsSameAs)).ToList();
+            if (newEdits.Count > 0)
             {
-                var joined = CreatePart(member, added);
-                parts[member.Key] = joined with
+                var newPart = CreatePart(member, newEdits);
+                parts[member.Key] = newPart with
                 {
-                    Commits = part is { IsUnreadable: true } ? part.Commits : [.. joined.Commits.Union(own.IsEmpty ? [] : part!.Commits)],
-                    Edits = [.. joined.Edits.UnionBy(own, edit => edit.Field)],
+                    Commits = part is { IsUnreadable: true }
+                        ? part.Commits
+                        : [.. newPart.Commits.Union(ownEdits.IsEmpty ? [] : part!.Commits)],
+                    Edits = [.. newPart.Edits.UnionBy(ownEdits, edit => edit.Field)],
                 };
             }
         }
@@ -155,9 +162,9 @@ internal static class ChangeLedger
     /// <returns>The assigned edits. The other edits belong to the correcting commit.</returns>
     private static HashSet<FieldEdit> AssignCorrection(List<RolloutChange> changes, RolloutMember member, HashSet<string> newestFields)
     {
-        var left = member.Edits.Where(edit => !member.IsRollback && !newestFields.Contains(edit.Field)).ToList();
-        var unmatched = left.Where(edit => !changes.Any(change => Edits(change, edit.Field))).ToList();
-        HashSet<FieldEdit> assigned = [];
+        var pendingEdits = member.Edits.Where(edit => !member.IsRollback && !newestFields.Contains(edit.Field)).ToList();
+        var unmatchedEdits = pendingEdits.Where(edit => !changes.Any(change => EditsField(change, edit.Field))).ToList();
+        HashSet<FieldEdit> assignedEdits = [];
         for (var index = changes.Count - 1; index >= 0; index--)
         {
             var change = changes[index];
@@ -166,20 +173,21 @@ internal static class ChangeLedger
                 continue;
             }
 
-            var own = left.FindAll(edit => part.IsUnreadable ? Edits(change, edit.Field) : part.Edits.Any(edit.IsSameAs));
-            left.RemoveAll(own.Contains);
-            assigned.UnionWith(own);
+            var ownEdits = pendingEdits.FindAll(edit => part.IsUnreadable ? EditsField(change, edit.Field) : part.Edits.Any(edit.IsSameAs));
+            pendingEdits.RemoveAll(ownEdits.Contains);
+            assignedEdits.UnionWith(ownEdits);
             if (part.IsUnreadable)
             {
-                assigned.UnionWith(unmatched);
-                part = part with { Edits = [.. own.Concat(unmatched).DefaultIfEmpty(FieldEdit.Withdrawn)] };
+                assignedEdits.UnionWith(unmatchedEdits);
+                part = part with { Edits = [.. ownEdits.Concat(unmatchedEdits).DefaultIfEmpty(FieldEdit.Withdrawn)] };
                 changes[index] = change with { Parts = change.Parts.SetItem(member.Key, part) };
             }
         }
 
-        return assigned;
+        return assignedEdits;
 
-        static bool Edits(RolloutChange change, string name) => change.Parts.Values.Any(part => part.Edits.Any(edit => edit.Field == name));
+        static bool EditsField(RolloutChange change, string name) =>
+            change.Parts.Values.Any(part => part.Edits.Any(edit => edit.Field == name));
     }
 
     private static RolloutChange RecordResults(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members)
@@ -189,13 +197,13 @@ internal static class ChangeLedger
         {
             if (
                 members.GetValueOrDefault(cluster) is { } member
-                && (member.WaveIndex != part.Wave || part.Edits.Any(edit => IsNews(member, edit)))
+                && (member.WaveIndex != part.Wave || part.Edits.Any(edit => HasResultChanged(member, edit)))
             )
             {
                 parts[cluster] = new(
                     member.WaveIndex,
                     part.Commits,
-                    [.. part.Edits.Select(edit => edit with { Result = Judge(member, edit) })]
+                    [.. part.Edits.Select(edit => edit with { Result = EvaluateEdit(member, edit) })]
                 );
             }
         }
@@ -205,23 +213,23 @@ internal static class ChangeLedger
             Parts = parts.ToImmutable(),
         };
 
-        static bool IsNews(RolloutMember member, FieldEdit edit) => Judge(member, edit) != edit.Result;
+        static bool HasResultChanged(RolloutMember member, FieldEdit edit) => EvaluateEdit(member, edit) != edit.Result;
     }
 
     /// <summary>A failure is attributed to the edits that the cluster is testing. After the soak time, it is attributed to all.</summary>
-    private static EditResult Judge(RolloutMember member, FieldEdit edit) =>
+    private static EditResult EvaluateEdit(RolloutMember member, FieldEdit edit) =>
         member.Stage switch
         {
-            RolloutStage.Done when member.Wanted!.Tests(edit) => EditResult.Passed,
+            RolloutStage.Done when member.Desired!.TestsEdit(edit) => EditResult.Passed,
             RolloutStage.Failed
-                when member.Wanted?.Has(edit) == true && (edit.Result != EditResult.Passed || member.Entry!.Kind == EntryKind.Done) =>
+                when member.Desired?.HasEdit(edit) == true && (edit.Result != EditResult.Passed || member.Entry!.Kind == EntryKind.Done) =>
                 EditResult.Failed,
             _ => edit.Result,
         };
 
-    private static bool IsWanted(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
-        change.Parts.Any(part => IsWanted(part.Key, part.Value, members));
+    private static bool IsDesired(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
+        change.Parts.Any(part => IsDesired(part.Key, part.Value, members));
 
-    private static bool IsWanted(ClusterKey cluster, ChangePart part, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
-        members.GetValueOrDefault(cluster) is { } member && (part.IsUnreadable || part.Edits.Any(member.MayWant));
+    private static bool IsDesired(ClusterKey cluster, ChangePart part, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
+        members.GetValueOrDefault(cluster) is { } member && (part.IsUnreadable || part.Edits.Any(member.MayContainEdit));
 }

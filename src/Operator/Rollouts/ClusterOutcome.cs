@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 internal enum ClusterOutcome
 {
     /// <summary>The cluster is being updated, is waiting, or has not been reconciled yet.</summary>
-    UnderWay,
+    InProgress,
 
     /// <summary>The cluster has converged, and all of its members are healthy.</summary>
     Healthy,
@@ -21,12 +21,12 @@ internal enum ClusterOutcome
 internal static class ClusterOutcomes
 {
     /// <summary>The blockers that delay a cluster but do not count as a rollout failure.</summary>
-    private static readonly BlockerRule[] Waits =
+    private static readonly BlockerRule[] DelayRules =
     [
         AdmissionBlockers.OperatorStopped,
         AdmissionBlockers.MaintenanceWindow,
         AdmissionBlockers.TooManyAtOnce,
-        AdmissionBlockers.WaveNotBegun,
+        AdmissionBlockers.WaveNotStarted,
         AdmissionBlockers.RolloutStopped,
         AdmissionBlockers.TooManyChanged,
         ReconcileBlockers.DocumentUnusable,
@@ -47,12 +47,12 @@ internal static class ClusterOutcomes
                 report.Members.Select(member => member.Since).Append(report.Since).Max()
             ),
             { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { Approval: null } blocker }
-                when !Waits.Contains(blocker.Kind) => (ClusterOutcome.Failed, report.BlockedSince),
-            _ => (ClusterOutcome.UnderWay, null),
+                when !DelayRules.Contains(blocker.Kind) => (ClusterOutcome.Failed, report.BlockedSince),
+            _ => (ClusterOutcome.InProgress, null),
         };
 
     /// <summary>Returns whether a cluster cannot reach its current spec without a fix or an approval.</summary>
     public static bool IsBlocked(ClusterReport? report) =>
         report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, IsAtRest: false, Blocker.Kind: var rule }
-        && (rule == ReconcileBlockers.NeedsApproval || !Waits.Contains(rule));
+        && (rule == ReconcileBlockers.NeedsApproval || !DelayRules.Contains(rule));
 }

@@ -32,38 +32,38 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
     private const string CoversSamples = "2";
 
     /// <summary>Returns the digests to store, or null if the report has no health results.</summary>
-    public static ImmutableArray<string>? ListDigests(ClusterReport? report, ManifestDigest? wanted, int clusters) =>
-        report is { Health.IsEmpty: false } && wanted is not null
+    public static ImmutableArray<string>? ListDigests(ClusterReport? report, ManifestDigest? desired, int clusterCount) =>
+        report is { Health.IsEmpty: false } && desired is not null
             ?
             [
                 .. report.Health.SelectMany(
-                    result => ListKeys(result, wanted, Math.Min(MaxWorking, MaxWorkingInRecord / Math.Max(1, clusters))),
+                    result => ListKeys(result, desired, Math.Min(MaxWorking, MaxWorkingInRecord / Math.Max(1, clusterCount))),
                     (result, key) => ComputeDigest(result.Check, key)
                 ),
                 CoversSamples,
             ]
             : null;
 
-    public bool WasObserved(HealthCheck check) => Has(check, Observed);
+    public bool WasObserved(HealthCheck check) => HasKey(check, Observed);
 
-    public bool HadMoreWork(HealthResult result) => Has(result.Check, $"{KindPrefix}{result.KindsOfWork + 1}");
+    public bool HadMoreWork(HealthResult result) => HasKey(result.Check, $"{KindPrefix}{result.KindsOfWork + 1}");
 
-    public bool ListsAllWork(HealthCheck check) => Has(check, AllWork);
+    public bool ListsAllWork(HealthCheck check) => HasKey(check, AllWork);
 
-    public bool WasWorking(HealthCheck check, HealthProblem problem) => problem.HasWorked(key => Has(check, WorkingPrefix + key));
+    public bool WasWorking(HealthCheck check, HealthProblem problem) => problem.HasWorked(key => HasKey(check, WorkingPrefix + key));
 
-    public bool WasUnresolved(HealthCheck check, HealthProblem problem) => problem.IsKnown(key => Has(check, UnresolvedPrefix + key));
+    public bool WasUnresolved(HealthCheck check, HealthProblem problem) => problem.IsKnown(key => HasKey(check, UnresolvedPrefix + key));
 
     public bool MayHaveFailed(HealthCheck check, HealthProblem problem) =>
-        problem.IsKnown(key => Has(check, key)) || (Has(check, AnyProblem) && !WasWorking(check, problem));
+        problem.IsKnown(key => HasKey(check, key)) || (HasKey(check, AnyProblem) && !WasWorking(check, problem));
 
     public bool WasUnknown(HealthCheck check) =>
-        (Has(check, AnyProblem) && !WasObserved(check))
+        (HasKey(check, AnyProblem) && !WasObserved(check))
         || (!digests.Contains(CoversSamples) && (check == HealthCheck.Scrapes || check == HealthCheck.RemoteWrite));
 
-    private bool Has(HealthCheck check, string key) => digests.Contains(ComputeDigest(check, key));
+    private bool HasKey(HealthCheck check, string key) => digests.Contains(ComputeDigest(check, key));
 
-    private static List<string> ListKeys(HealthResult result, ManifestDigest wanted, int maxWorking)
+    private static List<string> ListKeys(HealthResult result, ManifestDigest desired, int maxWorking)
     {
         if (!result.IsObserved)
         {
@@ -74,7 +74,7 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
         var problems = (
             from problem in result.Problems
             where problem.State != ProblemState.Dormant
-            where problem.Resource is null || wanted.HasResource(problem.Resource) || problem.HasWorked(result.Working.Contains)
+            where problem.Resource is null || desired.HasResource(problem.Resource) || problem.HasWorked(result.Working.Contains)
             select problem.State == ProblemState.Unresolved ? UnresolvedPrefix + problem.Key : problem.Key
         ).ToList();
         var keys = problems.Count <= MaxProblems ? problems : [AnyProblem];

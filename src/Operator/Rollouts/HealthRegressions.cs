@@ -13,93 +13,93 @@ internal static class HealthRegressions
 {
     /// <summary>Corrects the outcome of a member that has converged with a new problem, or whose health results are pending.</summary>
     /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
-    public static RolloutMember Judge(
+    public static RolloutMember EvaluateMember(
         RolloutMember member,
         ClusterReport? report,
         ClusterDocument? before,
-        ClusterDocument wanted,
+        ClusterDocument desired,
         TimeSpan soak
     )
     {
-        if (member is not { Outcome: ClusterOutcome.Healthy, Entry: { Problems: { } known } entry } || HealthApproval.IsGiven(wanted))
+        if (member is not { Outcome: ClusterOutcome.Healthy, Entry: { Problems: { } digests } entry } || HealthApproval.IsApproved(desired))
         {
             return member;
         }
 
-        var baseline = new HealthBaseline(known);
-        var changesServer = before is not null && !ManifestDigest.For(before).HasSameOwnFields(member.Wanted!);
-        var judged = report!.Health.Where(result => !baseline.WasUnknown(result.Check)).ToList();
+        var baseline = new HealthBaseline(digests);
+        var changesServer = before is not null && !ManifestDigest.FromDocument(before).HasSameOwnFields(member.Desired!);
+        var results = report!.Health.Where(result => !baseline.WasUnknown(result.Check)).ToList();
         var problems = (
-            from result in judged
+            from result in results
             from problem in result.Problems
-            where !baseline.MayHaveFailed(result.Check, problem) && Counts(result.Check, problem)
+            where !baseline.MayHaveFailed(result.Check, problem) && IsRelevant(result.Check, problem)
             orderby problem.State descending
             select (result.Check, Problem: problem)
         ).ToList();
-        if (problems.Find(one => Fails(one.Check, one.Problem)) is ({ } failed, var broken))
+        if (problems.Find(item => IsFailure(item.Check, item.Problem)) is ({ } failedCheck, var regression))
         {
-            return Fail(failed, broken.Text);
+            return CreateFailure(failedCheck, regression.Text);
         }
 
-        if (entry.HasFailed && judged.Find(result => !result.IsObserved) is { Check: var unknown })
+        if (entry.HasFailed && results.Find(result => !result.IsObserved) is { Check: var unknownCheck })
         {
-            return Fail(unknown, $"the operator cannot query all replicas to check {unknown.Type}");
+            return CreateFailure(unknownCheck, $"the operator cannot query all replicas to check {unknownCheck.Type}");
         }
 
         // A failure also lasts until its check has a result, for example after a restart of the operator.
         var isPending =
-            report.Health.Any(result => result.IsSettling) || problems.Exists(one => one.Problem.State == ProblemState.Suspected);
+            report.Health.Any(result => result.IsSettling) || problems.Exists(item => item.Problem.State == ProblemState.Suspected);
         if (isPending || (entry.HasFailed && report.Health.Any(result => result is { IsObserved: true, HasVerdict: false })))
         {
-            return member with { Outcome = ClusterOutcome.UnderWay, SoakEnd = entry.HasFailed ? entry.At + soak : member.SoakEnd };
+            return member with { Outcome = ClusterOutcome.InProgress, SoakEnd = entry.HasFailed ? entry.ChangedAt + soak : member.SoakEnd };
         }
 
         foreach (var check in HealthCheck.All.Where(baseline.WasObserved))
         {
-            if (FindSilentLoss(check) is { } loss)
+            if (FindUnreportedLoss(check) is { } loss)
             {
-                return Fail(check, loss);
+                return CreateFailure(check, loss);
             }
         }
 
         // The phase does not change when a check recovers, so the report does not show that the soak time starts again.
         return entry.HasFailed ? member with { SoakEnd = member.Now + soak } : member;
 
-        RolloutMember Fail(HealthCheck check, string problem) =>
+        RolloutMember CreateFailure(HealthCheck check, string problem) =>
             member with
             {
                 Outcome = ClusterOutcome.Failed,
-                SoakEnd = (entry.HasFailed ? entry.At : member.Now) + soak,
-                Regression = (problem, HealthApproval.Describe(wanted, check)),
+                SoakEnd = (entry.HasFailed ? entry.ChangedAt : member.Now) + soak,
+                Regression = (problem, HealthApproval.Describe(desired, check)),
             };
 
         // A restarted operator sees an earlier failure only as dormant, so a failed cluster recovers only when its problems are gone.
-        bool Fails(HealthCheck check, HealthProblem problem) =>
+        bool IsFailure(HealthCheck check, HealthProblem problem) =>
             entry.HasFailed
             || problem.State == ProblemState.Confirmed
             || (problem.State == ProblemState.Unresolved && !baseline.WasUnresolved(check, problem));
 
-        bool Counts(HealthCheck check, HealthProblem problem)
+        bool IsRelevant(HealthCheck check, HealthProblem problem)
         {
             var hasWorked = baseline.WasWorking(check, problem);
-            if (problem.Resource is { } resource && !member.Wanted!.HasResource(resource))
+            if (problem.Resource is { } resource && !member.Desired!.HasResource(resource))
             {
                 return hasWorked && changesServer;
             }
 
-            var hasExisted = problem.Resource is { } name && before is not null && ManifestDigest.For(before).HasResource(name);
+            var hasExisted = problem.Resource is { } name && before is not null && ManifestDigest.FromDocument(before).HasResource(name);
             return !check.IsAdvisory || hasWorked || (hasExisted && !baseline.ListsAllWork(check));
         }
 
         // Deleting a section of the manifest ends its check on purpose. Misspelling the section's name has the same effect.
-        string? FindSilentLoss(HealthCheck check)
+        string? FindUnreportedLoss(HealthCheck check)
         {
-            if (judged.Find(result => result.Check == check) is { } result)
+            if (results.Find(result => result.Check == check) is { } result)
             {
-                return result.FindSilentLoss(changesServer && baseline.HadMoreWork(result));
+                return result.FindUnreportedLoss(changesServer && baseline.HadMoreWork(result));
             }
 
-            return !report.Health.IsEmpty && wanted.UnknownFields.Except(before?.UnknownFields ?? []).FirstOrDefault() is { } unknownField
+            return !report.Health.IsEmpty && desired.UnknownFields.Except(before?.UnknownFields ?? []).FirstOrDefault() is { } unknownField
                 ? $"{check.Type} no longer applies to the manifest, which has the unknown field {unknownField}"
                 : null;
         }

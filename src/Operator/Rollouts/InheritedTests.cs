@@ -11,43 +11,46 @@ internal static class InheritedTests
 {
     /// <summary>Returns copies of the earlier changes that contain only the inherited tests and the edits that wait for them.</summary>
     public static IEnumerable<RolloutChange> List(
-        RolloutChange added,
-        IEnumerable<RolloutChange> earlier,
+        RolloutChange newChange,
+        IEnumerable<RolloutChange> earlierChanges,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members
     )
     {
         // Clusters with the same edits inherit the same tests, so the work is linear in the size of a fleet.
         var groups =
-            from change in earlier
-            from member in added.Parts.Keys.Select(cluster => members[cluster])
+            from change in earlierChanges
+            from member in newChange.Parts.Keys.Select(cluster => members[cluster])
             where !member.IsRollback && change.Parts.ContainsKey(member.Key)
             let edits = change.Parts[member.Key].Edits
-            let dropped = string.Join(',', edits.Where(edit => !member.MayWant(edit) && !member.BuildsOn(edit)).Select(edit => edit.Field))
+            let droppedFields = string.Join(
+                ',',
+                edits.Where(edit => !member.MayContainEdit(edit) && !member.BuildsOn(edit)).Select(edit => edit.Field)
+            )
             from edit in edits.Where(member.BuildsOn)
-            group member.Key by (Change: change, member.Key.Domain, member.WaveIndex, edit.Field, Dropped: dropped);
-        foreach (var waiting in groups)
+            group member.Key by (Change: change, member.Key.Domain, member.WaveIndex, edit.Field, Dropped: droppedFields);
+        foreach (var waitingKeys in groups)
         {
-            var (change, domain, ownWave, name, dropped) = waiting.Key;
-            var open = (
+            var (change, domain, ownWave, name, droppedFields) = waitingKeys.Key;
+            var openWaves = (
                 from wave in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave)
-                let tests = WaveEvidence.SelectTests(wave, domain, name, [.. dropped.Split(',')])
-                where IsOpen(tests, wave.Key < ownWave)
+                let tests = WaveEvidence.SelectTests(wave, domain, name, [.. droppedFields.Split(',')])
+                where CanHoldCluster(tests, wave.Key < ownWave)
                 let edits = ListNewEdits(tests, wave.Key)
                 where !edits.Exists(edit => edit.Member is { IsBehind: true, IsRollback: false })
                 select (Index: wave.Key, Tests: tests, Values: edits.Select(edit => (edit.Edit.Field, edit.Edit.Value)).ToHashSet())
             ).ToList();
 
             // A wave tests a new value instead of the earlier edit. A wave that returns to an old value can test only that exact value.
-            var heirs =
-                from cluster in waiting
-                let part = CreateHeir(added.Parts[cluster], change.Parts[cluster], name)
-                let waves = open.FindAll(wave => !part.Edits.All(edit => wave.Values.Contains((edit.Field, edit.Value))))
+            var partGroups =
+                from cluster in waitingKeys
+                let part = CreateInheritedPart(newChange.Parts[cluster], change.Parts[cluster], name)
+                let waves = openWaves.FindAll(wave => !part.Edits.All(edit => wave.Values.Contains((edit.Field, edit.Value))))
                 where waves.Count > 0
                 group (Cluster: cluster, Part: part, Waves: waves) by string.Join(',', waves.Select(wave => wave.Index));
-            foreach (var same in heirs)
+            foreach (var partGroup in partGroups)
             {
-                var tests = same.First().Waves.SelectMany(wave => wave.Tests);
-                var parts = same.Select(heir => (heir.Cluster, heir.Part)).UnionBy(tests, part => part.Cluster);
+                var tests = partGroup.First().Waves.SelectMany(wave => wave.Tests);
+                var parts = partGroup.Select(entry => (entry.Cluster, entry.Part)).UnionBy(tests, part => part.Cluster);
                 yield return change with
                 {
                     Parts = parts.ToImmutableSortedDictionary(part => part.Cluster, part => part.Part),
@@ -60,7 +63,7 @@ internal static class InheritedTests
             var fields = tests.SelectMany(test => test.Part.Edits.Select(edit => (test.Cluster.Domain, edit.Field))).ToHashSet();
             return
             [
-                .. from part in added.Parts
+                .. from part in newChange.Parts
                 where part.Value.Wave == wave
                 from edit in part.Value.Edits
                 where fields.Contains((part.Key.Domain, edit.Field))
@@ -70,15 +73,15 @@ internal static class InheritedTests
     }
 
     /// <summary>Undoing only the newest edit would bring back the earlier edit, so the part stands for both edits.</summary>
-    private static ChangePart CreateHeir(ChangePart newest, ChangePart earlier, string name)
+    private static ChangePart CreateInheritedPart(ChangePart newest, ChangePart earlier, string name)
     {
-        var replaces = earlier.Edits.First(edit => edit.Field == name).Replaces;
-        var edits = newest.Edits.Where(edit => edit.Field == name).Select(edit => edit with { Replaces = replaces }).ToImmutableArray();
+        var oldValue = earlier.Edits.First(edit => edit.Field == name).Replaces;
+        var edits = newest.Edits.Where(edit => edit.Field == name).Select(edit => edit with { Replaces = oldValue }).ToImmutableArray();
         return new(newest.Wave, [.. newest.Commits.Union(earlier.Commits)], edits.IsEmpty ? newest.Edits : edits);
     }
 
     /// <summary>Returns whether a wave's tests can still hold a cluster. In the cluster's own wave, only a failure can.</summary>
-    private static bool IsOpen(List<(ClusterKey Cluster, ChangePart Part)> tests, bool isEarlierWave) =>
+    private static bool CanHoldCluster(List<(ClusterKey Cluster, ChangePart Part)> tests, bool isEarlierWave) =>
         tests.Any(test => test.Part.Edits.Any(edit => edit.Result == EditResult.Failed))
         || (isEarlierWave && !tests.Any(test => test.Part.HasPassed));
 }

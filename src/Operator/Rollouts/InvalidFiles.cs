@@ -11,20 +11,20 @@ internal sealed class InvalidFiles(GitMirror mirror, string revision, ImmutableA
     /// <inheritdoc cref="InvalidFilesChanged"/>
     public bool HaveChanged(ClusterKey cluster, ClusterDocument? lastValid, string since)
     {
-        if (lastValid is null || !mirror.Has(since))
+        if (lastValid is null || !mirror.HasCommit(since))
         {
             return true;
         }
 
-        var selected = lastValid.PartFiles.ToHashSet();
+        var resourcePaths = lastValid.ResourceFiles.ToHashSet();
         var files = findings
             .Where(finding => finding.Severity == FindingSeverity.Error)
-            .Where(finding => finding.Subject == cluster || selected.Contains(finding.Location.Path))
+            .Where(finding => finding.Subject == cluster || resourcePaths.Contains(finding.Location.Path))
             .Select(finding => new ManifestFiles(finding.Location.Path, null))
             .Append(lastValid.Files)
             .ToHashSet();
-        var before = mirror.LastCommitsThatChanged(since, files);
-        var after = mirror.LastCommitsThatChanged(revision, files);
+        var before = mirror.FindLastChanges(since, files);
+        var after = mirror.FindLastChanges(revision, files);
         return files.Any(file => before.GetValueOrDefault(file) != after.GetValueOrDefault(file));
     }
 }

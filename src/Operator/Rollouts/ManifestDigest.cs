@@ -20,14 +20,14 @@ internal sealed class ManifestDigest
 
     private static readonly string HibernateField = ContentDigest.Compute([HibernatePath]);
 
-    private static readonly ConditionalWeakTable<ClusterDocument, ManifestDigest> Computed = [];
+    private static readonly ConditionalWeakTable<ClusterDocument, ManifestDigest> Cache = [];
 
     private readonly ClusterDocument _document;
 
     private ManifestDigest(ClusterDocument document)
     {
         _document = document;
-        Spec = Compute(DesiredFields);
+        Spec = ComputeDigest(DesiredFields);
     }
 
     /// <summary>The digest of the whole spec. Stored records contain this digest, so its computation must not change.</summary>
@@ -41,29 +41,30 @@ internal sealed class ManifestDigest
         Tombstone is not null || (bool.TryParse(_document.Fields.GetValueOrDefault(HibernatePath), out var isSet) && isSet);
 
     private IEnumerable<KeyValuePair<string, string>> DesiredFields =>
-        _document.DesiredFields.Where(entry => !ClusterDocument.IsSwitch(entry.Key));
+        _document.DesiredFields.Where(entry => !ClusterDocument.IsSuspendField(entry.Key));
 
     private IEnumerable<KeyValuePair<string, string>> OwnFields => _document.DesiredFields.Where(entry => !IsInResource(entry.Key));
 
     private Dictionary<string, string> Values =>
         field ??= DesiredFields
-            .GroupBy(entry => FieldOf(entry.Key))
-            .ToDictionary(group => ContentDigest.Compute([group.Key]), group => Compute(group)[..8]);
+            .GroupBy(entry => GetFieldName(entry.Key))
+            .ToDictionary(group => ContentDigest.Compute([group.Key]), group => ComputeDigest(group)[..8]);
 
     private HashSet<string> Lists =>
         field ??= [
-            .. from entry in DesiredFields let name = FieldOf(entry.Key) where name != entry.Key select ContentDigest.Compute([name]),
+            .. from entry in DesiredFields let name = GetFieldName(entry.Key) where name != entry.Key select ContentDigest.Compute([name]),
         ];
 
-    public static ManifestDigest For(ClusterDocument document) => Computed.GetValue(document, static one => new(one));
+    public static ManifestDigest FromDocument(ClusterDocument document) => Cache.GetValue(document, static key => new(key));
 
-    public bool Has(FieldEdit edit) => edit.Value == (edit.IsWholeSpec ? Spec : Values.GetValueOrDefault(edit.Field, Absent));
+    public bool HasEdit(FieldEdit edit) => edit.Value == (edit.IsEntireSpec ? Spec : Values.GetValueOrDefault(edit.Field, Absent));
 
     /// <summary>Returns whether running the manifest tests an edit. A cluster without members can test only its hibernation.</summary>
-    public bool Tests(FieldEdit edit) => Has(edit) && (!StopsMembers || edit.Field == HibernateField);
+    public bool TestsEdit(FieldEdit edit) => HasEdit(edit) && (!StopsMembers || edit.Field == HibernateField);
 
     /// <summary>Returns whether a field is a list or a selected resource, and has another value than in another manifest.</summary>
-    public bool HasDifferentList(string name, ManifestDigest? other) => Lists.Contains(name) && other?.Has(new(name, Values[name])) != true;
+    public bool HasDifferentList(string name, ManifestDigest? other) =>
+        Lists.Contains(name) && other?.HasEdit(new(name, Values[name])) != true;
 
     /// <summary>Returns the value of a field if <see cref="HasDifferentList"/> is true for it. Otherwise, returns null.</summary>
     public string? FindDifferentList(string name, ManifestDigest? other) => HasDifferentList(name, other) ? Values[name] : null;
@@ -76,7 +77,7 @@ internal sealed class ManifestDigest
 
     public bool HasSameOwnFields(ManifestDigest other) => OwnFields.SequenceEqual(other.OwnFields);
 
-    public bool Undoes(FieldEdit edit) => edit.Replaces is { } value && Has(new(edit.Field, value));
+    public bool UndoesEdit(FieldEdit edit) => edit.Replaces is { } value && HasEdit(new(edit.Field, value));
 
     public bool HasApprovalMissingFrom(ManifestDigest other) => _document.Approvals.Except(other._document.Approvals).Any();
 
@@ -94,17 +95,17 @@ internal sealed class ManifestDigest
         var edits = Values
             .Keys.Union(before?.Values.Keys.AsEnumerable() ?? [])
             .Select(name => new FieldEdit(name, Values.GetValueOrDefault(name, Absent)))
-            .Where(edit => before?.Has(edit) != true)
+            .Where(edit => before?.HasEdit(edit) != true)
             .ToImmutableArray();
-        return edits.Length <= MaxEdits ? edits : [new(FieldEdit.WholeSpec, Spec)];
+        return edits.Length <= MaxEdits ? edits : [new(FieldEdit.EntireSpec, Spec)];
     }
 
-    private static string Compute(IEnumerable<KeyValuePair<string, string>> fields) =>
+    private static string ComputeDigest(IEnumerable<KeyValuePair<string, string>> fields) =>
         ContentDigest.Compute(fields.SelectMany(entry => new[] { entry.Key, entry.Value }));
 
     /// <summary>The paths of a selected resource have the form <c>KIND NAMESPACE/NAME PATH</c>.</summary>
     private static bool IsInResource(string path) => char.IsUpper(path[0]);
 
-    private static string FieldOf(string path) =>
+    private static string GetFieldName(string path) =>
         IsInResource(path) && path.Split(' ', 3) is [var kind, var name, _] ? $"{kind} {name}" : path.Split('[', 2)[0];
 }

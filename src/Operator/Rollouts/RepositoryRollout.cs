@@ -9,16 +9,16 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>A cluster that keeps running an older revision while it waits for the rollout.</summary>
-/// <param name="Why">The reason why the cluster is waiting.</param>
+/// <param name="Reason">The reason why the cluster is waiting.</param>
 /// <param name="Document">The manifest that the cluster still uses, or null if no known revision contains that manifest.</param>
-internal sealed record HeldCluster(Blocker Why, SourcedDocument? Document);
+internal sealed record HeldCluster(Blocker Reason, SourcedDocument? Document);
 
 /// <summary>Rolls out a repository's revisions to its clusters in waves, and persists the progress.</summary>
 internal sealed class RepositoryRollout(
     string repository,
     Waves waves,
     RepositoryRecords records,
-    ClusterReportStore known,
+    ClusterReportStore reports,
     TimeProvider time
 )
 {
@@ -30,30 +30,30 @@ internal sealed class RepositoryRollout(
 
     /// <summary>The reason why the rollout in progress cannot be stored, or null if it can.</summary>
     private volatile RolloutHold? _pause;
-    private volatile Decision _last = new(null, null, ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty, [], []);
-    private bool _isForgotten;
+    private volatile Decision _lastDecision = new(null, null, ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty, [], []);
+    private bool _isRecordCleared;
 
     public Waves Waves => waves;
 
     /// <summary>The progress of the rollout, or null if no rollout is in progress.</summary>
-    public RolloutReport? Report => _last.Report;
+    public RolloutReport? Report => _lastDecision.Report;
 
     /// <summary>
     /// The next time at which a wave's soak time ends, which may let more clusters start. Null if no soak time is running.
     /// </summary>
-    public DateTimeOffset? Due => _last.Due;
+    public DateTimeOffset? DueAt => _lastDecision.DueAt;
 
     /// <summary>
     /// True if a cluster's outcome has changed since the last call to <c>DecideAsync</c>. The new outcome may advance or stop the rollout.
     /// </summary>
-    public bool IsNews =>
-        _last.Outcomes.Any(judged => judged.Value != ClusterOutcomes.FromReport(FindReport(judged.Key)).Outcome)
-        || _last.Waiting.Any(cluster => ClusterOutcomes.IsBlocked(FindReport(cluster)))
-        || _last.Invalid.Any(cluster => FindReport(cluster)?.Phase == ClusterPhase.Suspended);
+    public bool HasOutcomeChanged =>
+        _lastDecision.Outcomes.Any(entry => entry.Value != ClusterOutcomes.FromReport(FindReport(entry.Key)).Outcome)
+        || _lastDecision.Waiting.Any(cluster => ClusterOutcomes.IsBlocked(FindReport(cluster)))
+        || _lastDecision.Invalid.Any(cluster => FindReport(cluster)?.Phase == ClusterPhase.Suspended);
 
     /// <summary>Returns whether the cluster's outcome can affect the rollout.</summary>
-    public bool Concerns(ClusterKey cluster) =>
-        _last.Outcomes.ContainsKey(cluster) || _last.Waiting.Contains(cluster) || _last.Invalid.Contains(cluster);
+    public bool DependsOn(ClusterKey cluster) =>
+        _lastDecision.Outcomes.ContainsKey(cluster) || _lastDecision.Waiting.Contains(cluster) || _lastDecision.Invalid.Contains(cluster);
 
     /// <summary>Decides which clusters receive a revision now, and persists the decision.</summary>
     /// <returns>The clusters that are held at an older revision.</returns>
@@ -62,25 +62,25 @@ internal sealed class RepositoryRollout(
     {
         if (waves.IsEmpty)
         {
-            await ForgetAsync(cancellationToken);
+            await ClearRecordAsync(cancellationToken);
             return ImmutableDictionary<ClusterKey, HeldCluster>.Empty;
         }
 
         var current = await LoadAsync(cancellationToken);
         var input = CreateInput(current, target, pause: null);
         var plan = RolloutPlanner.Decide(input);
-        var unapplied = plan
+        var pendingKeys = plan
             .Members.Where(member => member.Stage is not (RolloutStage.Soaking or RolloutStage.Done))
             .Select(member => member.Key)
             .ToHashSet();
-        await _reviews.KeepAsync(target.Documents.Where(document => unapplied.Contains(document.Cluster)), cancellationToken);
-        var write = current is null
+        await _reviews.StorePlansAsync(target.Documents.Where(document => pendingKeys.Contains(document.Cluster)), cancellationToken);
+        var writeResult = current is null
             ? RecordWrite.Denied
             : await records.StoreAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
-        var pause = write switch
+        var pause = writeResult switch
         {
-            RecordWrite.Denied => RolloutHold.ForUnwritableRecord(records.Location),
-            RecordWrite.Inactive => RolloutHold.ForInactiveReplica(),
+            RecordWrite.Denied => RolloutHold.CreateForUnwritableRecord(records.Location),
+            RecordWrite.Inactive => RolloutHold.CreateForInactiveReplica(),
             _ => null,
         };
         if (pause is not null)
@@ -94,24 +94,24 @@ internal sealed class RepositoryRollout(
         // Polls retry the write only during a rollout. At other times, nothing would clear the pause.
         _pause = plan.Report is null ? null : pause;
         var outcomes = plan.Members.Where(member => member.HasStarted).ToDictionary(member => member.Key, member => member.Outcome);
-        foreach (var cluster in plan.Begins)
+        foreach (var cluster in plan.StartingClusters)
         {
             // The cluster's previous outcome refers to the old spec.
-            outcomes[cluster] = ClusterOutcome.UnderWay;
+            outcomes[cluster] = ClusterOutcome.InProgress;
         }
 
-        _last = new(
+        _lastDecision = new(
             plan.Report,
-            plan.Due,
+            plan.NextSoakEnd,
             outcomes,
-            [.. plan.Members.Where(member => plan.Held.ContainsKey(member.Key) && !member.IsBlocked).Select(member => member.Key)],
-            [.. plan.Members.Where(member => member.Wanted is null).Select(member => member.Key)]
+            [.. plan.Members.Where(member => plan.Holds.ContainsKey(member.Key) && !member.IsBlocked).Select(member => member.Key)],
+            [.. plan.Members.Where(member => member.Desired is null).Select(member => member.Key)]
         );
-        return plan.Held.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value.Blocker, input.FindRunning(hold.Key)));
+        return plan.Holds.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value.Blocker, input.FindRunningManifest(hold.Key)));
     }
 
-    /// <inheritdoc cref="WaitingReviews.Restore"/>
-    public SourcedDocument RestoreReview(SourcedDocument document) => _reviews.Restore(document);
+    /// <inheritdoc cref="WaitingReviews.RestorePlan"/>
+    public SourcedDocument RestoreReview(SourcedDocument document) => _reviews.RestorePlan(document);
 
     /// <summary>Returns the planner's input for a revision. This method changes nothing, so reviews can call it at any time.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
@@ -121,7 +121,7 @@ internal sealed class RepositoryRollout(
     private RolloutInput CreateInput(Rollout? rollout, RolloutTarget target, RolloutHold? pause) =>
         new(waves, rollout ?? Rollout.None, target, FindReport, time.GetUtcNow())
         {
-            FindLastReport = cluster => known.Find(repository, cluster),
+            FindLastReport = cluster => reports.Find(repository, cluster),
             Pause = pause,
         };
 
@@ -141,23 +141,23 @@ internal sealed class RepositoryRollout(
     /// Clears the stored rollout state after waves are removed from the configuration. If waves were enabled again later, the stale state
     /// would hold clusters at an old revision.
     /// </summary>
-    private async Task ForgetAsync(CancellationToken cancellationToken)
+    private async Task ClearRecordAsync(CancellationToken cancellationToken)
     {
-        if (!_isForgotten)
+        if (!_isRecordCleared)
         {
             var record = await records.ReadAsync(_key, cancellationToken);
-            _isForgotten = string.IsNullOrEmpty(record) || await records.StoreAsync(_key, "", cancellationToken) == RecordWrite.Stored;
+            _isRecordCleared = string.IsNullOrEmpty(record) || await records.StoreAsync(_key, "", cancellationToken) == RecordWrite.Stored;
         }
     }
 
-    private ClusterReport? FindReport(ClusterKey cluster) => known.IsPending(cluster) ? null : known.Find(repository, cluster);
+    private ClusterReport? FindReport(ClusterKey cluster) => reports.IsPending(cluster) ? null : reports.Find(repository, cluster);
 
     /// <param name="Outcomes">The outcome of each cluster that has started a change, at the time of the decision.</param>
     /// <param name="Waiting">The held clusters that become urgent if they report that they are blocked.</param>
     /// <param name="Invalid">The clusters with invalid manifests, which leave their waves if they report that they are suspended.</param>
     private sealed record Decision(
         RolloutReport? Report,
-        DateTimeOffset? Due,
+        DateTimeOffset? DueAt,
         IReadOnlyDictionary<ClusterKey, ClusterOutcome> Outcomes,
         HashSet<ClusterKey> Waiting,
         HashSet<ClusterKey> Invalid

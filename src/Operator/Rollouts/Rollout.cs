@@ -12,7 +12,7 @@ internal sealed record Rollout
     public static readonly Rollout None = new();
 
     /// <summary>True if no rollout has been stored, either because waves are new or because the record was lost.</summary>
-    public bool IsMissing => Base is null && Seen is null && Entries.IsEmpty;
+    public bool IsMissing => Base is null && SeenRevision is null && Entries.IsEmpty;
 
     /// <summary>The revision that clusters run unless <see cref="Entries"/> lists them. Null if no revision has been applied yet.</summary>
     public string? Base { get; init; }
@@ -20,7 +20,7 @@ internal sealed record Rollout
     /// <summary>
     /// The newest revision whose edits are recorded in <see cref="Changes"/>. Null in the records of releases that did not track edits.
     /// </summary>
-    public string? Seen { get; init; }
+    public string? SeenRevision { get; init; }
 
     /// <summary>The clusters that run another revision than <see cref="Base"/>.</summary>
     public ImmutableSortedDictionary<ClusterKey, RolloutEntry> Entries { get; init; } =
@@ -30,7 +30,7 @@ internal sealed record Rollout
     /// The known good specs that each cluster ran before its current spec, oldest first. Returning to one of them is a rollback. The
     /// digests may be abbreviated.
     /// </summary>
-    public ImmutableSortedDictionary<ClusterKey, ImmutableArray<string>> Former { get; init; } =
+    public ImmutableSortedDictionary<ClusterKey, ImmutableArray<string>> PreviousSpecs { get; init; } =
         ImmutableSortedDictionary<ClusterKey, ImmutableArray<string>>.Empty;
 
     /// <summary>The changes whose results can still affect a cluster, oldest first.</summary>
@@ -55,8 +55,8 @@ internal enum EntryKind
 
 /// <summary>The spec that a cluster has received.</summary>
 /// <param name="Revision">A revision that contains the spec. The cluster keeps using that revision's manifest while it waits.</param>
-/// <param name="At">The time when the cluster received the spec, or when it last went from healthy or updating to failed.</param>
-internal sealed record RolloutEntry(string Revision, string Spec, EntryKind Kind, DateTimeOffset At)
+/// <param name="ChangedAt">The time when the cluster received the spec, or when it last went from healthy or updating to failed.</param>
+internal sealed record RolloutEntry(string Revision, string Spec, EntryKind Kind, DateTimeOffset ChangedAt)
 {
     /// <summary>Stands for the spec of a running cluster whose manifest is in no known revision.</summary>
     public const string UnknownSpec = "unknown";
@@ -74,7 +74,7 @@ internal sealed record RolloutEntry(string Revision, string Spec, EntryKind Kind
     public string? SettledRevision => Kind == EntryKind.Settled ? Revision : Origin;
 
     /// <summary>The revision that the cluster had received before its rollback. Null if it is unknown or there is no rollback.</summary>
-    public string? Undone { get; init; }
+    public string? UndoneRevision { get; init; }
 
     /// <summary>The digests of the resources in Git that the cluster skipped before it started. Null if they are unknown.</summary>
     public ImmutableArray<string>? Skipped { get; init; }

@@ -20,7 +20,7 @@ internal enum EditResult
 internal readonly record struct FieldEdit(string Field, string Value, EditResult Result = EditResult.Untested)
 {
     /// <summary>The field of an edit that stands for too many edits to store. Its value is the digest of the whole spec.</summary>
-    public const string WholeSpec = "*";
+    public const string EntireSpec = "*";
 
     /// <summary>Stands for the edits of an invalid manifest until the manifest is corrected.</summary>
     public static readonly FieldEdit Unreadable = new("?", "unreadable");
@@ -31,7 +31,7 @@ internal readonly record struct FieldEdit(string Field, string Value, EditResult
     /// <summary>The previous value of a list, if the cluster does not run that value. Returning to it undoes the edit.</summary>
     public string? Replaces { get; init; }
 
-    public bool IsWholeSpec => Field == WholeSpec;
+    public bool IsEntireSpec => Field == EntireSpec;
 
     public bool IsSameAs(FieldEdit other) => Field == other.Field && Value == other.Value;
 }

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Describes for a reviewer what the planner would decide after a merge.</summary>
 /// <param name="Lines">The description of the waves.</param>
-/// <param name="Blocked">The reason why a cluster that the merge changes cannot start until a person acts, or null if all can.</param>
-internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blocked)
+/// <param name="BlockedReason">The reason why a cluster that the merge changes cannot start until a person acts, or null if all can.</param>
+internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? BlockedReason)
 {
     public static readonly RolloutForecast None = new([], null);
 
@@ -19,62 +19,64 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
     /// starts a single cluster.
     /// </summary>
     /// <param name="input">The planner's input, with the result of the merge as its target.</param>
-    /// <param name="touched">The clusters whose manifests the merge adds, edits, invalidates or removes.</param>
-    public static RolloutForecast Create(RolloutInput input, IEnumerable<ClusterKey> touched)
+    /// <param name="changedClusters">The clusters whose manifests the merge adds, edits, invalidates or removes.</param>
+    public static RolloutForecast Create(RolloutInput input, IEnumerable<ClusterKey> changedClusters)
     {
         var plan = RolloutPlanner.Decide(input);
         var pending = plan.Members.Where(member => member.Stage == RolloutStage.Pending).ToDictionary(member => member.Key);
         var isAffected =
-            plan.Begins.Any()
-            || touched.Any(cluster =>
+            plan.StartingClusters.Any()
+            || changedClusters.Any(cluster =>
                 pending.ContainsKey(cluster) || plan.Rollout.Changes.Any(change => change.Parts.ContainsKey(cluster))
             );
-        if (!isAffected || (plan.Held.Count == 0 && pending.Count < 2))
+        if (!isAffected || (plan.Holds.Count == 0 && pending.Count < 2))
         {
             return None;
         }
 
-        var immediate = plan.Begins.Where(cluster => pending[cluster] is { SkipsWaves: true } or { IsUrgent: true }).ToHashSet();
-        var blocked = plan.Held.Where(held => held.Value.NeedsPerson).ToList();
-        var ordered = pending.Keys.Except(immediate).Except(blocked.Select(held => held.Key)).ToHashSet();
+        var immediateClusters = plan
+            .StartingClusters.Where(cluster => pending[cluster] is { SkipsWaves: true } or { IsUrgent: true })
+            .ToHashSet();
+        var blockingHolds = plan.Holds.Where(hold => hold.Value.NeedsPerson).ToList();
+        var waveClusters = pending.Keys.Except(immediateClusters).Except(blockingHolds.Select(hold => hold.Key)).ToHashSet();
         ImmutableArray<string> lines =
         [
-            .. immediate.Count > 0
-                ? [$"immediately, without waiting for a wave: {RolloutHold.ListNames(immediate, MaxNames)}"]
+            .. immediateClusters.Count > 0
+                ? [$"immediately, without waiting for a wave: {RolloutHold.ListNames(immediateClusters, MaxNames)}"]
                 : Array.Empty<string>(),
-            .. ordered.Count > 0 ? DescribeWaves(input.Waves, plan, ordered) : [],
+            .. waveClusters.Count > 0 ? DescribeWaves(input.Waves, plan, waveClusters) : [],
             .. plan
-                .Held.Where(held => pending[held.Key].IsUrgent && held.Value is { NeedsPerson: false })
-                .GroupBy(held => held.Value.Text, held => held.Key)
+                .Holds.Where(hold => pending[hold.Key].IsUrgent && hold.Value is { NeedsPerson: false })
+                .GroupBy(hold => hold.Value.Text, hold => hold.Key)
                 .Select(group => $"delayed although it may be a fix: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),
-            .. blocked
-                .GroupBy(held => held.Value.Text, held => held.Key)
+            .. blockingHolds
+                .GroupBy(hold => hold.Value.Text, hold => hold.Key)
                 .Select(group => $"blocked: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),
         ];
 
         // Clusters that the merge does not edit are ignored, so that a revert or a partial fix can be merged during a stopped rollout.
-        var edited = blocked.FindAll(held => !pending[held.Key].Edits.IsEmpty);
-        var names = RolloutHold.ListNames(edited.Select(held => held.Key), MaxNames);
-        return new(lines, edited.Count == 0 ? null : $"{names} would be blocked: {edited[0].Value.Blocker.Reason}");
+        var editedHolds = blockingHolds.FindAll(hold => !pending[hold.Key].Edits.IsEmpty);
+        var names = RolloutHold.ListNames(editedHolds.Select(hold => hold.Key), MaxNames);
+        return new(lines, editedHolds.Count == 0 ? null : $"{names} would be blocked: {editedHolds[0].Value.Blocker.Reason}");
     }
 
-    /// <param name="ordered">The pending clusters that start with their waves.</param>
-    private static IEnumerable<string> DescribeWaves(Waves waves, RolloutPlan plan, HashSet<ClusterKey> ordered)
+    /// <param name="waveClusters">The pending clusters that start with their waves.</param>
+    private static IEnumerable<string> DescribeWaves(Waves waves, RolloutPlan plan, HashSet<ClusterKey> waveClusters)
     {
-        var last = plan.Members.Where(member => ordered.Contains(member.Key)).Max(member => member.WaveIndex);
-        var unfinished = plan.Report!.Waves.Where(wave => !wave.IsOver).Select(wave => wave.Name).ToHashSet();
+        var lastWave = plan.Members.Where(member => waveClusters.Contains(member.Key)).Max(member => member.WaveIndex);
+        var unfinishedWaves = plan.Report!.Waves.Where(wave => !wave.IsOver).Select(wave => wave.Name).ToHashSet();
         var groups = plan
-            .Members.Where(member => member.WaveIndex <= last && unfinished.Contains(waves.All[member.WaveIndex].Name))
+            .Members.Where(member => member.WaveIndex <= lastWave && unfinishedWaves.Contains(waves.All[member.WaveIndex].Name))
             .GroupBy(member => member.WaveIndex)
             .OrderBy(group => group.Key)
             .ToList();
         foreach (var (index, members) in groups.Index())
         {
             var wave = waves.All[members.Key];
-            var starting = members.Select(member => member.Key).Where(ordered.Contains).ToList();
-            var names = starting.Count > 0 ? RolloutHold.ListNames(starting, MaxNames) : "in progress";
+            var startingClusters = members.Select(member => member.Key).Where(waveClusters.Contains).ToList();
+            var names = startingClusters.Count > 0 ? RolloutHold.ListNames(startingClusters, MaxNames) : "in progress";
             var limit = wave.AtOnce > 0 && wave.AtOnce < members.Count() ? $", {wave.AtOnce} at a time" : "";
-            var wait = members.Key == last ? "" : DescribeWait(wave);
+            var wait = members.Key == lastWave ? "" : DescribeWait(wave);
             yield return $"wave {index + 1} of {groups.Count} ({wave.Name}): {names}{limit}{wait}";
         }
 

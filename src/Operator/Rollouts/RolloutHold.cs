@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>The reason why a pending cluster may not start, and the fix. This type contains every message of the planner.</summary>
 /// <param name="NeedsPerson">False if the wait ends by itself as long as no cluster fails.</param>
-/// <remarks>A <c>place</c> is a wave's position in the rollout, such as <c>wave 1 of 3 (canary)</c>.</remarks>
+/// <remarks>A <c>waveLabel</c> is a wave's position in the rollout, such as <c>wave 1 of 3 (canary)</c>.</remarks>
 internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
 {
     private const int MaxNames = 3;
@@ -17,32 +17,32 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     public string Text => $"{Blocker.Reason}. {Blocker.Remediation}";
 
     /// <summary>The hold of all clusters on a replica that is not active.</summary>
-    public static RolloutHold ForInactiveReplica() =>
+    public static RolloutHold CreateForInactiveReplica() =>
         new(
             new(
-                AdmissionBlockers.WaveNotBegun,
+                AdmissionBlockers.WaveNotStarted,
                 "the rollout is paused because the operator is not currently allowed to make changes",
                 "The rollout resumes automatically when changes are allowed again"
             ),
             false
         );
 
-    public static RolloutHold ForUnwritableRecord(string configMap) =>
-        ForStop(
+    public static RolloutHold CreateForUnwritableRecord(string configMap) =>
+        CreateStop(
             $"the rollout stopped because the operator cannot store its progress in the ConfigMap {configMap}",
             "Grant the operator permission to get, create and patch that ConfigMap, and check that its namespace exists and has "
                 + "enough quota. The rollout then resumes automatically"
         );
 
-    public static RolloutHold ForLimit(string place, Wave wave) =>
-        ForWait($"waiting for other clusters in {place}, which has a concurrency limit of {wave.AtOnce}");
+    public static RolloutHold CreateForLimit(string waveLabel, Wave wave) =>
+        CreateWait($"waiting for other clusters in {waveLabel}, which has a concurrency limit of {wave.AtOnce}");
 
-    /// <summary>The reason is a fragment that <see cref="SeenFrom"/> completes.</summary>
-    public static RolloutHold ForSoak(string place, Wave wave) =>
-        ForWait($"{place} to converge{(wave.Soak > TimeSpan.Zero ? $" and remain healthy for {AgeText.Format(wave.Soak)}" : "")}");
+    /// <summary>The reason is a fragment that <see cref="ToLaterWaveHold"/> completes.</summary>
+    public static RolloutHold CreateForSoak(string waveLabel, Wave wave) =>
+        CreateWait($"{waveLabel} to converge{(wave.Soak > TimeSpan.Zero ? $" and remain healthy for {AgeText.Format(wave.Soak)}" : "")}");
 
-    /// <inheritdoc cref="ForSoak"/>
-    public static RolloutHold ForInvalid(string place, RolloutMember member)
+    /// <inheritdoc cref="CreateForSoak"/>
+    public static RolloutHold CreateForInvalid(string waveLabel, RolloutMember member)
     {
         var (cause, fix) = member is { IsUnreadable: false, LostResource: { } resource }
             ? (
@@ -50,16 +50,16 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
                 $"Fix the error in the status of {member.Key}, remove the resource from Git, or revert the change"
             )
             : (DescribeInvalid(member), "Correct the manifest in Git");
-        return new(new(AdmissionBlockers.WaveNotBegun, $"{place}, in which {cause}", fix), true);
+        return new(new(AdmissionBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), true);
     }
 
     /// <summary>Returns the hold of a later wave that waits for the wave with this hold.</summary>
-    public RolloutHold SeenFrom(string place) =>
+    public RolloutHold ToLaterWaveHold(string waveLabel) =>
         Blocker.Kind == AdmissionBlockers.RolloutStopped
             ? this
             : this with
             {
-                Blocker = Blocker with { Reason = $"{place} is waiting for {Blocker.Reason}" },
+                Blocker = Blocker with { Reason = $"{waveLabel} is waiting for {Blocker.Reason}" },
             };
 
     /// <summary>Adds the approval that lets a broken cluster receive its fix, unless the hold already offers an approval.</summary>
@@ -71,16 +71,16 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
             }
             : this;
 
-    public static RolloutHold ForFailures(List<RolloutMember> failed, ImmutableArray<RolloutChange> changes)
+    public static RolloutHold CreateForFailures(List<RolloutMember> failed, ImmutableArray<RolloutChange> changes)
     {
         var reason = $"the rollout stopped because {ListNames(failed.Select(member => member.Key), MaxNames)} failed after being updated";
-        if (failed.Find(member => member.Wanted is null) is { } invalid)
+        if (failed.Find(member => member.Desired is null) is { } invalidMember)
         {
-            return ForStop($"{reason}, and {DescribeInvalid(invalid)}", "Correct the manifest in Git");
+            return CreateStop($"{reason}, and {DescribeInvalid(invalidMember)}", "Correct the manifest in Git");
         }
 
-        var regression = failed.Select(member => member.Regression).FirstOrDefault(found => found is not null);
-        return ForStop(
+        var regression = failed.Select(member => member.Regression).FirstOrDefault(candidate => candidate is not null);
+        return CreateStop(
             regression is { Problem: var problem } ? $"{reason}: {problem}" : reason,
             $"Revert {ListCommits(failed.SelectMany(member => FindFailedCommits(member, changes)))} or commit a fix. "
                 + $"The rollout resumes automatically if the failed {(failed.Count == 1 ? "cluster recovers" : "clusters recover")}"
@@ -89,37 +89,38 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     }
 
     /// <summary>Returns the hold of a cluster whose change an earlier wave cannot pass without a new commit.</summary>
-    public static RolloutHold ForUntested(RolloutMember member, List<MissingEvidence> missing)
+    public static RolloutHold CreateForUntested(RolloutMember member, List<MissingEvidence> missing)
     {
-        var first = missing[0];
-        var causes = first.Tests.Take(MaxNames).Select(test => $"{test.Cluster} {Describe(test.State)}");
-        var more = first.Tests.Length > MaxNames ? $", and {first.Tests.Length - MaxNames} more clusters did not pass it" : "";
-        var own = missing.AsEnumerable().Reverse().SelectMany(one => one.Change.Parts[member.Key].Commits).ToList();
+        var firstMissing = missing[0];
+        var causes = firstMissing.Tests.Take(MaxNames).Select(test => $"{test.Cluster} {DescribeTestState(test.State)}");
+        var moreSuffix =
+            firstMissing.Tests.Length > MaxNames ? $", and {firstMissing.Tests.Length - MaxNames} more clusters did not pass it" : "";
+        var memberCommits = missing.AsEnumerable().Reverse().SelectMany(evidence => evidence.Change.Parts[member.Key].Commits).ToList();
 
         // Only the last commit of each file is known. In a change of several commits, that commit may be a fix.
-        var isSameCommit = first.Tests.Any(test => first.Change.Parts[test.Cluster].Commits.Any(own.Contains));
-        var commits = isSameCommit ? ListCommits(own) : "the pending edits";
-        var suspended = first.Tests.Where(test => test.State == TestState.Suspended).Select(test => test.Cluster).Take(1).ToList();
+        var isSameCommit = firstMissing.Tests.Any(test => firstMissing.Change.Parts[test.Cluster].Commits.Any(memberCommits.Contains));
+        var commits = isSameCommit ? ListCommits(memberCommits) : "the pending edits";
+        var suspended = firstMissing.Tests.Where(test => test.State == TestState.Suspended).Select(test => test.Cluster).Take(1).ToList();
         var fix = suspended switch
         {
             [var cluster] => $"Resume {cluster} to test the change, or revert {commits}",
-            _ when first.Tests.Any(test => test.State == TestState.Stopped) =>
+            _ when firstMissing.Tests.Any(test => test.State == TestState.Stopped) =>
                 $"Start that cluster again to test the change, or revert {commits}",
             _ => $"Revert {commits} in all manifests",
         };
-        var hold = ForStop(
-            $"the change has not passed wave '{first.Wave.Name}', because {string.Join(", ", causes)}{more}",
+        var hold = CreateStop(
+            $"the change has not passed wave '{firstMissing.Wave.Name}', because {string.Join(", ", causes)}{moreSuffix}",
             $"{fix}. To roll out the change anyway, {DescribeApproval(missing)}"
         );
         return hold with { Blocker = hold.Blocker with { Approval = ListApprovals(missing) } };
     }
 
     /// <summary>Returns the hold of a broken cluster whose fix also changes an earlier wave.</summary>
-    public static RolloutHold ForUntestedFix(string place, List<MissingEvidence> missing) =>
+    public static RolloutHold CreateForUntestedFix(string waveLabel, List<MissingEvidence> missing) =>
         new(
             new(
-                AdmissionBlockers.WaveNotBegun,
-                $"{place} is waiting for wave '{missing[0].Wave.Name}' to test the same change",
+                AdmissionBlockers.WaveNotStarted,
+                $"{waveLabel} is waiting for wave '{missing[0].Wave.Name}' to test the same change",
                 $"The rollout continues automatically. {DescribeShortcut(missing)}"
             ),
             false
@@ -131,23 +132,24 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         return string.Join(", ", names.Take(limit)) + (names.Count > limit ? $" and {names.Count - limit} more" : "");
     }
 
-    private static RolloutHold ForWait(string reason) =>
-        new(new(AdmissionBlockers.WaveNotBegun, reason, "The rollout continues automatically"), false);
+    private static RolloutHold CreateWait(string reason) =>
+        new(new(AdmissionBlockers.WaveNotStarted, reason, "The rollout continues automatically"), false);
 
-    private static RolloutHold ForStop(string reason, string fix) => new(new(AdmissionBlockers.RolloutStopped, reason, fix), true);
+    private static RolloutHold CreateStop(string reason, string fix) => new(new(AdmissionBlockers.RolloutStopped, reason, fix), true);
 
     /// <summary>Returns the commits that made the edits with which a cluster failed, newest first.</summary>
     private static IEnumerable<string> FindFailedCommits(RolloutMember member, ImmutableArray<RolloutChange> changes) =>
         changes
             .Reverse()
             .Select(change => change.Parts.GetValueOrDefault(member.Key))
-            .Where(part => part is not null && part.Edits.Any(edit => edit.Result == EditResult.Failed && member.MayWant(edit)))
+            .Where(part => part is not null && part.Edits.Any(edit => edit.Result == EditResult.Failed && member.MayContainEdit(edit)))
             .SelectMany(part => part!.Commits)
-            .DefaultIfEmpty(PlanText.ShortCommit(member.Entry!.Revision));
+            .DefaultIfEmpty(PlanText.ShortenCommit(member.Entry!.Revision));
 
     private static string ListCommits(IEnumerable<string> commits) => string.Join(", ", commits.Distinct().Take(MaxNames));
 
-    private static string ListApprovals(List<MissingEvidence> missing) => string.Join(',', missing.Select(one => one.Approval).Distinct());
+    private static string ListApprovals(List<MissingEvidence> missing) =>
+        string.Join(',', missing.Select(evidence => evidence.Approval).Distinct());
 
     private static string DescribeApproval(List<MissingEvidence> missing) =>
         $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{ListApprovals(missing)}\" to any manifest in the repository";
@@ -156,9 +158,9 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         $"To apply the change to the failed clusters now, {DescribeApproval(missing)}";
 
     private static string DescribeInvalid(RolloutMember member) =>
-        $"{member.Key} has {(member.Wanted is null ? "an invalid manifest" : "selected an invalid resource")}";
+        $"{member.Key} has {(member.Desired is null ? "an invalid manifest" : "selected an invalid resource")}";
 
-    private static string Describe(TestState state) =>
+    private static string DescribeTestState(TestState state) =>
         state switch
         {
             TestState.Failed => "failed with it",

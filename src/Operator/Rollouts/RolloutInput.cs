@@ -43,11 +43,11 @@ internal sealed class RolloutInput(
     public DateTimeOffset Now => now;
 
     /// <summary>The manifests of the base revision whose clusters the target no longer defines.</summary>
-    private List<ClusterDocument> Removed =>
+    private List<ClusterDocument> RemovedManifests =>
         field ??= [
-            .. Read(rollout.Base)
-                .ExceptBy(Read(target.Revision).Keys.Concat(target.Unusable), known => known.Key)
-                .Select(known => known.Value.Document),
+            .. ReadRevision(rollout.Base)
+                .ExceptBy(ReadRevision(target.Revision).Keys.Concat(target.InvalidClusters), entry => entry.Key)
+                .Select(entry => entry.Value.Document),
         ];
 
     /// <summary>
@@ -55,59 +55,62 @@ internal sealed class RolloutInput(
     /// before this index therefore repeat their soak time.
     /// </summary>
     private int RetestedWaves =>
-        _retestedWaves ??= target.Documents.Max(one => rollout.IsMissing && target.IsLive(one.Document) ? waves.IndexOf(one.Document) : 0);
+        _retestedWaves ??= target.Documents.Max(sourced =>
+            rollout.IsMissing && target.IsLive(sourced.Document) ? waves.IndexOf(sourced.Document) : 0
+        );
 
     public RolloutInput WithTarget(RolloutTarget other) =>
         new(waves, rollout, other, findReport, now) { FindLastReport = FindLastReport, Pause = Pause };
 
     public ImmutableArray<RolloutMember> ListMembers() =>
-        [.. target.Documents.Select(CreateMember).Concat(target.Unusable.Select(CreateInvalidMember)).OrderBy(member => member.Key)];
+        [.. target.Documents.Select(CreateMember).Concat(target.InvalidClusters.Select(CreateInvalidMember)).OrderBy(member => member.Key)];
 
     /// <summary>Returns the manifest that a cluster has received, or null if no known revision contains that manifest.</summary>
-    public SourcedDocument? FindRunning(ClusterKey cluster) =>
-        Read(rollout.Entries.GetValueOrDefault(cluster)?.Revision ?? rollout.Base).GetValueOrDefault(cluster);
+    public SourcedDocument? FindRunningManifest(ClusterKey cluster) =>
+        ReadRevision(rollout.Entries.GetValueOrDefault(cluster)?.Revision ?? rollout.Base).GetValueOrDefault(cluster);
 
     /// <summary>Returns whether the base revision has a manifest that a waiting cluster can keep using.</summary>
-    public bool HasActiveBase(ClusterKey cluster) => Read(rollout.Base).GetValueOrDefault(cluster) is { Document.IsSwitchedOff: false };
+    public bool HasActiveBase(ClusterKey cluster) =>
+        ReadRevision(rollout.Base).GetValueOrDefault(cluster) is { Document.IsSuspended: false };
 
     private RolloutMember CreateMember(SourcedDocument sourced)
     {
         var document = sourced.Document;
-        var before = FindBase(document);
-        var followed = before?.Key == document.Key ? document.After(before) : document;
-        var wanted = ManifestDigest.For(followed);
+        var before = FindBaseManifest(document);
+        var effective = before?.Key == document.Key ? document.WithLastKnownGood(before) : document;
+        var desired = ManifestDigest.FromDocument(effective);
         var entry = rollout.Entries.GetValueOrDefault(document.Key);
-        var running = entry?.Spec ?? FindBaseSpec(document, before);
+        var runningSpec = entry?.Spec ?? FindBaseSpec(document, before);
         var settled = FindSettled(document.Key) ?? before;
         var wave = waves.IndexOf(document, settled);
-        var isRetested = running is null && wave < RetestedWaves;
-        var isUnreadable = wanted.Spec != ManifestDigest.For(document).Spec;
-        var member = CreateMember(document.Key, wave, wanted, isRetested ? RolloutEntry.UnknownSpec : running, before) with
+        var isRetested = runningSpec is null && wave < RetestedWaves;
+        var isUnreadable = desired.Spec != ManifestDigest.FromDocument(document).Spec;
+        var member = CreateMember(document.Key, wave, desired, isRetested ? RolloutEntry.UnknownSpec : runningSpec, before) with
         {
-            IsSuspended = document.IsSwitchedOff,
+            IsSuspended = document.IsSuspended,
 
             // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
             StartsImmediately =
                 isRetested || (entry is null && before is not null && before.Key != document.Key && !target.IsLive(document)),
-            Settled = entry is null ? null : DigestOf(entry.SettledRevision is null ? before : FindSettled(document.Key), before),
+            Settled = entry is null ? null : ComputeDigest(entry.SettledRevision is null ? before : FindSettled(document.Key), before),
             HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(document),
             IsUnreadable = isUnreadable,
         };
 
-        member = HealthRegressions.Judge(member, findReport(document.Key), before, followed, waves.All[wave].Soak);
+        member = HealthRegressions.EvaluateMember(member, findReport(document.Key), before, effective, waves.All[wave].Soak);
 
         // The report of a cluster that is behind describes an older spec, which the newest revision may correct.
         member = member.IsBehind
             ? member with
             {
-                Undone = DigestOf(Read(entry?.Undone).GetValueOrDefault(document.Key)?.Document, before),
+                Undone = ComputeDigest(ReadRevision(entry?.UndoneRevision).GetValueOrDefault(document.Key)?.Document, before),
             }
             : member with
             {
-                LostResource = SkippedResources.FindCausedByChange(findReport(document.Key), entry, before, followed),
+                LostResource = SkippedResources.FindCausedByChange(findReport(document.Key), entry, before, effective),
             };
-        var isRecorded = member.RunningSpec is null || rollout.Seen == target.Revision;
-        return AddUnrecorded(isRecorded ? member : AddEdits(member, sourced, before), sourced);
+        var isRecorded = member.RunningSpec is null || rollout.SeenRevision == target.Revision;
+        return AddUnrecordedEdits(isRecorded ? member : AddEdits(member, sourced, before), sourced);
     }
 
     /// <summary>
@@ -116,21 +119,21 @@ internal sealed class RolloutInput(
     /// </summary>
     private RolloutMember CreateInvalidMember(ClusterKey cluster)
     {
-        var before = Read(rollout.Base).GetValueOrDefault(cluster)?.Document;
-        var running = FindRunning(cluster)?.Document;
+        var before = ReadRevision(rollout.Base).GetValueOrDefault(cluster)?.Document;
+        var running = FindRunningManifest(cluster)?.Document;
         var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettled(cluster) ?? before);
-        return CreateMember(cluster, wave, wanted: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, before) with
+        return CreateMember(cluster, wave, desired: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, before) with
         {
             IsSuspended = findReport(cluster)?.Phase == ClusterPhase.Suspended,
             IsUnreadable = true,
             HasUnreadableEdits =
-                rollout.Seen != target.Revision
-                && (Read(rollout.Seen ?? rollout.Base).ContainsKey(cluster) || ChangesInvalidFiles(cluster, running)),
-            Commits = [PlanText.ShortCommit(target.Revision)],
+                rollout.SeenRevision != target.Revision
+                && (ReadRevision(rollout.SeenRevision ?? rollout.Base).ContainsKey(cluster) || ChangesInvalidFiles(cluster, running)),
+            Commits = [PlanText.ShortenCommit(target.Revision)],
         };
     }
 
-    private RolloutMember CreateMember(ClusterKey cluster, int wave, ManifestDigest? wanted, string? running, ClusterDocument? before)
+    private RolloutMember CreateMember(ClusterKey cluster, int wave, ManifestDigest? desired, string? runningSpec, ClusterDocument? before)
     {
         var entry = rollout.Entries.GetValueOrDefault(cluster);
         var report = findReport(cluster);
@@ -138,49 +141,52 @@ internal sealed class RolloutInput(
         var (outcome, since) = ClusterOutcomes.FromReport(report);
 
         // A failure lasts from its stored time, so that retries cannot extend the wait for a tolerated failure.
-        var reached = entry is { HasFailed: true } && outcome != ClusterOutcome.Healthy ? entry.At : since ?? now;
-        return new(cluster, wave, wanted, running)
+        var outcomeTime = entry is { HasFailed: true } && outcome != ClusterOutcome.Healthy ? entry.ChangedAt : since ?? now;
+        return new(cluster, wave, desired, runningSpec)
         {
             Entry = entry,
-            Former = rollout.Former.GetValueOrDefault(cluster, []),
-            Running = new(() => DigestOf(FindRunning(cluster)?.Document, before), LazyThreadSafetyMode.None),
+            FormerSpecs = rollout.PreviousSpecs.GetValueOrDefault(cluster, []),
+            Running = new(() => ComputeDigest(FindRunningManifest(cluster)?.Document, before), LazyThreadSafetyMode.None),
             Outcome = outcome,
             IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
-            Skipped = SkippedResources.ListDigests(lastReport, wanted),
-            Problems = HealthBaseline.ListDigests(lastReport, wanted, target.Documents.Count),
-            SoakEnd = (entry?.At > reached ? entry.At : reached) + waves.All[wave].Soak,
+            Skipped = SkippedResources.ListDigests(lastReport, desired),
+            Problems = HealthBaseline.ListDigests(lastReport, desired, target.Documents.Count),
+            SoakEnd = (entry?.ChangedAt > outcomeTime ? entry.ChangedAt : outcomeTime) + waves.All[wave].Soak,
             Now = now,
         };
     }
 
     private RolloutMember AddEdits(RolloutMember member, SourcedDocument sourced, ClusterDocument? before)
     {
-        var previous = Read(rollout.Seen ?? rollout.Base).GetValueOrDefault(member.Key);
-        var since = DigestOf(previous?.Document, before);
-        var wasReadable = previous is not null && ManifestDigest.For(previous.Document).Spec == since?.Spec;
-        if (since is null && member.IsBehind)
+        var previous = ReadRevision(rollout.SeenRevision ?? rollout.Base).GetValueOrDefault(member.Key);
+        var baseline = ComputeDigest(previous?.Document, before);
+        var wasReadable = previous is not null && ManifestDigest.FromDocument(previous.Document).Spec == baseline?.Spec;
+        if (baseline is null && member.IsBehind)
         {
             // The manifest was invalid, missing or named differently in the previous revision.
-            since = member.Running.Value ?? (before is null ? null : ManifestDigest.For(before));
+            baseline = member.Running.Value ?? (before is null ? null : ManifestDigest.FromDocument(before));
         }
 
-        var edits = since is null && !member.IsBehind ? [] : member.Wanted!.ListEditsSince(since);
-        if (rollout.Seen is null && since is not null && member.Running.Value is { } running && running.Spec != since.Spec)
+        var edits = baseline is null && !member.IsBehind ? [] : member.Desired!.ListEditsSince(baseline);
+        if (rollout.SeenRevision is null && baseline is not null && member.Running.Value is { } running && running.Spec != baseline.Spec)
         {
             // An earlier release started this rollout. The cluster is part of it even if the newest revision reverts the cluster.
-            edits = [.. edits.UnionBy(running.ListEditsSince(since), edit => edit.Field)];
-            member = member with { Former = member.Former.Contains(since.Spec) ? member.Former : member.Former.Insert(0, since.Spec) };
+            edits = [.. edits.UnionBy(running.ListEditsSince(baseline), edit => edit.Field)];
+            member = member with
+            {
+                FormerSpecs = member.FormerSpecs.Contains(baseline.Spec) ? member.FormerSpecs : member.FormerSpecs.Insert(0, baseline.Spec),
+            };
         }
 
         return edits.IsEmpty && !member.IsUnreadable
             ? member
             : member with
             {
-                Edits = [.. edits.Select(edit => edit with { Replaces = since?.FindDifferentList(edit.Field, member.Running.Value) })],
+                Edits = [.. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.Running.Value) })],
                 HasUnreadableEdits =
-                    member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.After(before!))),
+                    member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.WithLastKnownGood(before!))),
                 IsReturning = previous is null,
-                Previous = previous is null ? null : since,
+                Previous = previous is null ? null : baseline,
                 Commits = ListCommits(sourced, previous),
             };
     }
@@ -189,7 +195,7 @@ internal sealed class RolloutInput(
     /// Ensures that every difference between the running spec and Git belongs to a change. A difference is unrecorded if the manifest was
     /// invalid when it was committed, and has become valid without a commit.
     /// </summary>
-    private RolloutMember AddUnrecorded(RolloutMember member, SourcedDocument sourced)
+    private RolloutMember AddUnrecordedEdits(RolloutMember member, SourcedDocument sourced)
     {
         if (!member.IsBehind || member.Running.Value is not { } running)
         {
@@ -197,59 +203,68 @@ internal sealed class RolloutInput(
         }
 
         var recorded = rollout.Changes.SelectMany(change => change.Parts.GetValueOrDefault(member.Key)?.Edits ?? []).Concat(member.Edits);
-        var known = recorded.Select(edit => (edit.Field, edit.Value)).ToHashSet();
-        var missing = member.Wanted!.ListEditsSince(running).RemoveAll(edit => known.Contains((edit.Field, edit.Value)));
-        if (missing.IsEmpty || known.Any(edit => edit.Field == FieldEdit.WholeSpec))
+        var recordedValues = recorded.Select(edit => (edit.Field, edit.Value)).ToHashSet();
+        var unrecordedEdits = member.Desired!.ListEditsSince(running).RemoveAll(edit => recordedValues.Contains((edit.Field, edit.Value)));
+        if (unrecordedEdits.IsEmpty || recordedValues.Any(edit => edit.Field == FieldEdit.EntireSpec))
         {
             return member;
         }
 
-        var commits = member.Commits.Union(ListCommits(sourced, FindRunning(member.Key)));
-        return member with { Edits = member.Edits.AddRange(missing), Commits = [.. commits] };
+        var commits = member.Commits.Union(ListCommits(sourced, FindRunningManifest(member.Key)));
+        return member with { Edits = member.Edits.AddRange(unrecordedEdits), Commits = [.. commits] };
     }
 
     /// <summary>Returns the manifest that a cluster last ran outside a rollout, or null if it is in the base revision or unknown.</summary>
     private ClusterDocument? FindSettled(ClusterKey cluster) =>
-        Read(rollout.Entries.GetValueOrDefault(cluster)?.SettledRevision).GetValueOrDefault(cluster)?.Document;
+        ReadRevision(rollout.Entries.GetValueOrDefault(cluster)?.SettledRevision).GetValueOrDefault(cluster)?.Document;
 
     private bool ChangesInvalidFiles(ClusterKey cluster, ClusterDocument? lastValid) =>
-        (rollout.Seen ?? rollout.Base) is not { } previous || target.ChangesInvalidFiles(cluster, lastValid, previous);
+        (rollout.SeenRevision ?? rollout.Base) is not { } previous || target.ChangesInvalidFiles(cluster, lastValid, previous);
 
     /// <summary>Returns the commits that changed a manifest or its selected resources. The newest commit may be unrelated.</summary>
     private ImmutableArray<string> ListCommits(SourcedDocument current, SourcedDocument? previous)
     {
-        return [.. Of(current).Except(Of(previous)).DefaultIfEmpty(target.Revision).Take(MaxCommits).Select(PlanText.ShortCommit)];
+        return
+        [
+            .. ListSourceCommits(current)
+                .Except(ListSourceCommits(previous))
+                .DefaultIfEmpty(target.Revision)
+                .Take(MaxCommits)
+                .Select(PlanText.ShortenCommit),
+        ];
 
-        static IEnumerable<string> Of(SourcedDocument? document) =>
-            document is null ? [] : document.Source.PartCommits.Values.Order(StringComparer.Ordinal).Prepend(document.Source.Commit);
+        static IEnumerable<string> ListSourceCommits(SourcedDocument? document) =>
+            document is null ? [] : document.Source.ResourceCommits.Values.Order(StringComparer.Ordinal).Prepend(document.Source.Commit);
     }
 
     /// <summary>Returns the cluster's manifest in the base revision. For a renamed cluster, this manifest has the old name.</summary>
-    private ClusterDocument? FindBase(ClusterDocument document) =>
-        Read(rollout.Base).GetValueOrDefault(document.Key)?.Document
-        ?? Removed.Find(one => one.Key.Domain == document.Key.Domain && one.Location.Path == document.Location.Path);
+    private ClusterDocument? FindBaseManifest(ClusterDocument document) =>
+        ReadRevision(rollout.Base).GetValueOrDefault(document.Key)?.Document
+        ?? RemovedManifests.Find(manifest =>
+            manifest.Key.Domain == document.Key.Domain && manifest.Location.Path == document.Location.Path
+        );
 
     private string? FindBaseSpec(ClusterDocument document, ClusterDocument? before)
     {
         if (before is not null)
         {
-            return ManifestDigest.For(before).Spec;
+            return ManifestDigest.FromDocument(before).Spec;
         }
 
         return target.IsLive(document) ? RolloutEntry.UnknownSpec : null;
     }
 
     /// <summary>A selected resource that is invalid in a revision keeps its content from the base revision.</summary>
-    private static ManifestDigest? DigestOf(ClusterDocument? document, ClusterDocument? before) =>
-        document is null ? null : ManifestDigest.For(before?.Key == document.Key ? document.After(before) : document);
+    private static ManifestDigest? ComputeDigest(ClusterDocument? document, ClusterDocument? before) =>
+        document is null ? null : ManifestDigest.FromDocument(before?.Key == document.Key ? document.WithLastKnownGood(before) : document);
 
-    private IReadOnlyDictionary<ClusterKey, SourcedDocument> Read(string? revision)
+    private IReadOnlyDictionary<ClusterKey, SourcedDocument> ReadRevision(string? revision)
     {
         if (revision is null)
         {
             return ImmutableDictionary<ClusterKey, SourcedDocument>.Empty;
         }
 
-        return _revisions.TryGetValue(revision, out var known) ? known : _revisions[revision] = target.At(revision);
+        return _revisions.TryGetValue(revision, out var documents) ? documents : _revisions[revision] = target.ReadRevision(revision);
     }
 }

@@ -45,14 +45,14 @@ internal enum RolloutStage
 
 /// <summary>The facts about one cluster that Git defines, and the stage that follows from them.</summary>
 /// <param name="WaveIndex">The position of the cluster's wave in <see cref="Waves.All"/>.</param>
-/// <param name="Wanted">The manifest in Git, or null if that manifest is invalid.</param>
+/// <param name="Desired">The manifest in Git, or null if that manifest is invalid.</param>
 /// <param name="RunningSpec">The digest of the spec that the cluster has received, or null for a new cluster.</param>
-internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDigest? Wanted, string? RunningSpec)
+internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDigest? Desired, string? RunningSpec)
 {
     public required RolloutEntry? Entry { get; init; }
 
     /// <summary>The known good specs that the cluster ran before its current spec, oldest first.</summary>
-    public required ImmutableArray<string> Former { get; init; }
+    public required ImmutableArray<string> FormerSpecs { get; init; }
 
     /// <summary>The manifest that the cluster has received, or null if it is unknown. Reading it may render an old revision.</summary>
     public required Lazy<ManifestDigest?> Running { get; init; }
@@ -131,9 +131,9 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
             _ => RolloutStage.Done,
         };
 
-    public bool IsBehind => Wanted is not null && RunningSpec is not null && Wanted.Spec != RunningSpec;
+    public bool IsBehind => Desired is not null && RunningSpec is not null && Desired.Spec != RunningSpec;
 
-    public bool IsInvalid => Wanted is null || IsUnreadable || LostResource is not null;
+    public bool IsInvalid => Desired is null || IsUnreadable || LostResource is not null;
 
     /// <summary>True if the cluster has received its current spec from a rollout that has not ended for it.</summary>
     public bool HasStarted => Entry is { Kind: not EntryKind.Settled };
@@ -145,13 +145,13 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     public bool RunsKnownGoodSpec => Entry?.Kind == EntryKind.Done ? !HasFailed : Entry?.Kind != EntryKind.Started;
 
     /// <summary>True if Git returns the cluster to a known good spec.</summary>
-    public bool IsRollback => Former.Any(IsWanted);
+    public bool IsRollback => FormerSpecs.Any(IsDesiredSpec);
 
     /// <summary>
     /// True if Git undoes the cluster's change. A cluster whose tombstone is withdrawn must not keep its previous manifest, which would
     /// continue the deletion.
     /// </summary>
-    public bool IsWithdrawal => IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Wanted?.Tombstone);
+    public bool IsWithdrawal => IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Desired?.Tombstone);
 
     /// <summary>True if a pending cluster does not wait for its wave.</summary>
     public bool SkipsWaves => StartsImmediately || IsWithdrawal;
@@ -162,13 +162,13 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// </summary>
     public bool IsSuperseded =>
         Running.Value is not { Tombstone: null } running
-        || running.HasApprovalMissingFrom(Wanted!)
-        || (Entry?.Kind == EntryKind.RollingBack && (Undone is null || Undone.ListEditsSince(running).Any(MayWant)))
-        || (Entry?.Kind == EntryKind.Started && (LastApplied is not { } applied || !running.ListEditsSince(applied).All(Wanted!.Has)));
+        || running.HasApprovalMissingFrom(Desired!)
+        || (Entry?.Kind == EntryKind.RollingBack && (Undone is null || Undone.ListEditsSince(running).Any(MayContainEdit)))
+        || (Entry?.Kind == EntryKind.Started && (LastApplied is not { } applied || !running.ListEditsSince(applied).All(Desired!.HasEdit)));
 
     /// <summary>The manifest from which a started cluster's change began, or null if it is unknown.</summary>
     private ManifestDigest? LastApplied =>
-        Former is [.., var newest] && Settled?.Spec.StartsWith(newest, StringComparison.Ordinal) == true ? Settled : null;
+        FormerSpecs is [.., var newest] && Settled?.Spec.StartsWith(newest, StringComparison.Ordinal) == true ? Settled : null;
 
     /// <summary>True if the pending spec may be the fix for a broken cluster. It waits only for the tests of its own edits.</summary>
     public bool IsUrgent => HasFailed || IsBlocked;
@@ -176,27 +176,27 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// <summary>True if the cluster counts toward its wave's <c>atOnce</c> limit.</summary>
     public bool IsChanging =>
         Entry is { Kind: EntryKind.Started or EntryKind.RollingBack }
-        && Outcome == ClusterOutcome.UnderWay
-        && Wanted?.Spec == RunningSpec
+        && Outcome == ClusterOutcome.InProgress
+        && Desired?.Spec == RunningSpec
         && !IsSuspended;
 
-    /// <summary>Returns whether Git has a spec from <see cref="Former"/>, whose digests may be abbreviated.</summary>
-    public bool IsWanted(string former) => Wanted?.Spec.StartsWith(former, StringComparison.Ordinal) == true;
+    /// <summary>Returns whether Git has a spec from <see cref="FormerSpecs"/>, whose digests may be abbreviated.</summary>
+    public bool IsDesiredSpec(string formerSpec) => Desired?.Spec.StartsWith(formerSpec, StringComparison.Ordinal) == true;
 
     /// <summary>
     /// Returns whether the manifest in Git may still contain an edit. The answer is true if it cannot be determined, because the manifest
     /// is invalid or the edit stands for many fields.
     /// </summary>
-    public bool MayWant(FieldEdit edit) => Wanted is null || Wanted.Has(edit) || (edit.IsWholeSpec && IsBehind);
+    public bool MayContainEdit(FieldEdit edit) => Desired is null || Desired.HasEdit(edit) || (edit.IsEntireSpec && IsBehind);
 
     /// <summary>
     /// Returns whether the newest revision edits a list again before the cluster has received an earlier edit of it. The new list may still
     /// contain the earlier edit, unless it returns to the value that the edit replaced.
     /// </summary>
     public bool BuildsOn(FieldEdit edit) =>
-        !MayWant(edit)
-        && !Wanted!.Undoes(edit)
-        && Previous?.Has(edit) != false
-        && Running.Value?.Has(edit) != true
-        && Wanted!.HasDifferentList(edit.Field, Running.Value);
+        !MayContainEdit(edit)
+        && !Desired!.UndoesEdit(edit)
+        && Previous?.HasEdit(edit) != false
+        && Running.Value?.HasEdit(edit) != true
+        && Desired!.HasDifferentList(edit.Field, Running.Value);
 }

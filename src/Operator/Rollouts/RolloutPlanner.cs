@@ -8,19 +8,19 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// <summary>The decision about which clusters receive a revision now.</summary>
 /// <param name="Rollout">The new rollout state, which must be persisted before any cluster starts the change.</param>
 /// <param name="Members">The clusters that take part in the rollout, in their stages before the decision.</param>
-/// <param name="Held">The pending clusters that must wait. All other pending clusters start now.</param>
+/// <param name="Holds">The pending clusters that must wait. All other pending clusters start now.</param>
 /// <param name="Report">The progress of the rollout, or null if no existing cluster is being changed.</param>
-/// <param name="Due">The next time at which a soak time ends, or null if no soak time is running.</param>
+/// <param name="NextSoakEnd">The next time at which a soak time ends, or null if no soak time is running.</param>
 internal sealed record RolloutPlan(
     Rollout Rollout,
     ImmutableArray<RolloutMember> Members,
-    IReadOnlyDictionary<ClusterKey, RolloutHold> Held,
+    IReadOnlyDictionary<ClusterKey, RolloutHold> Holds,
     RolloutReport? Report,
-    DateTimeOffset? Due
+    DateTimeOffset? NextSoakEnd
 )
 {
-    public IEnumerable<ClusterKey> Begins =>
-        Members.Where(member => member.Stage == RolloutStage.Pending && !Held.ContainsKey(member.Key)).Select(member => member.Key);
+    public IEnumerable<ClusterKey> StartingClusters =>
+        Members.Where(member => member.Stage == RolloutStage.Pending && !Holds.ContainsKey(member.Key)).Select(member => member.Key);
 }
 
 /// <summary>
@@ -39,7 +39,7 @@ internal sealed class RolloutPlanner
     private readonly Dictionary<ClusterKey, RolloutMember> _members;
     private readonly ImmutableArray<RolloutChange> _changes;
     private readonly WaveEvidence _evidence;
-    private readonly Dictionary<ClusterKey, RolloutHold> _held = [];
+    private readonly Dictionary<ClusterKey, RolloutHold> _holds = [];
 
     /// <summary>The hold that results from <c>stopAfterFailures</c>, or null if fewer clusters have failed.</summary>
     private readonly RolloutHold? _stop;
@@ -49,66 +49,71 @@ internal sealed class RolloutPlanner
         _input = input;
         _members = input.ListMembers().ToDictionary(member => member.Key);
         _changes = ChangeLedger.Update(input, _members);
-        _evidence = new(input.Waves, _changes, _members, input.Target.Documents.SelectMany(one => one.Document.Approvals).ToHashSet());
+        _evidence = new(
+            input.Waves,
+            _changes,
+            _members,
+            input.Target.Documents.SelectMany(sourced => sourced.Document.Approvals).ToHashSet()
+        );
         var failed = _members.Values.Where(member => member.Stage == RolloutStage.Failed).ToList();
-        _stop = failed.Count > 0 && failed.Count >= input.Waves.StopAfterFailures ? RolloutHold.ForFailures(failed, _changes) : null;
+        _stop = failed.Count > 0 && failed.Count >= input.Waves.StopAfterFailures ? RolloutHold.CreateForFailures(failed, _changes) : null;
     }
 
     public static RolloutPlan Decide(RolloutInput input) => new RolloutPlanner(input).Decide();
 
     private RolloutPlan Decide()
     {
-        ImmutableArray<RolloutMember> active =
+        ImmutableArray<RolloutMember> activeMembers =
         [
             .. _members.Values.Where(member => member.Stage is not (RolloutStage.Settled or RolloutStage.Suspended)),
         ];
-        if (active.All(member => IsFinished(member) || member is { Stage: RolloutStage.Invalid, RunsKnownGoodSpec: true }))
+        if (activeMembers.All(member => IsFinished(member) || member is { Stage: RolloutStage.Invalid, RunsKnownGoodSpec: true }))
         {
-            return new(RolloutTransitions.End(_input, _members, _changes), [], _held, null, null);
+            return new(RolloutTransitions.End(_input, _members, _changes), [], _holds, null, null);
         }
 
-        var waves = active.GroupBy(member => member.WaveIndex).OrderBy(wave => wave.Key).ToList();
-        RolloutHold? earlier = null;
+        var waves = activeMembers.GroupBy(member => member.WaveIndex).OrderBy(wave => wave.Key).ToList();
+        RolloutHold? earlierHold = null;
         foreach (var (index, members) in waves.Index())
         {
             var wave = _input.Waves.All[members.Key];
-            var place = $"wave {index + 1} of {waves.Count} ({wave.Name})";
-            HoldPending(wave, place, members, earlier?.SeenFrom(place));
-            var own = FindHoldOfLaterWaves(wave, place, members);
-            earlier = earlier is null || (!earlier.NeedsPerson && own is { NeedsPerson: true }) ? own : earlier;
+            var waveLabel = $"wave {index + 1} of {waves.Count} ({wave.Name})";
+            HoldPending(wave, waveLabel, members, earlierHold?.ToLaterWaveHold(waveLabel));
+            var waveHold = FindHoldOfLaterWaves(wave, waveLabel, members);
+            earlierHold = earlierHold is null || (!earlierHold.NeedsPerson && waveHold is { NeedsPerson: true }) ? waveHold : earlierHold;
         }
 
-        var stop = _stop ?? _held.Values.FirstOrDefault(hold => hold.Blocker.Kind == AdmissionBlockers.RolloutStopped);
+        var stop = _stop ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == AdmissionBlockers.RolloutStopped);
         return new(
-            RolloutTransitions.Continue(_input, _members, _changes, _held.ContainsKey),
-            active,
-            _held,
-            new(_input.Target.Revision, [.. waves.Select(Summarize)]) { Stopped = stop?.Text },
-            active.Where(IsWaitingForSoakEnd).Min(member => (DateTimeOffset?)member.SoakEnd)
+            RolloutTransitions.Continue(_input, _members, _changes, _holds.ContainsKey),
+            activeMembers,
+            _holds,
+            new(_input.Target.Revision, [.. waves.Select(SummarizeWave)]) { Stopped = stop?.Text },
+            activeMembers.Where(IsWaitingForSoakEnd).Min(member => (DateTimeOffset?)member.SoakEnd)
         );
     }
 
-    private void HoldPending(Wave wave, string place, IEnumerable<RolloutMember> members, RolloutHold? earlier)
+    private void HoldPending(Wave wave, string waveLabel, IEnumerable<RolloutMember> members, RolloutHold? earlierHold)
     {
-        var changing = members.Count(member => member.IsChanging);
+        var changingCount = members.Count(member => member.IsChanging);
         foreach (var member in members.Where(member => member.Stage == RolloutStage.Pending))
         {
-            var limit = wave.AtOnce > 0 && changing >= wave.AtOnce ? RolloutHold.ForLimit(place, wave) : null;
-            if (!member.IsWithdrawal && (FindHold(member, place, earlier, limit) ?? _input.Pause) is { } hold)
+            var limitHold = wave.AtOnce > 0 && changingCount >= wave.AtOnce ? RolloutHold.CreateForLimit(waveLabel, wave) : null;
+            if (!member.IsWithdrawal && (FindHold(member, waveLabel, earlierHold, limitHold) ?? _input.Pause) is { } hold)
             {
-                _held[member.Key] = hold with { Blocker = hold.Blocker with { SupersedesManifest = member.IsSuperseded } };
+                _holds[member.Key] = hold with { Blocker = hold.Blocker with { SupersedesManifest = member.IsSuperseded } };
             }
             else
             {
-                changing++;
+                changingCount++;
             }
         }
     }
 
     /// <summary>Returns the reason why a pending cluster must wait, or null if it starts now.</summary>
-    /// <param name="earlier">The hold that unfinished earlier waves impose, if any.</param>
-    /// <param name="limit">The hold that the wave's concurrency limit imposes, if any.</param>
-    private RolloutHold? FindHold(RolloutMember member, string place, RolloutHold? earlier, RolloutHold? limit)
+    /// <param name="earlierHold">The hold that unfinished earlier waves impose, if any.</param>
+    /// <param name="limitHold">The hold that the wave's concurrency limit imposes, if any.</param>
+    private RolloutHold? FindHold(RolloutMember member, string waveLabel, RolloutHold? earlierHold, RolloutHold? limitHold)
     {
         if (member.StartsImmediately)
         {
@@ -121,15 +126,15 @@ internal sealed class RolloutPlanner
         }
 
         var missing = _evidence.FindMissing(member);
-        if (missing.FindAll(evidence => !evidence.IsComing) is { Count: > 0 } untested)
+        if (missing.FindAll(evidence => !evidence.CanStillPass) is { Count: > 0 } untested)
         {
-            return RolloutHold.ForUntested(member, untested);
+            return RolloutHold.CreateForUntested(member, untested);
         }
 
         if (!member.IsUrgent)
         {
             // A test that is still running belongs to an unfinished earlier wave.
-            return earlier ?? limit;
+            return earlierHold ?? limitHold;
         }
 
         if (missing.Count == 0)
@@ -137,37 +142,39 @@ internal sealed class RolloutPlanner
             return null;
         }
 
-        return earlier is { NeedsPerson: true } ? earlier.WithShortcut(missing) : RolloutHold.ForUntestedFix(place, missing);
+        return earlierHold is { NeedsPerson: true }
+            ? earlierHold.WithShortcut(missing)
+            : RolloutHold.CreateForUntestedFix(waveLabel, missing);
     }
 
     /// <summary>Returns the reason why later waves wait for a wave, or null if the wave is finished.</summary>
-    private RolloutHold? FindHoldOfLaterWaves(Wave wave, string place, IEnumerable<RolloutMember> members)
+    private RolloutHold? FindHoldOfLaterWaves(Wave wave, string waveLabel, IEnumerable<RolloutMember> members)
     {
         if (members.FirstOrDefault(member => member.IsInvalid) is { } invalid)
         {
-            return RolloutHold.ForInvalid(place, invalid);
+            return RolloutHold.CreateForInvalid(waveLabel, invalid);
         }
 
-        var stopped = members
-            .Select(member => _held.GetValueOrDefault(member.Key))
+        var stopHold = members
+            .Select(member => _holds.GetValueOrDefault(member.Key))
             .FirstOrDefault(hold => hold?.Blocker.Kind == AdmissionBlockers.RolloutStopped);
-        return stopped ?? (members.All(IsFinished) ? null : RolloutHold.ForSoak(place, wave));
+        return stopHold ?? (members.All(IsFinished) ? null : RolloutHold.CreateForSoak(waveLabel, wave));
     }
 
     /// <summary>Below <c>stopAfterFailures</c>, a wave waits one soak time for a failed cluster and then finishes without it.</summary>
     private bool IsFinished(RolloutMember member) =>
         member.Stage == RolloutStage.Done || (IsTolerated(member) && member.SoakEnd <= member.Now);
 
-    private bool IsTolerated(RolloutMember member) => member is { Stage: RolloutStage.Failed, Wanted: not null } && _stop is null;
+    private bool IsTolerated(RolloutMember member) => member is { Stage: RolloutStage.Failed, Desired: not null } && _stop is null;
 
     private bool IsWaitingForSoakEnd(RolloutMember member) =>
         (member.Stage == RolloutStage.Soaking || IsTolerated(member)) && member.SoakEnd > member.Now;
 
-    private WaveReport Summarize(IGrouping<int, RolloutMember> members) =>
+    private WaveReport SummarizeWave(IGrouping<int, RolloutMember> members) =>
         new(
             _input.Waves.All[members.Key].Name,
             members.Count(),
-            members.Count(member => member.Stage == RolloutStage.Pending ? !_held.ContainsKey(member.Key) : member.HasStarted),
+            members.Count(member => member.Stage == RolloutStage.Pending ? !_holds.ContainsKey(member.Key) : member.HasStarted),
             members.Count(member => member.Stage == RolloutStage.Done),
             members.Count(member => member.Stage == RolloutStage.Failed),
             members.All(IsFinished)

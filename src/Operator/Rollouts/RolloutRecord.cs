@@ -35,15 +35,15 @@ internal static class RolloutRecord
             '\n',
             [
                 $"base {rollout.Base}",
-                $"seen {rollout.Seen}",
+                $"seen {rollout.SeenRevision}",
                 .. rollout
                     .Entries.GroupBy(entry => entry.Value.Revision, StringComparer.Ordinal)
                     .SelectMany(group =>
                         group.Select(entry => WriteEntry(rollout, entry.Key, entry.Value)).Prepend($"revision {group.Key}")
                     ),
-                .. rollout.Former.SelectMany(former =>
+                .. rollout.PreviousSpecs.SelectMany(former =>
                     former
-                        .Value.SkipLast(FindFrom(rollout, former.Key) is null ? 0 : 1)
+                        .Value.SkipLast(FindFromSpec(rollout, former.Key) is null ? 0 : 1)
                         .Select(spec => $"former {former.Key} {Abbreviate(spec)}")
                 ),
                 .. rollout.Changes.SelectMany(change =>
@@ -61,7 +61,7 @@ internal static class RolloutRecord
         var rollout = Rollout.None;
         var revision = "";
         var entries = rollout.Entries.ToBuilder();
-        var former = rollout.Former.ToBuilder();
+        var former = rollout.PreviousSpecs.ToBuilder();
         List<(ClusterKey Cluster, string Spec)> lastGood = [];
         List<(string Id, ImmutableSortedDictionary<ClusterKey, ChangePart>.Builder Parts)> changes = [];
         foreach (var line in text.Split('\n'))
@@ -72,7 +72,7 @@ internal static class RolloutRecord
                     rollout = rollout with { Base = commit };
                     break;
                 case ["seen", { Length: > 0 } commit]:
-                    rollout = rollout with { Seen = commit };
+                    rollout = rollout with { SeenRevision = commit };
                     break;
                 case ["revision", var commit]:
                     revision = commit;
@@ -87,31 +87,31 @@ internal static class RolloutRecord
                     when changes.Count > 0 && int.TryParse(wave, NumberStyles.None, CultureInfo.InvariantCulture, out var index):
                     AddParts(changes[^1].Parts, names, new(index, [.. commits.Split(',')], [.. edits.Split(',').Select(ReadEdit)]));
                     break;
-                case [var name, { Length: > 0 } from, var spec, var at, .. var flags]
+                case [var name, { Length: > 0 } fromSpec, var spec, var timestamp, .. var flags]
                     when ClusterKey.TryParse(name, out var cluster)
-                        && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds):
-                    entries[cluster] = new(revision, spec, ReadKind(flags, from == spec), DateTimeOffset.FromUnixTimeSeconds(seconds))
+                        && long.TryParse(timestamp, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds):
+                    entries[cluster] = new(revision, spec, ReadKind(flags, fromSpec == spec), DateTimeOffset.FromUnixTimeSeconds(seconds))
                     {
                         HasFailed = flags.Contains("failed"),
                         Origin = FindFlag(flags, OriginFlag),
-                        Undone = FindFlag(flags, UndoneFlag),
+                        UndoneRevision = FindFlag(flags, UndoneFlag),
                         Skipped = FindList(flags, SkippedFlag),
                         Problems = FindList(flags, ProblemsFlag),
                     };
-                    if (from != spec && from != NoSpec)
+                    if (fromSpec != spec && fromSpec != NoSpec)
                     {
-                        lastGood.Add((cluster, from));
+                        lastGood.Add((cluster, fromSpec));
                     }
 
                     break;
             }
         }
 
-        lastGood.ForEach(good => AddFormer(good.Cluster, good.Spec));
+        lastGood.ForEach(entry => AddFormer(entry.Cluster, entry.Spec));
         return rollout with
         {
             Entries = entries.ToImmutable(),
-            Former = former.ToImmutable(),
+            PreviousSpecs = former.ToImmutable(),
             Changes = [.. changes.Select(change => new RolloutChange(change.Id, change.Parts.ToImmutable()))],
         };
 
@@ -119,9 +119,9 @@ internal static class RolloutRecord
     }
 
     /// <summary>Returns the former spec that is written on the line of the cluster's entry, which saves repeating the name.</summary>
-    private static string? FindFrom(Rollout rollout, ClusterKey cluster) =>
+    private static string? FindFromSpec(Rollout rollout, ClusterKey cluster) =>
         rollout.Entries.GetValueOrDefault(cluster) is { Kind: not EntryKind.RollingBack } entry
-        && rollout.Former.GetValueOrDefault(cluster, []) is [.., var newest]
+        && rollout.PreviousSpecs.GetValueOrDefault(cluster, []) is [.., var newest]
         && newest != entry.Spec
             ? Abbreviate(newest)
             : null;
@@ -131,7 +131,7 @@ internal static class RolloutRecord
 
     private static string WriteEntry(Rollout rollout, ClusterKey cluster, RolloutEntry entry)
     {
-        var from = entry.Kind == EntryKind.RollingBack ? entry.Spec : FindFrom(rollout, cluster) ?? NoSpec;
+        var fromSpec = entry.Kind == EntryKind.RollingBack ? entry.Spec : FindFromSpec(rollout, cluster) ?? NoSpec;
         var flags = entry.Kind switch
         {
             EntryKind.Settled => " done settled",
@@ -140,10 +140,13 @@ internal static class RolloutRecord
         };
         flags += entry.HasFailed ? " failed" : "";
         flags += entry.Origin is { } origin ? $" {OriginFlag}{origin}" : "";
-        flags += entry is { Kind: EntryKind.RollingBack, Undone: { } undone } ? $" {UndoneFlag}{undone}" : "";
+        flags += entry is { Kind: EntryKind.RollingBack, UndoneRevision: { } undone } ? $" {UndoneFlag}{undone}" : "";
         flags += entry is { Kind: EntryKind.Started, Skipped: { } skipped } ? $" {SkippedFlag}{string.Join(',', skipped)}" : "";
         flags += entry.Problems is { } problems ? $" {ProblemsFlag}{string.Join(',', problems)}" : "";
-        return string.Create(CultureInfo.InvariantCulture, $"{cluster} {from} {entry.Spec} {entry.At.ToUnixTimeSeconds()}{flags}");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{cluster} {fromSpec} {entry.Spec} {entry.ChangedAt.ToUnixTimeSeconds()}{flags}"
+        );
     }
 
     private static string? FindFlag(string[] flags, string prefix) =>

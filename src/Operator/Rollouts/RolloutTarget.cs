@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Returns a repository's manifests at a revision, keyed by cluster. The result is empty if the revision is missing.</summary>
-internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> DocumentsAt(string revision);
+internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> RevisionManifestReader(string revision);
 
 /// <summary>Returns whether the files that contain a cluster's validation errors have changed since an earlier revision.</summary>
 /// <param name="lastValid">The last valid manifest of the cluster, or null if it is unknown.</param>
@@ -12,8 +12,8 @@ internal delegate bool InvalidFilesChanged(ClusterKey cluster, ClusterDocument? 
 
 /// <summary>A revision to roll out. This is either the newest revision of a repository or the result of merging a pull request.</summary>
 /// <param name="Documents">The valid manifests of the revision.</param>
-/// <param name="Unusable">The existing clusters whose manifests in the revision are invalid.</param>
-/// <param name="IsWhole">Whether every manifest in the revision can be applied, so that no cluster depends on an older revision.</param>
+/// <param name="InvalidClusters">The existing clusters whose manifests in the revision are invalid.</param>
+/// <param name="IsComplete">Whether every manifest in the revision can be applied, so that no cluster depends on an older revision.</param>
 /// <param name="IsLive">
 /// Returns whether a cluster is running with a spec that differs from the manifest. This function is used only if no earlier revision is
 /// available for comparison.
@@ -21,9 +21,9 @@ internal delegate bool InvalidFilesChanged(ClusterKey cluster, ClusterDocument? 
 internal sealed record RolloutTarget(
     string Revision,
     IReadOnlyCollection<SourcedDocument> Documents,
-    IReadOnlyCollection<ClusterKey> Unusable,
-    bool IsWhole,
-    DocumentsAt At,
+    IReadOnlyCollection<ClusterKey> InvalidClusters,
+    bool IsComplete,
+    RevisionManifestReader ReadRevision,
     Func<ClusterDocument, bool> IsLive,
     InvalidFilesChanged ChangesInvalidFiles
 );

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 internal static class RolloutTransitions
 {
     /// <summary>The number of known good specs that are kept for a cluster during a rollout. Afterward, only the newest is kept.</summary>
-    private const int MaxFormer = 5;
+    private const int MaxFormerSpecs = 5;
 
     /// <summary>A commit ID that no repository contains.</summary>
     private const string NoRevision = "0000000000000000000000000000000000000000";
@@ -24,13 +24,13 @@ internal static class RolloutTransitions
     )
     {
         var entries = input.Rollout.Entries.ToBuilder();
-        var former = input.Rollout.Former.ToBuilder();
+        var formerSpecs = input.Rollout.PreviousSpecs.ToBuilder();
         foreach (var member in members.Values)
         {
             var (entry, specs) =
                 member.Stage == RolloutStage.Pending && !isHeld(member.Key)
-                    ? Start(input, member)
-                    : (Refresh(input, member), member.Former);
+                    ? StartCluster(input, member)
+                    : (RefreshEntry(input, member), member.FormerSpecs);
             if (entry is not null)
             {
                 entries[member.Key] = entry;
@@ -38,19 +38,19 @@ internal static class RolloutTransitions
 
             if (specs.IsEmpty)
             {
-                former.Remove(member.Key);
+                formerSpecs.Remove(member.Key);
             }
             else
             {
-                former[member.Key] = specs;
+                formerSpecs[member.Key] = specs;
             }
         }
 
         return input.Rollout with
         {
-            Seen = input.Target.Revision,
+            SeenRevision = input.Target.Revision,
             Entries = entries.ToImmutable(),
-            Former = former.ToImmutable(),
+            PreviousSpecs = formerSpecs.ToImmutable(),
             Changes = changes,
         };
     }
@@ -66,7 +66,7 @@ internal static class RolloutTransitions
     )
     {
         var revision = input.Target.Revision;
-        var isNewBase = input.Target.IsWhole && !members.Values.Any(member => member.Stage == RolloutStage.Invalid);
+        var isNewBase = input.Target.IsComplete && !members.Values.Any(member => member.Stage == RolloutStage.Invalid);
         var next = Continue(input, members, ChangeLedger.ListUnfinished(changes, members), _ => false);
         var entries = next.Entries.ToBuilder();
         foreach (var member in members.Values)
@@ -91,7 +91,9 @@ internal static class RolloutTransitions
         {
             Base = isNewBase ? revision : next.Base,
             Entries = entries.ToImmutable().RemoveRange(next.Entries.Keys.Where(IsForgotten)),
-            Former = next.Former.Where(one => !IsForgotten(one.Key)).ToImmutableSortedDictionary(one => one.Key, one => one.Value[^1..]),
+            PreviousSpecs = next
+                .PreviousSpecs.Where(pair => !IsForgotten(pair.Key))
+                .ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value[^1..]),
         };
 
         bool IsForgotten(ClusterKey cluster) =>
@@ -101,9 +103,9 @@ internal static class RolloutTransitions
     /// <summary>
     /// Starts a pending cluster. A rollback forgets the specs that it undoes, so that applying them again goes through the waves.
     /// </summary>
-    private static (RolloutEntry? Entry, ImmutableArray<string> Former) Start(RolloutInput input, RolloutMember member)
+    private static (RolloutEntry? Entry, ImmutableArray<string> Former) StartCluster(RolloutInput input, RolloutMember member)
     {
-        var entry = new RolloutEntry(input.Target.Revision, member.Wanted!.Spec, EntryKind.Started, input.Now)
+        var entry = new RolloutEntry(input.Target.Revision, member.Desired!.Spec, EntryKind.Started, input.Now)
         {
             Origin = member.Entry?.SettledRevision,
 
@@ -119,23 +121,23 @@ internal static class RolloutTransitions
             {
                 Kind = EntryKind.RollingBack,
                 Problems = null,
-                Undone = member.Entry?.Revision ?? input.Rollout.Base,
+                UndoneRevision = member.Entry?.Revision ?? input.Rollout.Base,
             };
-            return (rollback, [.. member.Former.TakeWhile(former => !member.IsWanted(former))]);
+            return (rollback, [.. member.FormerSpecs.TakeWhile(spec => !member.IsDesiredSpec(spec))]);
         }
 
         var isKnownGood = member.RunsKnownGoodSpec && member.RunningSpec != RolloutEntry.UnknownSpec;
-        return (entry, isKnownGood ? [.. member.Former.Append(member.RunningSpec!).TakeLast(MaxFormer)] : member.Former);
+        return (entry, isKnownGood ? [.. member.FormerSpecs.Append(member.RunningSpec!).TakeLast(MaxFormerSpecs)] : member.FormerSpecs);
     }
 
     /// <summary>Returns the entry of a cluster that does not start a change now, or null if the base revision describes it.</summary>
-    private static RolloutEntry? Refresh(RolloutInput input, RolloutMember member)
+    private static RolloutEntry? RefreshEntry(RolloutInput input, RolloutMember member)
     {
         // If the cluster must wait later, its revision must not bring back earlier approval or tombstone annotations.
         var hasNewAuthorizations =
-            input.Rollout.Seen != input.Target.Revision
-            && member is { Wanted: { } wanted, IsBehind: false, IsSuspended: false }
-            && member.Running.Value?.HasSameAuthorizations(wanted) == false;
+            input.Rollout.SeenRevision != input.Target.Revision
+            && member is { Desired: { } desired, IsBehind: false, IsSuspended: false }
+            && member.Running.Value?.HasSameAuthorizations(desired) == false;
         if (member.HasStarted)
         {
             var entry = member.Entry!;
@@ -143,10 +145,10 @@ internal static class RolloutTransitions
             {
                 Revision = hasNewAuthorizations ? input.Target.Revision : entry.Revision,
                 Kind = member.Stage == RolloutStage.Done ? EntryKind.Done : entry.Kind,
-                At =
+                ChangedAt =
                     member.HasFailed || entry is { HasFailed: true, Problems: not null }
                         ? member.SoakEnd - input.Waves.All[member.WaveIndex].Soak
-                        : entry.At,
+                        : entry.ChangedAt,
                 HasFailed = member.HasFailed,
             };
         }
@@ -159,7 +161,7 @@ internal static class RolloutTransitions
 
         // If the cluster must wait later, it needs a revision that defines it, places it in its current wave and does not suspend it.
         var isMissingInBase = member.Entry is not null || !input.HasActiveBase(member.Key) || hasNewAuthorizations || member.HasMoved;
-        var isCurrent = member.Stage == RolloutStage.Settled || member is { Wanted: not null, RunningSpec: null };
-        return isMissingInBase && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Wanted!.Spec) : member.Entry;
+        var isCurrent = member.Stage == RolloutStage.Settled || member is { Desired: not null, RunningSpec: null };
+        return isMissingInBase && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Desired!.Spec) : member.Entry;
     }
 }

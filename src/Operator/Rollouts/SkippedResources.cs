@@ -17,42 +17,43 @@ internal static class SkippedResources
     private const int MaxStored = 100;
 
     /// <summary>Returns the digests of the resources that a cluster skips, or null if they are unknown or too many to store.</summary>
-    public static ImmutableArray<string>? ListDigests(ClusterReport? report, ManifestDigest? wanted)
+    public static ImmutableArray<string>? ListDigests(ClusterReport? report, ManifestDigest? desired)
     {
-        if (report is null || wanted is null)
+        if (report is null || desired is null)
         {
             return null;
         }
 
-        var digests = ListNames(report, wanted).Select(ComputeDigest).ToImmutableArray();
+        var digests = ListNames(report, desired).Select(ComputeDigest).ToImmutableArray();
         var isObserved = report.Blocker?.Kind != ReconcileBlockers.PassFailed && report.Blocker?.Kind != ReconcileBlockers.DocumentUnread;
         return isObserved && digests.Length <= MaxStored ? digests : null;
     }
 
     /// <summary>Returns the name of a skipped resource that the change edits, or that the cluster did not skip before it started.</summary>
     /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
-    public static string? FindCausedByChange(ClusterReport? report, RolloutEntry? entry, ClusterDocument? before, ClusterDocument wanted)
+    public static string? FindCausedByChange(ClusterReport? report, RolloutEntry? entry, ClusterDocument? before, ClusterDocument desired)
     {
-        if (report is not { LeftOut: { IsEmpty: false } skipped })
+        if (report is not { Skipped: { IsEmpty: false } skipped })
         {
             return null;
         }
 
         if (
-            entry is { Kind: EntryKind.Started, Skipped: { } earlier }
-            && ListNames(report, ManifestDigest.For(wanted)).FirstOrDefault(name => !earlier.Contains(ComputeDigest(name))) is { } lost
+            entry is { Kind: EntryKind.Started, Skipped: { } skippedBefore }
+            && ListNames(report, ManifestDigest.FromDocument(desired)).FirstOrDefault(name => !skippedBefore.Contains(ComputeDigest(name)))
+                is { } resourceName
         )
         {
-            return lost;
+            return resourceName;
         }
 
-        return before?.Key == wanted.Key
-            ? SkippedByChange.FindEdited(FieldChange.Between(before.Fields, wanted.Fields), skipped).FirstOrDefault()?.Name
+        return before?.Key == desired.Key
+            ? SkippedByChange.FindEdited(FieldChange.Compare(before.Fields, desired.Fields), skipped).FirstOrDefault()?.Name
             : null;
     }
 
-    private static IEnumerable<string> ListNames(ClusterReport report, ManifestDigest wanted) =>
-        report.LeftOut.Select(resource => resource.Name).OfType<string>().Where(wanted.HasResource);
+    private static IEnumerable<string> ListNames(ClusterReport report, ManifestDigest desired) =>
+        report.Skipped.Select(resource => resource.Name).OfType<string>().Where(desired.HasResource);
 
     private static string ComputeDigest(string name) => ContentDigest.Compute([name])[..8];
 }

@@ -24,7 +24,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
 
     /// <summary>Stores the plans of the given manifests, and forgets all other plans.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task KeepAsync(IEnumerable<SourcedDocument> documents, CancellationToken cancellationToken)
+    public async Task StorePlansAsync(IEnumerable<SourcedDocument> documents, CancellationToken cancellationToken)
     {
         if (!_isRead)
         {
@@ -37,9 +37,9 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
             (_plans, _isRead) = (Parse(text), true);
         }
 
-        _plans = Index(
+        _plans = IndexByDigest(
             from document in documents
-            let plan = Restore(document).Source.Reviewed
+            let plan = RestorePlan(document).Source.Reviewed
             where plan is not null
             select (ComputeDigest(document.Document), plan)
         );
@@ -48,7 +48,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     }
 
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>
-    public SourcedDocument Restore(SourcedDocument document) =>
+    public SourcedDocument RestorePlan(SourcedDocument document) =>
         document.Source.Reviewed is null && _plans.Count > 0 && _plans.TryGetValue(ComputeDigest(document.Document), out var plan)
             ? new(document.Document, document.Source with { Reviewed = plan })
             : document;
@@ -62,7 +62,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
         try
         {
             var groups = JsonSerializer.Deserialize<PlanGroup?[]>(text ?? "[]") ?? [];
-            return Index(
+            return IndexByDigest(
                 groups
                     .Where(group => group is { Plan: not null, Manifests: not null })
                     .SelectMany(group => group!.Manifests.OfType<string>().Select(digest => (digest, group.Plan)))
@@ -75,7 +75,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
         }
     }
 
-    private static Dictionary<string, ReviewedPlan> Index(IEnumerable<(string Digest, ReviewedPlan Plan)> plans) =>
+    private static Dictionary<string, ReviewedPlan> IndexByDigest(IEnumerable<(string Digest, ReviewedPlan Plan)> plans) =>
         plans.DistinctBy(entry => entry.Digest).ToDictionary();
 
     internal sealed record PlanGroup(

@@ -12,8 +12,8 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// <param name="AtOnce">The maximum number of clusters that are updated concurrently, or 0 for no limit.</param>
 internal sealed record Wave(string Name, LabelSelector? Selector, ImmutableArray<string> Clusters, TimeSpan Soak, int AtOnce)
 {
-    public bool Has(ClusterDocument document) =>
-        Selector?.Mismatch(document.Labels) is null && ClusterPatterns.Match(Clusters, document.Key);
+    public bool Matches(ClusterDocument document) =>
+        Selector?.FindMismatch(document.Labels) is null && ClusterPatterns.Match(Clusters, document.Key);
 }
 
 /// <summary>The order in which the clusters of a repository receive a commit.</summary>
@@ -31,15 +31,15 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
     public bool IsEmpty => All.Length == 1;
 
     /// <summary>Returns the index of the cluster's wave.</summary>
-    public int IndexOf(ClusterDocument document) => All.IndexOf(All.First(wave => wave.Has(document)));
+    public int IndexOf(ClusterDocument document) => All.IndexOf(All.First(wave => wave.Matches(document)));
 
     /// <summary>
     /// Returns the index of the wave in which a cluster receives a change. If the change moves the cluster to another wave, the earlier of
     /// the two waves is used. A typo in the label of a canary cluster therefore cannot skip the canary stage.
     /// </summary>
-    /// <param name="former">The manifest before the change, or null for a new cluster.</param>
-    public int IndexOf(ClusterDocument document, ClusterDocument? former) =>
-        former is null ? IndexOf(document) : Math.Min(IndexOf(document), IndexOf(former));
+    /// <param name="previous">The manifest before the change, or null for a new cluster.</param>
+    public int IndexOf(ClusterDocument document, ClusterDocument? previous) =>
+        previous is null ? IndexOf(document) : Math.Min(IndexOf(document), IndexOf(previous));
 
     /// <summary>Returns the index of the first wave whose name patterns match the cluster. Labels are ignored.</summary>
     public int IndexOf(ClusterKey cluster) => All.IndexOf(All.First(wave => ClusterPatterns.Match(wave.Clusters, cluster)));

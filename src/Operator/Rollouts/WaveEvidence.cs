@@ -39,7 +39,7 @@ internal sealed record MissingEvidence(
 )
 {
     /// <summary>True if the wave can still pass the change without a new commit.</summary>
-    public bool IsComing => Tests.Any(test => test.State == TestState.Running);
+    public bool CanStillPass => Tests.Any(test => test.State == TestState.Running);
 }
 
 /// <summary>
@@ -55,7 +55,7 @@ internal sealed class WaveEvidence(
 )
 {
     /// <summary>Clusters with the same edited fields get the same answer, so the work is linear in the size of a fleet.</summary>
-    private readonly Dictionary<(int Change, string Domain, int Wave, string Fields, bool IsRetry), List<MissingEvidence>> _answers = [];
+    private readonly Dictionary<(int Change, string Domain, int Wave, string Fields, bool IsRetry), List<MissingEvidence>> _cache = [];
 
     /// <summary>Returns the evidence that is missing for a pending cluster to start.</summary>
     public List<MissingEvidence> FindMissing(RolloutMember member)
@@ -68,45 +68,53 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var awaited = FieldsOf(part, edit => member.MayWant(edit) && member.Running.Value?.Has(edit) != true);
-            var dropped = FieldsOf(part, edit => !member.MayWant(edit));
-            var restored = FieldsOf(part, edit => member.Settled?.Has(edit) == true);
+            var awaitedFields = ListFields(part, edit => member.MayContainEdit(edit) && member.Running.Value?.HasEdit(edit) != true);
+            var droppedFields = ListFields(part, edit => !member.MayContainEdit(edit));
+            var restoredFields = ListFields(part, edit => member.Settled?.HasEdit(edit) == true);
             var isRetry = member.HasFailed || part.Edits.Any(edit => edit.Result == EditResult.Failed);
-            var fields = $"{string.Join(',', awaited)} {string.Join(',', dropped)} {string.Join(',', restored)}";
+            var fields = $"{string.Join(',', awaitedFields)} {string.Join(',', droppedFields)} {string.Join(',', restoredFields)}";
             var key = (index, member.Key.Domain, member.WaveIndex, fields, isRetry);
-            if (!_answers.TryGetValue(key, out var answer))
+            if (!_cache.TryGetValue(key, out var evidence))
             {
-                _answers[key] = answer = FindMissing(change, member.Key.Domain, member.WaveIndex, awaited, dropped, restored, isRetry);
+                _cache[key] = evidence = FindMissing(
+                    change,
+                    member.Key.Domain,
+                    member.WaveIndex,
+                    awaitedFields,
+                    droppedFields,
+                    restoredFields,
+                    isRetry
+                );
             }
 
-            missing.AddRange(answer);
+            missing.AddRange(evidence);
         }
 
         return missing;
     }
 
-    private static List<string> FieldsOf(ChangePart part, Func<FieldEdit, bool> isMatch) =>
+    private static List<string> ListFields(ChangePart part, Func<FieldEdit, bool> isMatch) =>
         [.. part.Edits.Where(isMatch).Select(edit => edit.Field)];
 
     /// <param name="domain">The product of the waiting cluster. Other products count only in a wave that has no part of this one.</param>
-    /// <param name="awaited">The fields in which the waiting cluster would receive the change.</param>
-    /// <param name="dropped">The fields in which a later commit has replaced the change for the waiting cluster.</param>
-    /// <param name="restored">The fields that return to a value that the cluster has run. No other field stands for them.</param>
+    /// <param name="awaitedFields">The fields in which the waiting cluster would receive the change.</param>
+    /// <param name="droppedFields">The fields in which a later commit has replaced the change for the waiting cluster.</param>
+    /// <param name="restoredFields">The fields that return to a value that the cluster has run. No other field stands for them.</param>
     /// <param name="isRetry">Whether the waiting cluster has failed itself. The failures of other clusters then do not hold it.</param>
     private List<MissingEvidence> FindMissing(
         RolloutChange change,
         string domain,
         int ownWave,
-        List<string> awaited,
-        List<string> dropped,
-        List<string> restored,
+        List<string> awaitedFields,
+        List<string> droppedFields,
+        List<string> restoredFields,
         bool isRetry
     )
     {
         List<MissingEvidence> untested = [];
         List<MissingEvidence> failures = [];
         foreach (
-            var parts in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave).OrderBy(one => one.Key)
+            var parts in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave).OrderBy(group => group.Key)
         )
         {
             var wave = waves.All[parts.Key];
@@ -116,9 +124,10 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var testsByField = awaited.ConvertAll(name =>
-                Judge(
-                    SelectTests(parts, domain, name, dropped).FindAll(test => test.Part.Edits[0].Field == name || !restored.Contains(name))
+            var testsByField = awaitedFields.ConvertAll(name =>
+                EvaluateTests(
+                    SelectTests(parts, domain, name, droppedFields)
+                        .FindAll(test => test.Part.Edits[0].Field == name || !restoredFields.Contains(name))
                 )
             );
             untested.AddRange(
@@ -148,7 +157,7 @@ internal sealed class WaveEvidence(
         IGrouping<int, KeyValuePair<ClusterKey, ChangePart>> wave,
         string domain,
         string name,
-        List<string> dropped
+        List<string> droppedFields
     )
     {
         var hasDomain = wave.Any(part => part.Key.Domain == domain);
@@ -157,37 +166,38 @@ internal sealed class WaveEvidence(
         return
         [
             .. from part in parts
-            let edits = part.Value.Edits.RemoveAll(edit => hasField ? edit.Field != name : dropped.Contains(edit.Field))
+            let edits = part.Value.Edits.RemoveAll(edit => hasField ? edit.Field != name : droppedFields.Contains(edit.Field))
             where !edits.IsEmpty
             select (part.Key, part.Value with { Edits = edits }),
         ];
     }
 
-    private ImmutableArray<(ClusterKey Cluster, TestState State)> Judge(List<(ClusterKey Cluster, ChangePart Part)> tests) =>
+    private ImmutableArray<(ClusterKey Cluster, TestState State)> EvaluateTests(List<(ClusterKey Cluster, ChangePart Part)> tests) =>
         [
             .. from test in tests
-            let open = test.Part.Edits.RemoveAll(edit => edit.Result == EditResult.Passed)
-            select (test.Cluster, Judge(members.GetValueOrDefault(test.Cluster), open)),
+            let openEdits = test.Part.Edits.RemoveAll(edit => edit.Result == EditResult.Passed)
+            select (test.Cluster, EvaluateTest(members.GetValueOrDefault(test.Cluster), openEdits)),
         ];
 
     /// <param name="member">The cluster, or null if Git no longer defines it.</param>
-    /// <param name="open">The edits that the cluster has not passed.</param>
-    private static TestState Judge(RolloutMember? member, ImmutableArray<FieldEdit> open)
+    /// <param name="openEdits">The edits that the cluster has not passed.</param>
+    private static TestState EvaluateTest(RolloutMember? member, ImmutableArray<FieldEdit> openEdits)
     {
-        if (open.IsEmpty)
+        if (openEdits.IsEmpty)
         {
             return TestState.Passed;
         }
 
-        var isWanted = member is not null && open.All(edit => edit == FieldEdit.Unreadable || (member.Wanted?.Has(edit) ?? true));
-        var isStopped = isWanted && open.Any(edit => edit != FieldEdit.Unreadable && member!.Wanted?.Tests(edit) == false);
+        var isDesired =
+            member is not null && openEdits.All(edit => edit == FieldEdit.Unreadable || (member.Desired?.HasEdit(edit) ?? true));
+        var isStopped = isDesired && openEdits.Any(edit => edit != FieldEdit.Unreadable && member!.Desired?.TestsEdit(edit) == false);
         return member?.Stage switch
         {
-            RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid when isWanted && !isStopped =>
+            RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid when isDesired && !isStopped =>
                 TestState.Running,
-            RolloutStage.Failed when isWanted => TestState.Failed,
-            _ when open.Any(edit => edit.Result == EditResult.Failed) => TestState.Failed,
-            RolloutStage.Suspended when isWanted => TestState.Suspended,
+            RolloutStage.Failed when isDesired => TestState.Failed,
+            _ when openEdits.Any(edit => edit.Result == EditResult.Failed) => TestState.Failed,
+            RolloutStage.Suspended when isDesired => TestState.Suspended,
             _ when isStopped => TestState.Stopped,
             null => TestState.Removed,
             _ => TestState.Reverted,

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Operator.State;
 internal sealed class ClusterReportStore
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<ClusterKey, string> _managed = [];
+    private readonly Dictionary<ClusterKey, string> _owners = [];
     private readonly Dictionary<string, SortedDictionary<ClusterKey, ClusterReport>> _reports = [];
 
     /// <summary>
@@ -25,7 +25,7 @@ internal sealed class ClusterReportStore
     private readonly HashSet<ClusterKey> _pending = [];
 
     /// <summary>The repositories for which the operator has the complete list of defined clusters.</summary>
-    private readonly HashSet<string> _certain = [];
+    private readonly HashSet<string> _fullyListed = [];
 
     /// <summary>
     /// Raised for each cluster whose report may have changed. Handlers run after the store is updated and may run on any thread.
@@ -68,9 +68,7 @@ internal sealed class ClusterReportStore
             var reports = _reports.GetValueOrDefault(repository);
             return
             [
-                .. _managed
-                    .Where(managed => managed.Value == repository && reports?.ContainsKey(managed.Key) != true)
-                    .Select(managed => managed.Key),
+                .. _owners.Where(entry => entry.Value == repository && reports?.ContainsKey(entry.Key) != true).Select(entry => entry.Key),
             ];
         }
     }
@@ -79,18 +77,18 @@ internal sealed class ClusterReportStore
     /// Returns all clusters of a repository in one atomic read. With separate reads, a reconcile pass could finish in between, and an
     /// outdated report would appear to be current. The report is null for a cluster that has not been observed yet.
     /// </summary>
-    public ImmutableArray<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> TakeSnapshot(string repository)
+    public ImmutableArray<(ClusterKey Cluster, ClusterReport? StoreReport, bool IsPending)> TakeSnapshot(string repository)
     {
         lock (_lock)
         {
             return
             [
-                .. ListByRepository(repository).Select(report => Entry(report.Cluster, report)),
-                .. ListUnobserved(repository).Select(cluster => Entry(cluster, null)),
+                .. ListByRepository(repository).Select(report => CreateEntry(report.Cluster, report)),
+                .. ListUnobserved(repository).Select(cluster => CreateEntry(cluster, null)),
             ];
         }
 
-        (ClusterKey, ClusterReport?, bool) Entry(ClusterKey cluster, ClusterReport? report) =>
+        (ClusterKey, ClusterReport?, bool) CreateEntry(ClusterKey cluster, ClusterReport? report) =>
             (cluster, report, _pending.Contains(cluster));
     }
 
@@ -106,12 +104,14 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>Returns a cluster's report and repository, or null if no repository has a report for the cluster.</summary>
-    public (string Repository, ClusterReport Report)? Find(ClusterKey cluster)
+    public (string Repository, ClusterReport StoreReport)? Find(ClusterKey cluster)
     {
         lock (_lock)
         {
-            var known = _managed.TryGetValue(cluster, out var managed) ? [managed] : _reports.Keys.Order(StringComparer.Ordinal).ToArray();
-            foreach (var repository in known)
+            var repositories = _owners.TryGetValue(cluster, out var owner)
+                ? [owner]
+                : _reports.Keys.Order(StringComparer.Ordinal).ToArray();
+            foreach (var repository in repositories)
             {
                 if (_reports.TryGetValue(repository, out var reports) && reports.TryGetValue(cluster, out var report))
                 {
@@ -124,36 +124,36 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>Returns the name of the repository that manages the cluster, or null if the cluster is unmanaged.</summary>
-    public string? RepositoryOf(ClusterKey cluster)
+    public string? FindRepository(ClusterKey cluster)
     {
         lock (_lock)
         {
-            return _managed.GetValueOrDefault(cluster);
+            return _owners.GetValueOrDefault(cluster);
         }
     }
 
     /// <summary>Returns true if the operator has the complete list of clusters that the repository defines.</summary>
-    public bool IsCertain(string repository)
+    public bool IsFullyListed(string repository)
     {
         lock (_lock)
         {
-            return _certain.Contains(repository);
+            return _fullyListed.Contains(repository);
         }
     }
 
     /// <summary>Marks a cluster as managed by a repository. If the cluster was orphaned, its old report is removed.</summary>
-    public void Manage(string repository, ClusterKey cluster)
+    public void MarkManaged(string repository, ClusterKey cluster)
     {
-        List<string> orphaned;
+        List<string> previousRepositories;
         lock (_lock)
         {
-            _managed[cluster] = repository;
-            orphaned = [.. _reports.Where(entry => entry.Value.Remove(cluster)).Select(entry => entry.Key)];
+            _owners[cluster] = repository;
+            previousRepositories = [.. _reports.Where(entry => entry.Value.Remove(cluster)).Select(entry => entry.Key)];
         }
 
-        foreach (var before in orphaned)
+        foreach (var previousRepository in previousRepositories)
         {
-            Changed?.Invoke(new(before, cluster));
+            Changed?.Invoke(new(previousRepository, cluster));
         }
     }
 
@@ -180,18 +180,18 @@ internal sealed class ClusterReportStore
 
     /// <summary>Stores the report of a managed cluster. An unchanged report does not raise <c>Changed</c>.</summary>
     /// <param name="isCurrent">Whether the report is based on the current desired state.</param>
-    public void Report(string repository, ClusterReport report, bool isCurrent = true)
+    public void StoreReport(string repository, ClusterReport report, bool isCurrent = true)
     {
-        bool isNews;
+        bool hasChanged;
         lock (_lock)
         {
-            var reports = ReportsOf(repository);
-            isNews =
+            var reports = GetOrAddReports(repository);
+            hasChanged =
                 (isCurrent && _pending.Remove(report.Cluster)) || !report.EqualsIgnoringFigures(reports.GetValueOrDefault(report.Cluster));
             reports[report.Cluster] = report;
         }
 
-        if (isNews)
+        if (hasChanged)
         {
             Changed?.Invoke(new(repository, report.Cluster));
         }
@@ -200,7 +200,7 @@ internal sealed class ClusterReportStore
     /// <summary>Replaces the validation errors and warnings of a repository.</summary>
     public void SetFindings(string repository, ImmutableArray<Finding> findings)
     {
-        List<ClusterKey> changed;
+        List<ClusterKey> changedClusters;
         lock (_lock)
         {
             var before = _findings.GetValueOrDefault(repository);
@@ -213,10 +213,13 @@ internal sealed class ClusterReportStore
                 .Where(finding => finding.Subject is not null)
                 .ToLookup(finding => finding.Subject!.Value, finding => $"{finding}");
             _findings[repository] = (findings, texts);
-            changed = [.. ReportsOf(repository).Keys.Where(cluster => !texts[cluster].SequenceEqual(before.Texts?[cluster] ?? []))];
+            changedClusters =
+            [
+                .. GetOrAddReports(repository).Keys.Where(cluster => !texts[cluster].SequenceEqual(before.Texts?[cluster] ?? [])),
+            ];
         }
 
-        foreach (var cluster in changed)
+        foreach (var cluster in changedClusters)
         {
             Changed?.Invoke(new(repository, cluster));
         }
@@ -228,36 +231,38 @@ internal sealed class ClusterReportStore
     /// </summary>
     /// <param name="released">The clusters that are no longer managed.</param>
     /// <param name="orphans">The running clusters that were created from the repository but no longer have a manifest.</param>
-    public void Settle(string repository, IReadOnlyCollection<ClusterKey> released, IReadOnlyCollection<ClusterKey> orphans)
+    public void MarkFullyListed(string repository, IReadOnlyCollection<ClusterKey> released, IReadOnlyCollection<ClusterKey> orphans)
     {
-        List<ClusterKey> changed = [];
+        List<ClusterKey> changedClusters = [];
         lock (_lock)
         {
-            _certain.Add(repository);
+            _fullyListed.Add(repository);
             foreach (var cluster in released)
             {
-                _managed.Remove(cluster);
+                _owners.Remove(cluster);
                 _pending.Remove(cluster);
             }
 
-            var reports = ReportsOf(repository);
-            foreach (var gone in reports.Keys.Where(cluster => !_managed.ContainsKey(cluster) && !orphans.Contains(cluster)).ToList())
+            var reports = GetOrAddReports(repository);
+            foreach (
+                var deletedCluster in reports.Keys.Where(cluster => !_owners.ContainsKey(cluster) && !orphans.Contains(cluster)).ToList()
+            )
             {
-                reports.Remove(gone);
-                changed.Add(gone);
+                reports.Remove(deletedCluster);
+                changedClusters.Add(deletedCluster);
             }
 
-            foreach (var orphan in orphans.Where(cluster => !_managed.ContainsKey(cluster)))
+            foreach (var orphan in orphans.Where(cluster => !_owners.ContainsKey(cluster)))
             {
                 if (reports.GetValueOrDefault(orphan) is not { Phase: ClusterPhase.Orphaned })
                 {
-                    reports[orphan] = ClusterReport.Orphan(orphan);
-                    changed.Add(orphan);
+                    reports[orphan] = ClusterReport.CreateOrphaned(orphan);
+                    changedClusters.Add(orphan);
                 }
             }
         }
 
-        foreach (var cluster in changed)
+        foreach (var cluster in changedClusters)
         {
             Changed?.Invoke(new(repository, cluster));
         }
@@ -284,11 +289,11 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>Updates the certificates in an orphaned cluster's report. Has no effect if the cluster is no longer orphaned.</summary>
-    public void Renewed(Orphan orphan, ImmutableArray<CertificateReport> certificates)
+    public void UpdateOrphanCertificates(Orphan orphan, ImmutableArray<CertificateReport> certificates)
     {
         lock (_lock)
         {
-            var reports = ReportsOf(orphan.Repository);
+            var reports = GetOrAddReports(orphan.Repository);
             if (
                 reports.GetValueOrDefault(orphan.Cluster) is not { } before
                 || !IsOrphan(before)
@@ -300,7 +305,7 @@ internal sealed class ClusterReportStore
 
             reports[orphan.Cluster] =
                 before.Phase == ClusterPhase.Orphaned
-                    ? ClusterReport.Orphan(orphan.Cluster, certificates)
+                    ? ClusterReport.CreateOrphaned(orphan.Cluster, certificates)
                     : before with
                     {
                         Certificates = certificates,
@@ -311,7 +316,7 @@ internal sealed class ClusterReportStore
     }
 
     private bool IsOrphan(ClusterReport report) =>
-        !_managed.ContainsKey(report.Cluster)
+        !_owners.ContainsKey(report.Cluster)
         && (report.Phase == ClusterPhase.Orphaned || report.Blocker?.Kind == ReconcileBlockers.DocumentUnread);
 
     private ClusterReport WithFindings(string repository, ClusterReport report) =>
@@ -322,6 +327,6 @@ internal sealed class ClusterReportStore
             }
             : report;
 
-    private SortedDictionary<ClusterKey, ClusterReport> ReportsOf(string repository) =>
+    private SortedDictionary<ClusterKey, ClusterReport> GetOrAddReports(string repository) =>
         _reports.TryGetValue(repository, out var reports) ? reports : _reports[repository] = [];
 }

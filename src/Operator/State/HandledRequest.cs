@@ -9,5 +9,5 @@ namespace GitOpsOperator.Operator.State;
 internal sealed record HandledRequest(string Value, ImmutableArray<string> Repositories, string? Error)
 {
     /// <summary>True if the reconcile request did not finish within the time limit and is still running in the background.</summary>
-    public bool GoesOn { get; init; }
+    public bool IsInProgress { get; init; }
 }

@@ -13,52 +13,53 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     private const long Never = long.MinValue;
 
     private long _renewalSent = Never;
-    private volatile string? _other;
-    private volatile bool _hasHeld;
-    private volatile Uri? _otherPage;
+    private volatile string? _otherHolder;
+    private volatile bool _hasBeenLeader;
+    private volatile Uri? _otherHolderUrl;
 
     /// <summary>Returns the state for an operator that has leader election disabled. That replica is always active.</summary>
-    public static LeadershipState Unconditional(TimeProvider time) => new(null, TimeSpan.Zero, time);
+    public static LeadershipState CreateAlwaysActive(TimeProvider time) => new(null, TimeSpan.Zero, time);
 
     /// <summary>
     /// The state of a second Lease that this replica must also hold, such as the Lease that all shards share. Null if only one Lease is
     /// required.
     /// </summary>
-    public LeadershipState? Beside { get; init; }
+    public LeadershipState? SecondLease { get; init; }
 
     /// <summary>
     /// True if this replica is active. The renew deadline is measured from when the last successful renewal was sent, so network latency
     /// cannot extend the leadership.
     /// </summary>
-    public bool IsLeader => LeadsAlone && Beside is not { IsLeader: false };
+    public bool IsLeader => HoldsOwnLease && SecondLease is not { IsLeader: false };
 
-    private bool LeadsAlone =>
-        identity is null || (Interlocked.Read(ref _renewalSent) is var sent and not Never && time.GetElapsedTime(sent) < renewDeadline);
+    private bool HoldsOwnLease =>
+        identity is null || (Interlocked.Read(ref _renewalSent) is var sentAt and not Never && time.GetElapsedTime(sentAt) < renewDeadline);
 
     /// <summary>The identity of the last known active replica. Null if no leader has been seen or leader election is disabled.</summary>
-    public string? Holder => IsLeader ? identity : _other;
+    public string? Holder => IsLeader ? identity : _otherHolder;
 
     /// <summary>True if this replica has ever been active or has ever detected another active replica.</summary>
-    public bool WasAnySeen => (identity is null || _hasHeld || _other is not null) && Beside is not { WasAnySeen: false };
+    public bool HasSeenLeader =>
+        (identity is null || _hasBeenLeader || _otherHolder is not null) && SecondLease is not { HasSeenLeader: false };
 
     /// <summary>
     /// The address of the active replica's web UI and webhooks. Null if this replica is active or the address is unknown.
     /// </summary>
-    public Uri? HolderPage => IsLeader ? null : _otherPage;
+    public Uri? HolderUrl => IsLeader ? null : _otherHolderUrl;
 
-    /// <param name="sent">The monotonic timestamp from just before the successful renewal was sent.</param>
-    public void Renewed(long sent)
+    /// <param name="sentAt">The monotonic timestamp from just before the successful renewal was sent.</param>
+    public void RecordRenewal(long sentAt)
     {
-        Interlocked.Exchange(ref _renewalSent, sent);
-        _hasHeld = true;
+        Interlocked.Exchange(ref _renewalSent, sentAt);
+        _hasBeenLeader = true;
     }
 
     /// <summary>Ends this replica's leadership.</summary>
     /// <returns>False if this replica was not the leader.</returns>
-    public bool End() => Interlocked.Exchange(ref _renewalSent, Never) != Never;
+    public bool EndLeadership() => Interlocked.Exchange(ref _renewalSent, Never) != Never;
 
-    public void SeeOther(string holder) => _other = holder;
+    public void SetOtherHolder(string holder) => _otherHolder = holder;
 
-    /// <param name="page">The other replica's address, or null if it does not publish an address.</param>
-    public void SeeOtherPage(Uri? page) => _otherPage = page;
+    /// <param name="url">The other replica's address, or null if it does not publish an address.</param>
+    public void SetOtherHolderUrl(Uri? url) => _otherHolderUrl = url;
 }

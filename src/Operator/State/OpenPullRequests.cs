@@ -11,14 +11,14 @@ public sealed record OpenPull(string Repository, int Number, string Title, strin
 /// <summary>The open pull requests of all repositories, as of the last poll. This class is thread-safe.</summary>
 internal sealed class OpenPullRequests
 {
-    private ImmutableSortedDictionary<string, ImmutableArray<OpenPull>> _open = ImmutableSortedDictionary.Create<
+    private ImmutableSortedDictionary<string, ImmutableArray<OpenPull>> _byRepository = ImmutableSortedDictionary.Create<
         string,
         ImmutableArray<OpenPull>
     >(StringComparer.Ordinal);
 
-    public IEnumerable<OpenPull> All => Volatile.Read(ref _open).Values.SelectMany(open => open);
+    public IEnumerable<OpenPull> All => Volatile.Read(ref _byRepository).Values.SelectMany(pulls => pulls);
 
     /// <summary>Replaces the open pull requests of a repository.</summary>
-    public void Set(string repository, ImmutableArray<OpenPull> open) =>
-        ImmutableInterlocked.Update(ref _open, all => all.SetItem(repository, open));
+    public void Set(string repository, ImmutableArray<OpenPull> pulls) =>
+        ImmutableInterlocked.Update(ref _byRepository, byRepository => byRepository.SetItem(repository, pulls));
 }

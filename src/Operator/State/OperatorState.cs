@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.State;
 internal sealed class OperatorState
 {
     private volatile bool _isLiveStateKnown;
-    private volatile string? _stoppedBecause;
+    private volatile string? _stopReason;
     private volatile HandledRequest? _handledRequest;
 
     public OperatorState(LeadershipState leadership, RepositorySnapshots repositories)
@@ -29,7 +29,7 @@ internal sealed class OperatorState
     /// <summary>
     /// The error from the last write to each status branch, keyed by repository name. Repositories without an error have no entry.
     /// </summary>
-    public ConcurrentDictionary<string, string> NotWritten { get; } = [];
+    public ConcurrentDictionary<string, string> StatusWriteErrors { get; } = [];
 
     public OpenPullRequests PullRequests { get; } = new();
 
@@ -50,9 +50,9 @@ internal sealed class OperatorState
     }
 
     /// <summary>The reason why a user stopped the operator, or null if it is not stopped.</summary>
-    public string? StoppedBecause
+    public string? StopReason
     {
-        get => _stoppedBecause;
-        set => _stoppedBecause = value;
+        get => _stopReason;
+        set => _stopReason = value;
     }
 }

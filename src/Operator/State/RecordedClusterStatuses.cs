@@ -12,7 +12,7 @@ internal sealed record RecordedClusterStatuses(ImmutableDictionary<string, Recor
     public static readonly RecordedClusterStatuses None = new(ImmutableDictionary<string, RecordedClusterStatus>.Empty);
 
     /// <summary>Parses a cluster's full report. Returns null if the branch has no readable report for the cluster.</summary>
-    public Func<ClusterKey, ClusterReport?> ReportOf { get; init; } = _ => null;
+    public Func<ClusterKey, ClusterReport?> FindReport { get; init; } = _ => null;
 
     /// <summary>Returns a cluster's status from the status branch, or null if the branch has no UID for the cluster.</summary>
     public RecordedClusterStatus? Find(ClusterKey cluster) => ByCluster.GetValueOrDefault(cluster.ToString());

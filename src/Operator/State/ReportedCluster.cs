@@ -14,29 +14,34 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     public bool IsPending { get; init; }
 
     /// <summary>Returns all known clusters in no particular order, including clusters that exist only as an invalid manifest.</summary>
-    internal static ImmutableArray<ReportedCluster> All(OperatorState state)
+    internal static ImmutableArray<ReportedCluster> ListAll(OperatorState state)
     {
-        var all = ImmutableArray.CreateBuilder<ReportedCluster>();
+        var clusters = ImmutableArray.CreateBuilder<ReportedCluster>();
         foreach (var repository in state.Repositories.All)
         {
             var findings = repository
                 .Report.Findings.Where(finding => finding.Subject is not null)
                 .ToLookup(finding => finding.Subject!.Value);
-            foreach (var (cluster, known, isPending) in state.Clusters.TakeSnapshot(repository.Name))
+            foreach (var (cluster, storedReport, isPending) in state.Clusters.TakeSnapshot(repository.Name))
             {
-                var report = known ?? ClusterReport.Unseen(cluster, repository.Report.Revision) with { Phase = ClusterPhase.Progressing };
-                all.Add(new(repository.Name, repository.Links, report) { IsPending = isPending });
+                var report =
+                    storedReport
+                    ?? ClusterReport.CreateUnobserved(cluster, repository.Report.Revision) with
+                    {
+                        Phase = ClusterPhase.Progressing,
+                    };
+                clusters.Add(new(repository.Name, repository.Links, report) { IsPending = isPending });
             }
 
-            all.AddRange(
+            clusters.AddRange(
                 findings
-                    .Where(found => state.Clusters.Find(found.Key) is null && state.Clusters.RepositoryOf(found.Key) is null)
-                    .Where(found => found.Any(finding => finding.Severity == FindingSeverity.Error) && !IsSelectedResource(found.Key))
-                    .Select(found => new ReportedCluster(repository.Name, repository.Links, NeverAccepted(found.Key, [.. found])))
+                    .Where(group => state.Clusters.Find(group.Key) is null && state.Clusters.FindRepository(group.Key) is null)
+                    .Where(group => group.Any(finding => finding.Severity == FindingSeverity.Error) && !IsSelectedResource(group.Key))
+                    .Select(group => new ReportedCluster(repository.Name, repository.Links, CreateRefusedReport(group.Key, [.. group])))
             );
         }
 
-        return all.ToImmutable();
+        return clusters.ToImmutable();
     }
 
     /// <summary>
@@ -45,7 +50,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     internal static ReportedCluster? Find(OperatorState state, ClusterKey cluster)
     {
         var owner = state.Clusters.Find(cluster)?.Repository;
-        return All(state).FirstOrDefault(known => known.Report.Cluster == cluster && (owner is null || known.Repository == owner));
+        return ListAll(state).FirstOrDefault(entry => entry.Report.Cluster == cluster && (owner is null || entry.Repository == owner));
     }
 
     /// <summary>
@@ -56,20 +61,20 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
         Modules.AllKinds.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain);
 
     /// <summary>Builds the report of a cluster that was never created or observed because its manifest is invalid.</summary>
-    private static ClusterReport NeverAccepted(ClusterKey cluster, ImmutableArray<Finding> findings)
+    private static ClusterReport CreateRefusedReport(ClusterKey cluster, ImmutableArray<Finding> findings)
     {
-        var first = findings.First(finding => finding.Severity == FindingSeverity.Error);
+        var firstError = findings.First(finding => finding.Severity == FindingSeverity.Error);
         return new()
         {
             Cluster = cluster,
-            Path = first.Location.Path,
+            Path = firstError.Location.Path,
             Desired = "unknown (manifest was refused)",
             Phase = ClusterPhase.Refused,
             Summary = "not observed yet",
             Blocker = new(
-                new(first.Rule),
-                first.Field.Length == 0 ? first.Message : $"{first.Field}: {first.Message}",
-                $"Correct {first.Location} in Git"
+                new(firstError.Rule),
+                firstError.Field.Length == 0 ? firstError.Message : $"{firstError.Field}: {firstError.Message}",
+                $"Correct {firstError.Location} in Git"
             ),
             Findings = [.. findings.Select(finding => finding.ToString())],
         };

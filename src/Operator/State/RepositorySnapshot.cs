@@ -20,7 +20,7 @@ internal sealed record RepositorySnapshot(string Name, string Url)
     public ImmutableHashSet<string> Commits { get; init; } = [];
 
     /// <summary>The monotonic start time of the poll that produced this snapshot, or null before the first poll.</summary>
-    public long? PollBegan { get; init; }
+    public long? PollStartedAt { get; init; }
 
     /// <summary>The size of the local Git mirror on disk, in bytes.</summary>
     public long MirrorBytes { get; init; }

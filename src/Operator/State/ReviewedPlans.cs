@@ -24,7 +24,7 @@ internal sealed class ReviewedPlans
         }
     }
 
-    public void Forget(int number)
+    public void RemovePlans(int number)
     {
         lock (_lock)
         {

@@ -21,9 +21,9 @@ public sealed record RolloutReport(string Revision, ImmutableArray<WaveReport> W
     {
         get
         {
-            var first = Waves.TakeWhile(wave => wave.IsOver).Count();
-            var at = Math.Min(first, Waves.Length - 1);
-            return $"wave {at + 1} of {Waves.Length} ({Waves[at].Name}): {Done} of {Clusters} clusters done"
+            var finishedCount = Waves.TakeWhile(wave => wave.IsOver).Count();
+            var index = Math.Min(finishedCount, Waves.Length - 1);
+            return $"wave {index + 1} of {Waves.Length} ({Waves[index].Name}): {Done} of {Clusters} clusters done"
                 + (Failed > 0 ? $", {Failed} failed" : "");
         }
     }

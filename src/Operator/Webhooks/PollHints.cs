@@ -13,23 +13,23 @@ namespace GitOpsOperator.Operator.Webhooks;
 internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
 {
     /// <summary>The minimum interval between two early polls of a repository, regardless of the number of hints.</summary>
-    public static readonly TimeSpan Gap = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, DateTimeOffset> _planned = [];
-    private readonly ConcurrentDictionary<JobKey, TriggerKey> _latest = [];
-    private int _hints;
+    private readonly Dictionary<string, DateTimeOffset> _pollTimes = [];
+    private readonly ConcurrentDictionary<JobKey, TriggerKey> _latestTriggers = [];
+    private int _hintCount;
 
     /// <summary>Schedules the poll and returns without waiting for it.</summary>
-    public async Task HintAsync(string repository, CancellationToken cancellationToken)
+    public async Task RequestPollAsync(string repository, CancellationToken cancellationToken)
     {
-        if (Plan(repository) is not { } at)
+        if (SchedulePoll(repository) is not { } pollTime)
         {
             return;
         }
 
         var scheduler = await schedulers.GetScheduler(cancellationToken);
-        foreach (var job in (JobKey[])[RepositoryJob.KeyOf(repository), PullRequestJob.KeyOf(repository)])
+        foreach (var job in (JobKey[])[RepositoryJob.CreateKey(repository), PullRequestJob.CreateKey(repository)])
         {
             if (await scheduler.GetJobDetail(job, cancellationToken) is null || await IsWaitingAsync(scheduler, job, cancellationToken))
             {
@@ -38,9 +38,9 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
 
             // Use a separate one-shot trigger, which waits if the job is already running. The repeating trigger would misfire in that case,
             // and the poll would be delayed until the next interval.
-            var key = new TriggerKey($"{job} {Interlocked.Increment(ref _hints)}", "hints");
-            _latest[job] = key;
-            var trigger = TriggerBuilder.Create().ForJob(job).WithIdentity(key).StartAt(at).Build();
+            var key = new TriggerKey($"{job} {Interlocked.Increment(ref _hintCount)}", "hints");
+            _latestTriggers[job] = key;
+            var trigger = TriggerBuilder.Create().ForJob(job).WithIdentity(key).StartAt(pollTime).Build();
             await scheduler.ScheduleJob(trigger, cancellationToken: cancellationToken);
         }
     }
@@ -50,16 +50,17 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     /// next fire time.
     /// </summary>
     private async Task<bool> IsWaitingAsync(IScheduler scheduler, JobKey job, CancellationToken cancellationToken) =>
-        _latest.TryGetValue(job, out var key) && await scheduler.GetTrigger(key, cancellationToken) is { NextFireTimeUtc: not null };
+        _latestTriggers.TryGetValue(job, out var key)
+        && await scheduler.GetTrigger(key, cancellationToken) is { NextFireTimeUtc: not null };
 
     /// <returns>The time for the early poll, or null if an early poll is already scheduled.</returns>
-    private DateTimeOffset? Plan(string repository)
+    private DateTimeOffset? SchedulePoll(string repository)
     {
         lock (_lock)
         {
             var now = time.GetUtcNow();
-            var last = _planned.GetValueOrDefault(repository);
-            return last > now ? null : _planned[repository] = last + Gap > now ? last + Gap : now;
+            var lastPoll = _pollTimes.GetValueOrDefault(repository);
+            return lastPoll > now ? null : _pollTimes[repository] = lastPoll + MinInterval > now ? lastPoll + MinInterval : now;
         }
     }
 }

@@ -20,25 +20,25 @@ internal static class StandardWebhook
     public static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
 
     private const string Version = "v1,";
-    private const string TokenBeginning = "whsec_";
+    private const string TokenPrefix = "whsec_";
 
     /// <returns>The decoded key, or null if the secret is not a signing token.</returns>
-    public static byte[]? KeyOf(string secret)
+    public static byte[]? DecodeKey(string secret)
     {
-        if (!secret.StartsWith(TokenBeginning, StringComparison.Ordinal))
+        if (!secret.StartsWith(TokenPrefix, StringComparison.Ordinal))
         {
             return null;
         }
 
         var key = new byte[secret.Length];
-        return Convert.TryFromBase64String(secret[TokenBeginning.Length..], key, out var length) && length > 0 ? key[..length] : null;
+        return Convert.TryFromBase64String(secret[TokenPrefix.Length..], key, out var length) && length > 0 ? key[..length] : null;
     }
 
     /// <summary>
     /// Returns true if the request's signature matches any of the keys. The sender and the receiver can each have several keys during a key
     /// rotation.
     /// </summary>
-    public static async Task<bool> FitsAsync(
+    public static async Task<bool> VerifyAsync(
         HttpRequest request,
         ImmutableArray<byte[]> keys,
         DateTimeOffset now,
@@ -47,32 +47,32 @@ internal static class StandardWebhook
     {
         if (
             request.Headers[IdHeader] is not [{ Length: > 0 } id]
-            || request.Headers[TimestampHeader] is not [{ } sent]
-            || request.Headers[SignatureHeader] is not [{ } given]
-            || !long.TryParse(sent, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            || request.Headers[TimestampHeader] is not [{ } timestamp]
+            || request.Headers[SignatureHeader] is not [{ } signatureHeader]
+            || !long.TryParse(timestamp, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             || Math.Abs(now.ToUnixTimeSeconds() - seconds) > MaxAge.TotalSeconds
         )
         {
             return false;
         }
 
-        var digests = await WebhookDigest.ComputeAsync($"{id}.{sent}.", request.Body, keys, cancellationToken);
-        var signatures = given.Split(' ');
+        var digests = await WebhookDigest.ComputeAsync($"{id}.{timestamp}.", request.Body, keys, cancellationToken);
+        var signatures = signatureHeader.Split(' ');
         return digests.Any(digest =>
-            signatures.Any(signature => WebhookDigest.IsSame(Version + Convert.ToBase64String(digest), signature))
+            signatures.Any(signature => WebhookDigest.EqualsInFixedTime(Version + Convert.ToBase64String(digest), signature))
         );
     }
 
     /// <summary>Signs a request without a body, adding one signature per key.</summary>
     public static void Sign(HttpRequestMessage request, string id, ImmutableArray<byte[]> keys, DateTimeOffset now)
     {
-        var sent = now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
-        var signed = Encoding.UTF8.GetBytes($"{id}.{sent}.");
+        var timestamp = now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+        var payload = Encoding.UTF8.GetBytes($"{id}.{timestamp}.");
         request.Headers.Add(IdHeader, id);
-        request.Headers.Add(TimestampHeader, sent);
+        request.Headers.Add(TimestampHeader, timestamp);
         request.Headers.Add(
             SignatureHeader,
-            string.Join(' ', keys.Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key, signed))))
+            string.Join(' ', keys.Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key, payload))))
         );
     }
 }

@@ -19,9 +19,9 @@ internal sealed record Webhook(string Repository, WebhookSignature Signature, st
             var secrets = lines.Select(line => line.Trim()).Where(line => line.Length > 0).ToImmutableArray();
             return (secrets, secrets.IsEmpty ? $"the secret file {SecretFile} is empty" : null);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return ([], $"cannot read the secret file {SecretFile} ({e.GetType().Name})");
+            return ([], $"cannot read the secret file {SecretFile} ({exception.GetType().Name})");
         }
     }
 }

@@ -10,10 +10,10 @@ internal static class WebhookDigest
     private const int BufferBytes = 16 * 1024;
 
     /// <summary>Computes the digests by streaming the whole body, without storing it.</summary>
-    /// <param name="before">The signed text that precedes the body.</param>
+    /// <param name="prefix">The signed text that precedes the body.</param>
     /// <returns>One digest for each key.</returns>
     public static async Task<ImmutableArray<byte[]>> ComputeAsync(
-        string before,
+        string prefix,
         Stream body,
         ImmutableArray<byte[]> keys,
         CancellationToken cancellationToken
@@ -22,11 +22,11 @@ internal static class WebhookDigest
         var digests = keys.Select(key => IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key)).ToList();
         try
         {
-            digests.ForEach(digest => digest.AppendData(Encoding.UTF8.GetBytes(before)));
+            digests.ForEach(digest => digest.AppendData(Encoding.UTF8.GetBytes(prefix)));
             var buffer = new byte[BufferBytes];
-            while (await body.ReadAsync(buffer, cancellationToken) is > 0 and var read)
+            while (await body.ReadAsync(buffer, cancellationToken) is > 0 and var bytesRead)
             {
-                digests.ForEach(digest => digest.AppendData(buffer, 0, read));
+                digests.ForEach(digest => digest.AppendData(buffer, 0, bytesRead));
             }
 
             return [.. digests.Select(digest => digest.GetHashAndReset())];
@@ -38,9 +38,9 @@ internal static class WebhookDigest
     }
 
     /// <summary>Compares two strings in constant time, even if their lengths differ.</summary>
-    public static bool IsSame(string one, string other) =>
+    public static bool EqualsInFixedTime(string expected, string actual) =>
         CryptographicOperations.FixedTimeEquals(
-            SHA256.HashData(Encoding.UTF8.GetBytes(one)),
-            SHA256.HashData(Encoding.UTF8.GetBytes(other))
+            SHA256.HashData(Encoding.UTF8.GetBytes(expected)),
+            SHA256.HashData(Encoding.UTF8.GetBytes(actual))
         );
 }

@@ -16,31 +16,31 @@ internal sealed class WebhookForwarder(LeadershipState leadership, TimeProvider 
     private readonly LeaderClient _leader = new(time);
 
     /// <returns>Whether the active replica accepted the request.</returns>
-    public async Task<bool> PassOnAsync(string repository, ImmutableArray<string> secrets, CancellationToken cancellationToken)
+    public async Task<bool> ForwardAsync(string repository, ImmutableArray<string> secrets, CancellationToken cancellationToken)
     {
-        if (leadership.HolderPage is not { } leader)
+        if (leadership.HolderUrl is not { } leaderUrl)
         {
             return false;
         }
 
-        using var call = new HttpRequestMessage(HttpMethod.Post, new Uri(leader, $"/webhooks/{Uri.EscapeDataString(repository)}"));
-        StandardWebhook.Sign(call, IdOf(repository), Keys(secrets), time.GetUtcNow());
-        return await _leader.QueryAsync(call, cancellationToken) is (HttpStatusCode.Accepted, _, _);
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(leaderUrl, $"/webhooks/{Uri.EscapeDataString(repository)}"));
+        StandardWebhook.Sign(request, FormatId(repository), ToKeys(secrets), time.GetUtcNow());
+        return await _leader.ForwardRequestAsync(request, cancellationToken) is (HttpStatusCode.Accepted, _, _);
     }
 
     /// <summary>Returns whether the request has a valid signature from a standby replica.</summary>
-    public async Task<bool> FitsAsync(
+    public async Task<bool> VerifyAsync(
         HttpRequest request,
         string repository,
         ImmutableArray<string> secrets,
         CancellationToken cancellationToken
     ) =>
-        request.Headers[StandardWebhook.IdHeader] == IdOf(repository)
-        && await StandardWebhook.FitsAsync(request, Keys(secrets), time.GetUtcNow(), cancellationToken);
+        request.Headers[StandardWebhook.IdHeader] == FormatId(repository)
+        && await StandardWebhook.VerifyAsync(request, ToKeys(secrets), time.GetUtcNow(), cancellationToken);
 
     public void Dispose() => _leader.Dispose();
 
-    private static string IdOf(string repository) => $"standby:{repository}";
+    private static string FormatId(string repository) => $"standby:{repository}";
 
-    private static ImmutableArray<byte[]> Keys(ImmutableArray<string> secrets) => [.. secrets.Select(Encoding.UTF8.GetBytes)];
+    private static ImmutableArray<byte[]> ToKeys(ImmutableArray<string> secrets) => [.. secrets.Select(Encoding.UTF8.GetBytes)];
 }

@@ -37,19 +37,22 @@ internal sealed partial class WebhookRoutes(
 
     private readonly Dictionary<string, Webhook> _webhooks = webhooks.ToDictionary(webhook => webhook.Repository);
     private readonly ConcurrentDictionary<string, string?> _errors = [];
-    private readonly WebhookForwarder _standby = new(leadership, time);
+    private readonly WebhookForwarder _forwarder = new(leadership, time);
 
-    private readonly PartitionedRateLimiter<string> _calls = CreateLimiter<string>();
-    private readonly PartitionedRateLimiter<(string Repository, IPAddress? Address)> _refused = CreateLimiter<(string, IPAddress?)>();
+    private readonly PartitionedRateLimiter<string> _requestLimiter = CreateLimiter<string>();
+    private readonly PartitionedRateLimiter<(string Repository, IPAddress? Address)> _rejectionLimiter = CreateLimiter<(
+        string,
+        IPAddress?
+    )>();
 
     public void Map(IEndpointRouteBuilder routes) =>
         routes.MapPost("/webhooks/{repository}", (string repository, HttpContext context) => HandleRequestAsync(repository, context));
 
     public void Dispose()
     {
-        _calls.Dispose();
-        _refused.Dispose();
-        _standby.Dispose();
+        _requestLimiter.Dispose();
+        _rejectionLimiter.Dispose();
+        _forwarder.Dispose();
     }
 
     private async Task<IResult> HandleRequestAsync(string repository, HttpContext context)
@@ -59,12 +62,12 @@ internal sealed partial class WebhookRoutes(
         context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxBodyBytes;
         if (!_webhooks.TryGetValue(repository, out var webhook))
         {
-            return Text(StatusCodes.Status404NotFound, "not found");
+            return CreateResponse(StatusCodes.Status404NotFound, "not found");
         }
 
-        if (_refused.GetStatistics((repository, context.Connection.RemoteIpAddress)) is { CurrentAvailablePermits: 0 })
+        if (_rejectionLimiter.GetStatistics((repository, context.Connection.RemoteIpAddress)) is { CurrentAvailablePermits: 0 })
         {
-            return TooMany();
+            return CreateRateLimitResponse();
         }
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
@@ -73,13 +76,16 @@ internal sealed partial class WebhookRoutes(
         {
             return await HandleRequestAsync(webhook, context, deadline.Token);
         }
-        catch (BadHttpRequestException refused)
+        catch (BadHttpRequestException exception)
         {
-            return Text(refused.StatusCode, refused.Message);
+            return CreateResponse(exception.StatusCode, exception.Message);
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return Text(StatusCodes.Status408RequestTimeout, $"timed out reading the request body after {Deadline.TotalSeconds} s");
+            return CreateResponse(
+                StatusCodes.Status408RequestTimeout,
+                $"timed out reading the request body after {Deadline.TotalSeconds} s"
+            );
         }
     }
 
@@ -89,42 +95,42 @@ internal sealed partial class WebhookRoutes(
         if (_errors.GetValueOrDefault(webhook.Repository) != error)
         {
             _errors[webhook.Repository] = error;
-            LogSecrets(webhook.Repository, error ?? "the secret file is readable again");
+            LogSecretFileState(webhook.Repository, error ?? "the secret file is readable again");
         }
 
         if (secrets.IsEmpty)
         {
-            return Text(StatusCodes.Status404NotFound, "not found");
+            return CreateResponse(StatusCodes.Status404NotFound, "not found");
         }
 
-        var isOfStandby = LeaderClient.IsForwardedByReplica(context.Request);
-        var fits = isOfStandby
-            ? await _standby.FitsAsync(context.Request, webhook.Repository, secrets, cancellationToken)
-            : await webhook.Signature.FitsAsync(context.Request, secrets, time.GetUtcNow(), cancellationToken);
-        if (!fits)
+        var isFromStandby = LeaderClient.IsForwardedByReplica(context.Request);
+        var isVerified = isFromStandby
+            ? await _forwarder.VerifyAsync(context.Request, webhook.Repository, secrets, cancellationToken)
+            : await webhook.Signature.VerifyAsync(context.Request, secrets, time.GetUtcNow(), cancellationToken);
+        if (!isVerified)
         {
-            _refused.AttemptAcquire((webhook.Repository, context.Connection.RemoteIpAddress)).Dispose();
-            return Text(StatusCodes.Status401Unauthorized, webhook.Signature.Refusal);
+            _rejectionLimiter.AttemptAcquire((webhook.Repository, context.Connection.RemoteIpAddress)).Dispose();
+            return CreateResponse(StatusCodes.Status401Unauthorized, webhook.Signature.RejectionMessage);
         }
 
-        using var call = _calls.AttemptAcquire(webhook.Repository);
-        if (!call.IsAcquired)
+        using var permit = _requestLimiter.AttemptAcquire(webhook.Repository);
+        if (!permit.IsAcquired)
         {
-            return TooMany();
+            return CreateRateLimitResponse();
         }
 
         if (!leadership.IsLeader)
         {
-            return !isOfStandby && await _standby.PassOnAsync(webhook.Repository, secrets, context.RequestAborted)
-                ? Text(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
-                : Text(
+            return !isFromStandby && await _forwarder.ForwardAsync(webhook.Repository, secrets, context.RequestAborted)
+                ? CreateResponse(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
+                : CreateResponse(
                     StatusCodes.Status503ServiceUnavailable,
                     "this standby replica cannot forward the webhook to the active replica. Changes are still detected by polling"
                 );
         }
 
-        await hints.HintAsync(webhook.Repository, cancellationToken);
-        return Text(StatusCodes.Status202Accepted, "scheduled a poll of the repository");
+        await hints.RequestPollAsync(webhook.Repository, cancellationToken);
+        return CreateResponse(StatusCodes.Status202Accepted, "scheduled a poll of the repository");
     }
 
     private static PartitionedRateLimiter<T> CreateLimiter<T>()
@@ -142,10 +148,11 @@ internal sealed partial class WebhookRoutes(
             )
         );
 
-    private static IResult TooMany() => Text(StatusCodes.Status429TooManyRequests, "too many requests. Polling still detects changes");
+    private static IResult CreateRateLimitResponse() =>
+        CreateResponse(StatusCodes.Status429TooManyRequests, "too many requests. Polling still detects changes");
 
-    private static IResult Text(int code, string text) => Results.Text($"{text}\n", statusCode: code);
+    private static IResult CreateResponse(int code, string text) => Results.Text($"{text}\n", statusCode: code);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: webhook: {State}")]
-    private partial void LogSecrets(string repository, string state);
+    private partial void LogSecretFileState(string repository, string state);
 }

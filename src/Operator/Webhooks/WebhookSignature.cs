@@ -22,14 +22,14 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     ];
 
     /// <summary>The error message for a rejected request. The text has no trailing period.</summary>
-    public string Refusal =>
+    public string RejectionMessage =>
         Prefix is null
             ? $"missing or invalid {Header} or {StandardWebhook.SignatureHeader} header. Check the webhook secret for this repository. "
                 + $"Also check the clocks, because signatures expire after {StandardWebhook.MaxAge.TotalMinutes} minutes"
             : $"missing or invalid {Header} header. Check the webhook secret for this repository";
 
     /// <summary>Returns whether the request matches any of the secrets. A signed body is read completely but not stored.</summary>
-    public async Task<bool> FitsAsync(
+    public async Task<bool> VerifyAsync(
         HttpRequest request,
         ImmutableArray<string> secrets,
         DateTimeOffset now,
@@ -38,34 +38,34 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     {
         if (Prefix is null)
         {
-            return await FitsTokenAsync(request, secrets, now, cancellationToken);
+            return await VerifyTokenAsync(request, secrets, now, cancellationToken);
         }
 
-        if (request.Headers[Header] is not [{ Length: > 0 } given])
+        if (request.Headers[Header] is not [{ Length: > 0 } signature])
         {
             return false;
         }
 
         var keys = secrets.Select(Encoding.UTF8.GetBytes).ToImmutableArray();
         var digests = await WebhookDigest.ComputeAsync("", request.Body, keys, cancellationToken);
-        return digests.Any(digest => WebhookDigest.IsSame(Prefix + Convert.ToHexStringLower(digest), given));
+        return digests.Any(digest => WebhookDigest.EqualsInFixedTime(Prefix + Convert.ToHexStringLower(digest), signature));
     }
 
     /// <summary>
     /// Verifies a GitLab request. GitLab sends a secret token as plain text. GitLab 19.0 and later also sign requests if a signing token is
     /// configured. If both GitLab and the operator have a signing token, only the signature is checked.
     /// </summary>
-    private async Task<bool> FitsTokenAsync(
+    private async Task<bool> VerifyTokenAsync(
         HttpRequest request,
         ImmutableArray<string> secrets,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
-        var keys = secrets.Select(StandardWebhook.KeyOf).OfType<byte[]>().ToImmutableArray();
+        var keys = secrets.Select(StandardWebhook.DecodeKey).OfType<byte[]>().ToImmutableArray();
         return keys.Length > 0 && request.Headers.ContainsKey(StandardWebhook.SignatureHeader)
-            ? await StandardWebhook.FitsAsync(request, keys, now, cancellationToken)
-            : request.Headers[Header] is [{ Length: > 0 } given]
-                && secrets.Any(secret => StandardWebhook.KeyOf(secret) is null && WebhookDigest.IsSame(secret, given));
+            ? await StandardWebhook.VerifyAsync(request, keys, now, cancellationToken)
+            : request.Headers[Header] is [{ Length: > 0 } token]
+                && secrets.Any(secret => StandardWebhook.DecodeKey(secret) is null && WebhookDigest.EqualsInFixedTime(secret, token));
     }
 }

@@ -24,13 +24,13 @@ public sealed record DataEffect(string Name, string Before, string Loss);
 public static class ApprovalDigest
 {
     /// <param name="incarnation">The UIDs of the Kubernetes objects that store the cluster's data.</param>
-    /// <param name="used">The number of data loss approvals that the cluster has already used.</param>
-    public static string Compute(ClusterKey cluster, IEnumerable<string> incarnation, IEnumerable<DataEffect> effects, int used) =>
+    /// <param name="usedApprovals">The number of data loss approvals that the cluster has already used.</param>
+    public static string Compute(ClusterKey cluster, IEnumerable<string> incarnation, IEnumerable<DataEffect> effects, int usedApprovals) =>
         ContentDigest.Compute([
             cluster.ToString(),
             .. incarnation.Order(StringComparer.Ordinal),
             .. effects.OrderBy(effect => effect.Name, StringComparer.Ordinal).SelectMany(effect => new[] { effect.Before, effect.Name }),
-            used.ToString(System.Globalization.CultureInfo.InvariantCulture),
+            usedApprovals.ToString(System.Globalization.CultureInfo.InvariantCulture),
         ]);
 }
 
@@ -38,15 +38,15 @@ public static class ApprovalDigest
 public static class ApprovalRules
 {
     /// <summary>Returns a blocker that describes the data loss and explains how to approve it.</summary>
-    public static Blocker Needed(ClusterDocument document, ImmutableArray<DataEffect> effects, string digest)
+    public static Blocker CreateBlocker(ClusterDocument document, ImmutableArray<DataEffect> effects, string digest)
     {
         var losses = string.Join("; ", effects.Select(effect => effect.Loss).Distinct());
-        var stale = document.Approvals.IsEmpty
+        var staleApprovalNote = document.Approvals.IsEmpty
             ? ""
             : $". The approval in the manifest ({string.Join(", ", document.Approvals)}) is for a different change or was already used";
         return new(
             ReconcileBlockers.NeedsApproval,
-            $"this change cannot be undone: {losses}{stale}",
+            $"this change cannot be undone: {losses}{staleApprovalNote}",
             $"To approve the change, add the annotation {ClusterDocument.ApprovalAnnotation}: "
                 + $"\"{digest}\" to the manifest in {document.Location.Path}"
         )

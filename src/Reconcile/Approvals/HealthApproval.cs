@@ -9,7 +9,8 @@ namespace GitOpsOperator.Reconcile.Approvals;
 /// </summary>
 public static class HealthApproval
 {
-    public static bool IsGiven(ClusterDocument document) => !document.Approvals.IsEmpty && document.Approvals.Contains(Compute(document));
+    public static bool IsApproved(ClusterDocument document) =>
+        !document.Approvals.IsEmpty && document.Approvals.Contains(Compute(document));
 
     public static string Compute(ClusterDocument document) =>
         ContentDigest.Compute(["health", $"{document.Key}", .. document.DesiredFields.Select(entry => $"{entry.Key}={entry.Value}")]);

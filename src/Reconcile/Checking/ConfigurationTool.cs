@@ -12,7 +12,7 @@ namespace GitOpsOperator.Reconcile.Checking;
 /// the server would need just as much CPU and memory on every reload.
 /// </summary>
 /// <param name="Memory">The memory limit in bytes.</param>
-public sealed record ReadingCost(TimeSpan ProcessorTime, long Memory);
+public sealed record ParsingLimits(TimeSpan CpuTime, long Memory);
 
 /// <summary>
 /// Runs a tool that validates a server's configuration, such as promtool or amtool. Time and memory limits ensure that the tool terminates
@@ -51,14 +51,14 @@ public static partial class ConfigurationTool
     /// <summary>Lists the installed versions of a program, oldest first. Each version is stored as <c>VERSION/program</c>.</summary>
     /// <param name="folder">The folder to search. If it does not exist, the result is empty.</param>
     /// <param name="parse">Parses a folder name. Returns null if the name is not a version.</param>
-    public static TVersion[] VersionsIn<TVersion>(string folder, string program, Func<string, TVersion?> parse)
-        where TVersion : struct, IComparable<TVersion> => [.. FoldersOf(folder, program).Select(parse).OfType<TVersion>().Order()];
+    public static TVersion[] ListVersions<TVersion>(string folder, string program, Func<string, TVersion?> parse)
+        where TVersion : struct, IComparable<TVersion> => [.. ListVersionFolders(folder, program).Select(parse).OfType<TVersion>().Order()];
 
     /// <summary>Exit codes of this value or higher mean that a signal terminated the process before it produced a result.</summary>
-    private const int Signal = 128;
+    private const int MinSignalExitCode = 128;
 
     /// <summary>Lists the version subfolders that contain the program.</summary>
-    internal static IEnumerable<string> FoldersOf(string folder, string program) =>
+    internal static IEnumerable<string> ListVersionFolders(string folder, string program) =>
         Directory.Exists(folder)
             ? Directory
                 .GetDirectories(folder)
@@ -72,16 +72,16 @@ public static partial class ConfigurationTool
     /// <returns>
     /// Whether the validation completed, and the first error as a single line. The error is null if all configurations are valid.
     /// </returns>
-    public static async Task<(bool IsDone, string? Fault)> ReadAsync(
+    public static async Task<(bool IsDone, string? Error)> ValidateAsync(
         string program,
         IReadOnlyList<string> texts,
         string[] command,
-        ReadingCost limits,
+        ParsingLimits limits,
         CancellationToken cancellationToken
     )
     {
-        var (isDone, fault, _) = await QueueAsync(program, texts, command, limits, cancellationToken);
-        return (isDone, fault);
+        var (isDone, error, _) = await QueueRunAsync(program, texts, command, limits, cancellationToken);
+        return (isDone, error);
     }
 
     /// <summary>Runs a program on one configuration, with the same limits as a validation.</summary>
@@ -91,15 +91,15 @@ public static partial class ConfigurationTool
         string program,
         string text,
         string[] command,
-        ReadingCost limits,
+        ParsingLimits limits,
         CancellationToken cancellationToken
-    ) => (await QueueAsync(program, [text], command, limits, cancellationToken)).Output;
+    ) => (await QueueRunAsync(program, [text], command, limits, cancellationToken)).Output;
 
-    private static async Task<RunResult> QueueAsync(
+    private static async Task<RunResult> QueueRunAsync(
         string program,
         IReadOnlyList<string> texts,
         string[] command,
-        ReadingCost limits,
+        ParsingLimits limits,
         CancellationToken cancellationToken
     )
     {
@@ -108,24 +108,24 @@ public static partial class ConfigurationTool
             return new(true, $"the configuration is too large to validate. Reduce its size to {MaxTextBytes >> 20} MiB or less");
         }
 
-        var ofAccount = RunsByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxRuns));
-        return await InTurnAsync(
-            ofAccount,
-            () => InTurnAsync(Runs, () => RunAsync(program, texts, command, limits, cancellationToken), cancellationToken),
+        var accountQueue = RunsByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxRuns));
+        return await RunThrottledAsync(
+            accountQueue,
+            () => RunThrottledAsync(Runs, () => RunAsync(program, texts, command, limits, cancellationToken), cancellationToken),
             cancellationToken
         );
     }
 
-    private static async Task<T> InTurnAsync<T>(SemaphoreSlim turns, Func<Task<T>> work, CancellationToken cancellationToken)
+    private static async Task<T> RunThrottledAsync<T>(SemaphoreSlim semaphore, Func<Task<T>> work, CancellationToken cancellationToken)
     {
-        await turns.WaitAsync(cancellationToken);
+        await semaphore.WaitAsync(cancellationToken);
         try
         {
             return await work();
         }
         finally
         {
-            turns.Release();
+            semaphore.Release();
         }
     }
 
@@ -133,7 +133,7 @@ public static partial class ConfigurationTool
         string program,
         IReadOnlyList<string> texts,
         string[] command,
-        ReadingCost limits,
+        ParsingLimits limits,
         CancellationToken cancellationToken
     )
     {
@@ -163,24 +163,26 @@ public static partial class ConfigurationTool
             {
                 var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
                 var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-                var ended = process.WaitForExitAsync(deadline.Token);
-                while (await Task.WhenAny(ended, Task.Delay(PollInterval, deadline.Token)) != ended)
+                var exitTask = process.WaitForExitAsync(deadline.Token);
+                while (await Task.WhenAny(exitTask, Task.Delay(PollInterval, deadline.Token)) != exitTask)
                 {
                     deadline.Token.ThrowIfCancellationRequested();
-                    if (Excess(process, limits) is { } excess)
+                    if (FindExceededLimit(process, limits) is { } limitError)
                     {
                         process.Kill();
-                        return new(true, excess);
+                        return new(true, limitError);
                     }
                 }
 
-                await ended;
-                if (process.ExitCode >= Signal)
+                await exitTask;
+                if (process.ExitCode >= MinSignalExitCode)
                 {
                     return new(false, $"{name} was terminated by a signal, possibly because its container ran out of memory");
                 }
 
-                return process.ExitCode == 0 ? new(true, null, await output) : new(true, OneLine(await errors + await output, files));
+                return process.ExitCode == 0
+                    ? new(true, null, await output)
+                    : new(true, FormatErrorLine(await errors + await output, files));
             }
             catch (OperationCanceledException)
             {
@@ -195,33 +197,33 @@ public static partial class ConfigurationTool
         }
     }
 
-    private static string? Excess(Process process, ReadingCost limits)
+    private static string? FindExceededLimit(Process process, ParsingLimits limits)
     {
         try
         {
             process.Refresh();
-            if (process.TotalProcessorTime > limits.ProcessorTime)
+            if (process.TotalProcessorTime > limits.CpuTime)
             {
-                return $"validation needs more than {limits.ProcessorTime.TotalSeconds} s of CPU time. Simplify the configuration";
+                return $"validation needs more than {limits.CpuTime.TotalSeconds} s of CPU time. Simplify the configuration";
             }
 
             return process.WorkingSet64 > limits.Memory
                 ? $"validation needs more than {limits.Memory >> 20} MiB of memory. Simplify the configuration"
                 : null;
         }
-        catch (Exception e) when (e is InvalidOperationException or Win32Exception)
+        catch (Exception exception) when (exception is InvalidOperationException or Win32Exception)
         {
             // The process has already exited.
             return null;
         }
     }
 
-    private static string OneLine(string said, string[] files)
+    private static string FormatErrorLine(string output, string[] files)
     {
         // Remove the tool's log lines from the error message. Log lines start with a timestamp, so they would make the message differ on
         // every run.
         var words = files
-            .Aggregate(LogLine().Replace(said, ""), (words, file) => words.Replace(file, "the file", StringComparison.Ordinal))
+            .Aggregate(LogLineRegex().Replace(output, ""), (text, file) => text.Replace(file, "the file", StringComparison.Ordinal))
             .Replace("FAILED:", "", StringComparison.Ordinal)
             .Replace("Checking the file", "", StringComparison.Ordinal)
             .Replace("Checking 'the file'", "", StringComparison.Ordinal)
@@ -230,8 +232,8 @@ public static partial class ConfigurationTool
     }
 
     [GeneratedRegex("^[0-9]{4}/[0-9]{2}/[0-9]{2} .*(?:\\n\\t.*)*", RegexOptions.Multiline | RegexOptions.CultureInvariant)]
-    private static partial Regex LogLine();
+    private static partial Regex LogLineRegex();
 
     /// <param name="Output">The standard output of a successful run, or null if the run failed.</param>
-    private sealed record RunResult(bool IsDone, string? Fault, string? Output = null);
+    private sealed record RunResult(bool IsDone, string? Error, string? Output = null);
 }

@@ -5,5 +5,5 @@ namespace GitOpsOperator.Reconcile.Checking;
 public sealed record DomainTool(string Program, string Folder)
 {
     /// <summary>The installed versions. Empty if the folder does not exist.</summary>
-    public IReadOnlyList<string> Versions => [.. ConfigurationTool.FoldersOf(Folder, Program).Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Versions => [.. ConfigurationTool.ListVersionFolders(Folder, Program).Order(StringComparer.Ordinal)];
 }

@@ -10,89 +10,95 @@ namespace GitOpsOperator.Reconcile.Checking;
 /// </summary>
 public static partial class SecretMask
 {
-    public const string Mark = "(secret)";
+    public const string Placeholder = "(secret)";
 
     /// <summary>
     /// The minimum length of a string that is redacted. A shorter string would match unrelated text in the message, and reveals little
     /// about a secret.
     /// </summary>
-    private const int Shortest = 3;
+    private const int MinLength = 3;
 
     /// <summary>The character that marks a truncated message.</summary>
-    private const char CutOff = '…';
+    private const char Ellipsis = '…';
 
-    /// <param name="words">The message, which <see cref="Shorten"/> may have truncated.</param>
-    public static string Hide(string words, IReadOnlyCollection<string> secrets)
+    /// <param name="message">The message, which <see cref="Shorten"/> may have truncated.</param>
+    public static string Redact(string message, IReadOnlyCollection<string> secrets)
     {
         // Redact every value in a type mismatch error. A user may have put a secret in the wrong field, and such a secret is not in the
         // list of known secrets.
-        words = TypeMismatchValue().Replace(words, Mark);
-        var all = secrets.Where(secret => secret.Length >= Shortest).ToList();
-        var forms = all.SelectMany(Forms).Where(form => form.Length >= Shortest).Distinct().OrderByDescending(form => form.Length).ToList();
+        message = TypeMismatchValueRegex().Replace(message, Placeholder);
+        var longSecrets = secrets.Where(secret => secret.Length >= MinLength).ToList();
+        var forms = longSecrets
+            .SelectMany(ListEncodedForms)
+            .Where(form => form.Length >= MinLength)
+            .Distinct()
+            .OrderByDescending(form => form.Length)
+            .ToList();
         foreach (var form in forms)
         {
-            words = words.Replace(form, Mark, StringComparison.Ordinal);
+            message = message.Replace(form, Placeholder, StringComparison.Ordinal);
         }
 
-        words = Quoted().Replace(words, quoted => IsPiece(quoted.Groups["text"].Value, all) ? Mark : quoted.Value);
-        return words.EndsWith(CutOff) ? HideAtEnd(words[..^1], all, forms) + CutOff : words;
+        message = QuotedTextRegex()
+            .Replace(message, match => IsSecretFragment(match.Groups["text"].Value, longSecrets) ? Placeholder : match.Value);
+        return message.EndsWith(Ellipsis) ? RedactEnd(message[..^1], longSecrets, forms) + Ellipsis : message;
     }
 
     /// <summary>
-    /// Truncates a long message at a word boundary where possible. <see cref="Hide"/> recognizes only complete URLs, so cutting through a
+    /// Truncates a long message at a word boundary where possible. <see cref="Redact"/> recognizes only complete URLs, so cutting through a
     /// URL could expose a secret.
     /// </summary>
-    public static string Shorten(string words, int length)
+    public static string Shorten(string message, int length)
     {
-        if (words.Length <= length)
+        if (message.Length <= length)
         {
-            return words;
+            return message;
         }
 
-        var space = words.LastIndexOf(' ', length);
-        return words[..(space > length / 2 ? space : length)] + CutOff;
+        var spaceIndex = message.LastIndexOf(' ', length);
+        return message[..(spaceIndex > length / 2 ? spaceIndex : length)] + Ellipsis;
     }
 
     /// <summary>Redacts the end of a truncated message. The message may end in the middle of a secret or of a quoted value.</summary>
-    private static string HideAtEnd(string words, List<string> secrets, List<string> forms)
+    private static string RedactEnd(string message, List<string> secrets, List<string> forms)
     {
-        var quoted = words.LastIndexOfAny(['"', '\'', '`']) + 1;
-        if (quoted > 0 && IsPiece(words[quoted..], secrets))
+        var quoteStart = message.LastIndexOfAny(['"', '\'', '`']) + 1;
+        if (quoteStart > 0 && IsSecretFragment(message[quoteStart..], secrets))
         {
-            return words[..quoted] + Mark;
+            return message[..quoteStart] + Placeholder;
         }
 
-        var start = forms.Select(form => BeginningAtEnd(words, form)).DefaultIfEmpty(words.Length).Min();
-        return start < words.Length ? words[..start] + Mark : words;
+        var start = forms.Select(form => FindTruncatedSecret(message, form)).DefaultIfEmpty(message.Length).Min();
+        return start < message.Length ? message[..start] + Placeholder : message;
     }
 
     /// <summary>
     /// If the message ends with the first characters of the secret, returns the index where those characters start. Otherwise, returns the
     /// length of the message.
     /// </summary>
-    private static int BeginningAtEnd(string words, string secret)
+    private static int FindTruncatedSecret(string message, string secret)
     {
-        var beginning = secret[..Shortest];
-        var start = words.IndexOf(beginning, StringComparison.Ordinal);
-        while (start >= 0 && !secret.AsSpan().StartsWith(words.AsSpan(start), StringComparison.Ordinal))
+        var prefix = secret[..MinLength];
+        var start = message.IndexOf(prefix, StringComparison.Ordinal);
+        while (start >= 0 && !secret.AsSpan().StartsWith(message.AsSpan(start), StringComparison.Ordinal))
         {
-            start = words.IndexOf(beginning, start + 1, StringComparison.Ordinal);
+            start = message.IndexOf(prefix, start + 1, StringComparison.Ordinal);
         }
 
-        return start < 0 ? words.Length : start;
+        return start < 0 ? message.Length : start;
     }
 
     /// <summary>
     /// Returns the forms in which a secret can appear: plain, escaped once or twice for a log, JSON-encoded and URL-encoded.
     /// </summary>
-    private static IEnumerable<string> Forms(string secret)
+    private static IEnumerable<string> ListEncodedForms(string secret)
     {
         foreach (var plain in new[] { secret, secret.Trim() })
         {
-            var escaped = Escaped(plain);
+            var escaped = EscapeText(plain);
             yield return plain;
             yield return escaped;
-            yield return Escaped(escaped);
+            yield return EscapeText(escaped);
             yield return JsonEncodedText.Encode(plain).ToString();
             yield return Uri.EscapeDataString(plain);
         }
@@ -101,28 +107,28 @@ public static partial class SecretMask
     /// <summary>
     /// Returns whether quoted text is a fragment of a secret. Ignores trailing dots, which programs add when they truncate a value.
     /// </summary>
-    private static bool IsPiece(string quoted, List<string> secrets)
+    private static bool IsSecretFragment(string quoted, List<string> secrets)
     {
-        var text = Unescaped(Unescaped(quoted.TrimEnd('.', CutOff)));
-        return text.Length >= Shortest && secrets.Exists(secret => secret.Contains(text, StringComparison.Ordinal));
+        var text = UnescapeText(UnescapeText(quoted.TrimEnd('.', Ellipsis)));
+        return text.Length >= MinLength && secrets.Exists(secret => secret.Contains(text, StringComparison.Ordinal));
     }
 
     /// <summary>Escapes text like Go's <c>%q</c> format.</summary>
-    private static string Escaped(string text)
+    private static string EscapeText(string text)
     {
         var escaped = new StringBuilder(text.Length);
-        foreach (var letter in text)
+        foreach (var character in text)
         {
             escaped.Append(
-                letter switch
+                character switch
                 {
                     '"' => "\\\"",
                     '\\' => "\\\\",
                     '\n' => "\\n",
                     '\r' => "\\r",
                     '\t' => "\\t",
-                    < ' ' or '\u007f' => $"\\x{(int)letter:x2}",
-                    _ => letter.ToString(),
+                    < ' ' or '\u007f' => $"\\x{(int)character:x2}",
+                    _ => character.ToString(),
                 }
             );
         }
@@ -130,8 +136,8 @@ public static partial class SecretMask
         return escaped.ToString();
     }
 
-    private static string Unescaped(string text) =>
-        Escape()
+    private static string UnescapeText(string text) =>
+        EscapeRegex()
             .Replace(
                 text,
                 escape =>
@@ -145,12 +151,12 @@ public static partial class SecretMask
             );
 
     [GeneratedRegex("""\\?(?<quote>["'`])(?<text>(?:(?!\\?\k<quote>)(?:[^\\]|\\.))+)\\?\k<quote>""", RegexOptions.CultureInvariant)]
-    private static partial Regex Quoted();
+    private static partial Regex QuotedTextRegex();
 
     /// <summary>Matches the value that Go's YAML libraries quote in a type mismatch error.</summary>
     [GeneratedRegex("(?<=cannot unmarshal !!\\w+ `)[^`]+", RegexOptions.CultureInvariant)]
-    private static partial Regex TypeMismatchValue();
+    private static partial Regex TypeMismatchValueRegex();
 
     [GeneratedRegex("""\\.""", RegexOptions.CultureInvariant)]
-    private static partial Regex Escape();
+    private static partial Regex EscapeRegex();
 }

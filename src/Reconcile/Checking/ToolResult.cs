@@ -7,15 +7,15 @@ public abstract partial record ToolResult
 {
     private ToolResult() { }
 
-    /// <summary>Interprets the result of <see cref="ConfigurationTool.ReadAsync"/>.</summary>
+    /// <summary>Interprets the result of <see cref="ConfigurationTool.ValidateAsync"/>.</summary>
     /// <param name="tool">The tool's name and version.</param>
-    /// <param name="age">The comparison of the tool's minor release with the server's. Negative if the tool is older.</param>
-    public static ToolResult Interpret(string tool, int age, bool isDone, string? error) =>
+    /// <param name="versionOrder">The comparison of the tool's minor release with the server's. Negative if the tool is older.</param>
+    public static ToolResult Interpret(string tool, int versionOrder, bool isDone, string? error) =>
         error switch
         {
-            null => new Valid(tool, IsSameRelease: age == 0),
+            null => new Valid(tool, IsSameRelease: versionOrder == 0),
             _ when !isDone => new NotChecked(error),
-            _ when UnknownDiscovery().IsMatch(error) || (age < 0 && UnknownName().IsMatch(error)) => new NotChecked(
+            _ when UnknownDiscoveryRegex().IsMatch(error) || (versionOrder < 0 && UnknownNameRegex().IsMatch(error)) => new NotChecked(
                 $"{tool} does not recognize a setting that the server may support: {error}"
             ),
             _ => new Invalid(error),
@@ -25,7 +25,7 @@ public abstract partial record ToolResult
     public ToolResult Combine(ToolResult other) => this is Valid || (this is NotChecked && other is Invalid) ? other : this;
 
     /// <summary>Removes secrets from the tool's message.</summary>
-    public ToolResult Mask(Func<string, string> mask) =>
+    public ToolResult MaskSecrets(Func<string, string> mask) =>
         this switch
         {
             Invalid invalid => new Invalid(mask(invalid.Error)),
@@ -35,11 +35,11 @@ public abstract partial record ToolResult
 
     /// <summary>Matches the messages of the YAML library and the PromQL parser for unknown fields and functions.</summary>
     [GeneratedRegex("not found in type|unknown function", RegexOptions.CultureInvariant)]
-    private static partial Regex UnknownName();
+    private static partial Regex UnknownNameRegex();
 
     /// <summary>Some builds of promtool omit service discoveries.</summary>
     [GeneratedRegex("field [a-z_]+_sd_configs not found in type", RegexOptions.CultureInvariant)]
-    private static partial Regex UnknownDiscovery();
+    private static partial Regex UnknownDiscoveryRegex();
 
     /// <param name="IsSameRelease">True if the tool has the minor version of the server, so that both accept the same fields.</param>
     public sealed record Valid(string Tool, bool IsSameRelease) : ToolResult;

@@ -24,20 +24,20 @@ public sealed class OperatorCommand : Command
 
     public ImmutableSortedDictionary<ExitCode, string> Exits { get; }
 
-    public static KeyValuePair<ExitCode, string> Exit(ExitCode code, string meaning) => new(code, meaning);
+    public static KeyValuePair<ExitCode, string> DescribeExit(ExitCode code, string meaning) => new(code, meaning);
 
     /// <summary>Creates the terminal for one run of the command. By default, the terminal has no colors.</summary>
-    public Func<ParseResult, Terminal> OpenTerminal { get; set; } = parsed => new(parsed.InvocationConfiguration);
+    public Func<ParseResult, Terminal> OpenTerminal { get; set; } = parseResult => new(parseResult.InvocationConfiguration);
 
     public void SetAction(Func<ParseResult, CancellationToken, Task<ExitCode>> run) =>
-        SetAction((parsed, _, cancellationToken) => run(parsed, cancellationToken));
+        SetAction((parseResult, _, cancellationToken) => run(parseResult, cancellationToken));
 
     public void SetAction(Func<ParseResult, Terminal, CancellationToken, Task<ExitCode>> run) =>
         base.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parseResult, cancellationToken) =>
             {
-                var terminal = OpenTerminal(parsed);
-                var code = await RunAsync(() => run(parsed, terminal, cancellationToken), terminal, cancellationToken);
+                var terminal = OpenTerminal(parseResult);
+                var code = await RunAsync(() => run(parseResult, terminal, cancellationToken), terminal, cancellationToken);
                 Debug.Assert(Exits.ContainsKey(code), $"{Name} exited with {code}, which is not listed in its help text");
                 return (int)code;
             }

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Reconcile.Commands;
 /// Connects to the API server that <c>--kubeconfig</c> and <c>--context</c> select. Pass null for a flag that is not set. The caller
 /// disposes of the connection.
 /// </param>
-/// <param name="Loggers">
+/// <param name="CreateLoggerFactory">
 /// Creates loggers that write to standard error, so that standard output contains only the command's result. The caller disposes of the
 /// factory.
 /// </param>
-public sealed record ProgramAccess(Func<string?, string?, ApiConnection> Connect, Func<ILoggerFactory> Loggers);
+public sealed record ProgramAccess(Func<string?, string?, ApiConnection> Connect, Func<ILoggerFactory> CreateLoggerFactory);

@@ -13,35 +13,35 @@ public sealed partial class Terminal(InvocationConfiguration streams)
     public TerminalColors Colors { get; init; } = TerminalColors.Disabled;
 
     /// <summary>Writes each item to standard output as exactly one line. Null items are skipped.</summary>
-    public void Print(params IEnumerable<string?> lines) => Write(streams.Output, lines);
+    public void Print(params IEnumerable<string?> lines) => WriteLines(streams.Output, lines);
 
     /// <summary>Writes each item to standard error as exactly one line. Null items are skipped.</summary>
-    public void Warn(params IEnumerable<string?> lines) => Write(streams.Error, lines);
+    public void Warn(params IEnumerable<string?> lines) => WriteLines(streams.Error, lines);
 
     /// <summary>Writes text with several lines to standard output.</summary>
-    public void PrintText(string text) => Print(LinesOf(text));
+    public void PrintText(string text) => Print(SplitLines(text));
 
     /// <summary>Writes text with several lines to standard error.</summary>
-    public void WarnText(string text) => Warn(LinesOf(text));
+    public void WarnText(string text) => Warn(SplitLines(text));
 
     /// <summary>Writes JSON to standard output. A JSON escape disables markers such as <c>##vso[</c> without changing any value.</summary>
     public void PrintJson(string json) => streams.Output.WriteLine(json.Replace("##", @"#\u0023", StringComparison.Ordinal));
 
-    private static string[] LinesOf(string text) => text.Length == 0 ? [] : text.TrimEnd('\n').Split('\n');
+    private static string[] SplitLines(string text) => text.Length == 0 ? [] : text.TrimEnd('\n').Split('\n');
 
-    private void Write(TextWriter writer, IEnumerable<string?> lines)
+    private void WriteLines(TextWriter writer, IEnumerable<string?> lines)
     {
         foreach (var line in lines.OfType<string>())
         {
-            writer.WriteLine(string.Concat(Harmless().Split(line).Select(Filter)));
+            writer.WriteLine(string.Concat(AllowedControlRegex().Split(line).Select(SanitizePart)));
         }
     }
 
-    /// <param name="index">The position in the split line. The parts at odd positions matched <see cref="Harmless"/>.</param>
-    private string Filter(string part, int index) =>
-        index % 2 == 1 && (Colors.IsEnabled || part[0] != '\e') ? part : MarkdownText.Printable(part);
+    /// <param name="index">The position in the split line. The parts at odd positions matched <see cref="AllowedControlRegex"/>.</param>
+    private string SanitizePart(string part, int index) =>
+        index % 2 == 1 && (Colors.IsEnabled || part[0] != '\e') ? part : MarkdownText.ToPrintable(part);
 
     /// <summary>Matches the codes of <see cref="TerminalColors"/>, a tab, and the zero-width space that disables a marker.</summary>
     [GeneratedRegex(@"(\e\[(?:0|3[123])m|[\t\u200b])")]
-    private static partial Regex Harmless();
+    private static partial Regex AllowedControlRegex();
 }

@@ -23,6 +23,6 @@ public sealed class TerminalColors(bool isEnabled)
 
     public bool IsEnabled => isEnabled;
 
-    public string Write(string text, TextColor color) =>
+    public string Colorize(string text, TextColor color) =>
         !isEnabled || color == TextColor.None || text.Length == 0 ? text : $"\e[{color:D}m{text}\e[0m";
 }

@@ -19,12 +19,16 @@ internal sealed class PodAddresses(IKubernetes client)
 
     /// <returns>The pod and its port. Null if the address belongs to no known pod or Service.</returns>
     public async Task<PodPort?> FindAsync(DnsEndPoint address, CancellationToken cancellationToken) =>
-        _byHost.TryGetValue(address.Host, out var known)
-            ? new(known, address.Port)
+        _byHost.TryGetValue(address.Host, out var mappedPod)
+            ? new(mappedPod, address.Port)
             : address.Host.Split('.') switch
             {
                 [var pod, _, var @namespace, "svc", ..] => new(new(@namespace, pod), address.Port),
-                [var service, var @namespace, "svc", ..] => await BehindAsync(new(@namespace, service), address.Port, cancellationToken),
+                [var service, var @namespace, "svc", ..] => await FindServicePodAsync(
+                    new(@namespace, service),
+                    address.Port,
+                    cancellationToken
+                ),
                 _ => null,
             };
 
@@ -36,14 +40,14 @@ internal sealed class PodAddresses(IKubernetes client)
     /// <remarks>
     /// Connecting to the pod's IP address would not be a reliable check, because many networks use the same private address ranges.
     /// </remarks>
-    public async Task<bool?> IsKnownHereAsync(ObjectKey key, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
+    public async Task<bool?> CanResolveLocallyAsync(ObjectKey key, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         V1Pod pod;
         try
         {
             pod = await client.CoreV1.ReadNamespacedPodAsync(key.Name, key.Namespace, cancellationToken: cancellationToken);
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
             return null;
         }
@@ -55,18 +59,18 @@ internal sealed class PodAddresses(IKubernetes client)
 
         try
         {
-            var found = await Dns.GetHostAddressesAsync($"{host}.{service}.{key.Namespace}.svc", cancellationToken)
-                .WaitAsync(within, time, cancellationToken);
-            return found.Contains(IPAddress.Parse(address));
+            var addresses = await Dns.GetHostAddressesAsync($"{host}.{service}.{key.Namespace}.svc", cancellationToken)
+                .WaitAsync(timeout, time, cancellationToken);
+            return addresses.Contains(IPAddress.Parse(address));
         }
-        catch (Exception e) when (e is System.Net.Sockets.SocketException or TimeoutException)
+        catch (Exception exception) when (exception is System.Net.Sockets.SocketException or TimeoutException)
         {
             return IsReady(pod) && pod.Metadata?.DeletionTimestamp is null ? false : null;
         }
     }
 
     /// <summary>Finds a ready pod of a Service.</summary>
-    private async Task<PodPort?> BehindAsync(ObjectKey key, int port, CancellationToken cancellationToken)
+    private async Task<PodPort?> FindServicePodAsync(ObjectKey key, int port, CancellationToken cancellationToken)
     {
         try
         {
@@ -82,10 +86,10 @@ internal sealed class PodAddresses(IKubernetes client)
                 cancellationToken: cancellationToken
             );
             return pods.Items.FirstOrDefault(IsReady) is { } pod
-                ? new(ObjectKey.From(pod), TargetOf(pod, service.Spec.Ports?.FirstOrDefault(one => one.Port == port)) ?? port)
+                ? new(ObjectKey.From(pod), FindTargetPort(pod, service.Spec.Ports?.FirstOrDefault(entry => entry.Port == port)) ?? port)
                 : null;
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
             return null;
         }
@@ -94,7 +98,7 @@ internal sealed class PodAddresses(IKubernetes client)
     private static bool IsReady(V1Pod pod) =>
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
 
-    private static int? TargetOf(V1Pod pod, V1ServicePort? port)
+    private static int? FindTargetPort(V1Pod pod, V1ServicePort? port)
     {
         if (port?.TargetPort?.Value is not { } target)
         {
@@ -106,6 +110,9 @@ internal sealed class PodAddresses(IKubernetes client)
             return number;
         }
 
-        return pod.Spec.Containers.SelectMany(container => container.Ports ?? []).FirstOrDefault(one => one.Name == target)?.ContainerPort;
+        return pod
+            .Spec.Containers.SelectMany(container => container.Ports ?? [])
+            .FirstOrDefault(entry => entry.Name == target)
+            ?.ContainerPort;
     }
 }

@@ -32,11 +32,11 @@ public sealed class PodConnections
 
     private readonly PodAddresses _addresses;
     private readonly PortForwarding _forwarding;
-    private readonly bool _goesOn;
+    private readonly bool _isLongRunning;
     private readonly TimeProvider _time;
 
     /// <summary>The port forwarding error for each address. The value is null if port forwarding to the address has succeeded.</summary>
-    private readonly ConcurrentDictionary<string, PortForwardException?> _forwarded = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PortForwardException?> _forwardErrors = new(StringComparer.Ordinal);
 
     /// <summary>The namespaces in which the latest attempt was denied. Connections that were opened earlier keep working.</summary>
     private readonly ConcurrentDictionary<string, (PortForwardException Error, long At)> _denials = new(StringComparer.Ordinal);
@@ -49,13 +49,13 @@ public sealed class PodConnections
     /// The name in the API server's certificate, or null if that name matches the host in the server's URL.
     /// </param>
     /// <param name="isInPod">True if this process runs in a pod of the Kubernetes cluster that it connects to.</param>
-    /// <param name="goesOn">
+    /// <param name="isLongRunning">
     /// True for a long-running process, which can wait for a ready pod before choosing between direct connections and port forwarding.
     /// False for a CLI command, which observes the cluster only once and cannot wait.
     /// </param>
-    public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool goesOn = false)
+    public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool isLongRunning = false)
     {
-        (_addresses, _forwarding, _time, _goesOn) = (new(client), new(client, serverName), time, goesOn);
+        (_addresses, _forwarding, _time, _isLongRunning) = (new(client), new(client, serverName), time, isLongRunning);
         _route = isInPod ? Route.Direct : Route.Unknown;
     }
 
@@ -67,38 +67,38 @@ public sealed class PodConnections
     }
 
     /// <summary>Attempts at port forwarding no longer matter once the direct route is known.</summary>
-    private bool IsForwarding => _route != Route.Direct && !_forwarded.IsEmpty;
+    private bool IsForwarding => _route != Route.Direct && !_forwardErrors.IsEmpty;
 
     /// <summary>Maps a host name to a pod. Use this method if the host name does not contain the pod's name.</summary>
-    public void Add(string host, ObjectKey pod) => _addresses.Add(host, pod);
+    public void AddHost(string host, ObjectKey pod) => _addresses.Add(host, pod);
 
     /// <summary>Opens a connection for <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var address = context.DnsEndPoint;
-        if (await _addresses.FindAsync(address, cancellationToken) is not { } found)
+        if (await _addresses.FindAsync(address, cancellationToken) is not { } target)
         {
             return await ConnectDirectlyAsync(address, cancellationToken);
         }
 
-        var route = await ChooseRouteAsync(found.Pod, cancellationToken);
-        if (route == Route.Forwarded || (route == Route.Unknown && !_goesOn))
+        var route = await ChooseRouteAsync(target.Pod, cancellationToken);
+        if (route == Route.Forwarded || (route == Route.Unknown && !_isLongRunning))
         {
-            return await ForwardAsync(address, found, cancellationToken);
+            return await ForwardAsync(address, target, cancellationToken);
         }
 
         // The program may be running in a different Kubernetes cluster. In that case, the host name could resolve to a pod of the wrong
         // cluster.
         if (route == Route.Unknown && !IPAddress.TryParse(address.Host, out _))
         {
-            throw new IOException($"pod {found.Pod} does not exist yet or is not ready");
+            throw new IOException($"pod {target.Pod} does not exist yet or is not ready");
         }
 
         try
         {
-            using var limit = new CancellationTokenSource(DirectDeadline, _time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-            var connection = await ConnectDirectlyAsync(address, either.Token);
+            using var timeout = new CancellationTokenSource(DirectDeadline, _time);
+            using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            var connection = await ConnectDirectlyAsync(address, linkedSource.Token);
             _hasReachedDirectly = true;
             return connection;
         }
@@ -106,7 +106,7 @@ public sealed class PodConnections
             when (route == Route.Direct && !_hasReachedDirectly && !cancellationToken.IsCancellationRequested)
         {
             // No direct connection has succeeded yet. A network policy may block this pod but allow the kubelet, so try port forwarding.
-            return await _forwarding.OpenAsync(found.Pod, found.Port, cancellationToken);
+            return await _forwarding.OpenAsync(target.Pod, target.Port, cancellationToken);
         }
     }
 
@@ -123,7 +123,7 @@ public sealed class PodConnections
         }
 
         var isRecent = _time.GetElapsedTime(Volatile.Read(ref _forwardedAt)) < ErrorLifetime;
-        if (isRecent && _forwarded.Values.All(failure => failure is { IsOfPod: false }))
+        if (isRecent && _forwardErrors.Values.All(failure => failure is { IsPodSpecific: false }))
         {
             EnsureReached();
         }
@@ -136,15 +136,15 @@ public sealed class PodConnections
     /// <exception cref="CommandException">Some members could not be reached.</exception>
     public void EnsureReached()
     {
-        var isAnyReached = _forwarded.Values.Any(failure => failure is null);
-        var unreached = _forwarded
-            .Where(entry => entry.Value is { } failure && !(failure.IsOfPod && isAnyReached))
+        var isAnyReached = _forwardErrors.Values.Any(failure => failure is null);
+        var failures = _forwardErrors
+            .Where(entry => entry.Value is { } failure && !(failure.IsPodSpecific && isAnyReached))
             .OrderBy(entry => entry.Key, StringComparer.Ordinal)
             .ToList();
-        if (IsForwarding && unreached is [{ Key: var address, Value: { } first }, ..])
+        if (IsForwarding && failures is [{ Key: var address, Value: { } firstError }, ..])
         {
-            var who = unreached.Count == 1 ? address : $"{address} and {unreached.Count - 1} more";
-            throw new CommandException($"cannot reach {who}: {first.Message}. {first.Remedy}");
+            var addresses = failures.Count == 1 ? address : $"{address} and {failures.Count - 1} more";
+            throw new CommandException($"cannot reach {addresses}: {firstError.Message}. {firstError.Remedy}");
         }
     }
 
@@ -163,7 +163,10 @@ public sealed class PodConnections
     /// </summary>
     private async Task<Route> ChooseRouteAsync(ObjectKey pod, CancellationToken cancellationToken)
     {
-        if (_route == Route.Unknown && await _addresses.IsKnownHereAsync(pod, DirectDeadline, _time, cancellationToken) is { } isInside)
+        if (
+            _route == Route.Unknown
+            && await _addresses.CanResolveLocallyAsync(pod, DirectDeadline, _time, cancellationToken) is { } isInside
+        )
         {
             return _route = isInside ? Route.Direct : Route.Forwarded;
         }
@@ -171,29 +174,29 @@ public sealed class PodConnections
         return _route;
     }
 
-    private async Task<Stream> ForwardAsync(DnsEndPoint address, PodPort found, CancellationToken cancellationToken)
+    private async Task<Stream> ForwardAsync(DnsEndPoint address, PodPort target, CancellationToken cancellationToken)
     {
         var key = $"{address.Host}:{address.Port}";
         Volatile.Write(ref _forwardedAt, _time.GetTimestamp());
 
         // Record the attempt as failed until it succeeds, because the caller may cancel before the API server responds.
-        _forwarded.TryAdd(key, PortForwardException.Pending(found.Pod));
+        _forwardErrors.TryAdd(key, PortForwardException.CreateTimeout(target.Pod));
         try
         {
-            var connection = await _forwarding.OpenAsync(found.Pod, found.Port, cancellationToken);
-            _forwarded[key] = null;
-            _denials.TryRemove(found.Pod.Namespace, out _);
+            var connection = await _forwarding.OpenAsync(target.Pod, target.Port, cancellationToken);
+            _forwardErrors[key] = null;
+            _denials.TryRemove(target.Pod.Namespace, out _);
             return connection;
         }
-        catch (PortForwardException e)
+        catch (PortForwardException exception)
         {
-            _forwarded.AddOrUpdate(key, e, (_, known) => known is null && !e.IsDenied ? null : e);
-            if (e.IsDenied)
+            _forwardErrors.AddOrUpdate(key, exception, (_, previous) => previous is null && !exception.IsDenied ? null : exception);
+            if (exception.IsDenied)
             {
-                _denials[found.Pod.Namespace] = (e, _time.GetTimestamp());
+                _denials[target.Pod.Namespace] = (exception, _time.GetTimestamp());
             }
 
-            if (_goesOn)
+            if (_isLongRunning)
             {
                 // The route was chosen from a pod's DNS record, which may have been outdated.
                 Interlocked.CompareExchange(ref _route, Route.Unknown, Route.Forwarded);

@@ -11,8 +11,8 @@ namespace GitOpsOperator.Reconcile.Connecting;
 /// </summary>
 internal sealed class PortForwardStream(WebSocket socket) : Stream
 {
-    private const byte Data = 0;
-    private const byte Error = 1;
+    private const byte DataChannel = 0;
+    private const byte ErrorChannel = 1;
     private const int PortLength = 2;
 
     private readonly byte[] _buffer = new byte[32 * 1024];
@@ -20,10 +20,10 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     /// <summary>
     /// For each WebSocket channel, the number of leading bytes that still have to be skipped. These bytes contain the port number.
     /// </summary>
-    private readonly int[] _port = [PortLength, PortLength];
+    private readonly int[] _portBytesToSkip = [PortLength, PortLength];
 
     private ReadOnlyMemory<byte> _unread;
-    private bool _isMessageBegun;
+    private bool _isInMessage;
     private byte _channel;
 
     public override bool CanRead => true;
@@ -45,14 +45,14 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     {
         while (_unread.IsEmpty)
         {
-            var received = await ReceiveAsync(cancellationToken);
-            if (received.MessageType == WebSocketMessageType.Close)
+            var result = await ReceiveAsync(cancellationToken);
+            if (result.MessageType == WebSocketMessageType.Close)
             {
                 return 0;
             }
 
-            _unread = ContentOf(_buffer.AsMemory(0, received.Count), received.EndOfMessage);
-            if (_channel == Error && !_unread.IsEmpty)
+            _unread = ExtractPayload(_buffer.AsMemory(0, result.Count), result.EndOfMessage);
+            if (_channel == ErrorChannel && !_unread.IsEmpty)
             {
                 throw new IOException(Encoding.UTF8.GetString(_unread.Span));
             }
@@ -73,7 +73,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
         var message = ArrayPool<byte>.Shared.Rent(buffer.Length + 1);
         try
         {
-            message[0] = Data;
+            message[0] = DataChannel;
             buffer.CopyTo(message.AsMemory(1));
             await socket.SendAsync(
                 message.AsMemory(0, buffer.Length + 1),
@@ -82,9 +82,9 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
                 cancellationToken
             );
         }
-        catch (WebSocketException e)
+        catch (WebSocketException exception)
         {
-            throw new IOException(e.Message, e);
+            throw new IOException(exception.Message, exception);
         }
         finally
         {
@@ -122,28 +122,28 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
         {
             return await socket.ReceiveAsync(_buffer.AsMemory(), cancellationToken);
         }
-        catch (WebSocketException e)
+        catch (WebSocketException exception)
         {
-            throw new IOException(e.Message, e);
+            throw new IOException(exception.Message, exception);
         }
     }
 
     /// <summary>Returns the payload of a message fragment, without the channel number and the port prefix.</summary>
-    private ReadOnlyMemory<byte> ContentOf(ReadOnlyMemory<byte> part, bool isLast)
+    private ReadOnlyMemory<byte> ExtractPayload(ReadOnlyMemory<byte> fragment, bool isLast)
     {
-        if (!_isMessageBegun && !part.IsEmpty)
+        if (!_isInMessage && !fragment.IsEmpty)
         {
-            _channel = part.Span[0];
-            part = part[1..];
-            if (_channel > Error)
+            _channel = fragment.Span[0];
+            fragment = fragment[1..];
+            if (_channel > ErrorChannel)
             {
                 throw new IOException($"unknown port forwarding channel {_channel}");
             }
         }
 
-        _isMessageBegun = !isLast;
-        var port = Math.Min(_port[_channel], part.Length);
-        _port[_channel] -= port;
-        return part[port..];
+        _isInMessage = !isLast;
+        var prefixLength = Math.Min(_portBytesToSkip[_channel], fragment.Length);
+        _portBytesToSkip[_channel] -= prefixLength;
+        return fragment[prefixLength..];
     }
 }

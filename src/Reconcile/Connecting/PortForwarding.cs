@@ -37,13 +37,13 @@ internal sealed class PortForwarding
                 )
             );
         }
-        catch (WebSocketException e)
+        catch (WebSocketException exception)
         {
-            throw PortForwardException.Create(pod, code: null, e);
+            throw PortForwardException.Create(pod, code: null, exception);
         }
-        catch (HandshakeException e)
+        catch (HandshakeException exception)
         {
-            throw PortForwardException.Create(pod, e.Code, e);
+            throw PortForwardException.Create(pod, exception.Code, exception);
         }
     }
 
@@ -65,9 +65,9 @@ internal sealed class PortForwarding
             {
                 return await base.BuildAndConnectAsync(uri, cancellationToken);
             }
-            catch (WebSocketException e) when (WebSocket.HttpStatusCode != default)
+            catch (WebSocketException exception) when (WebSocket.HttpStatusCode != default)
             {
-                throw new HandshakeException(WebSocket.HttpStatusCode, e);
+                throw new HandshakeException(WebSocket.HttpStatusCode, exception);
             }
         }
     }
@@ -80,12 +80,13 @@ internal sealed class PortForwarding
 
 /// <summary>Thrown when the API server does not open a connection to a pod.</summary>
 /// <param name="remedy">The fix, as an imperative sentence without a period.</param>
-/// <param name="isOfPod">Whether the failure may affect only this pod, for example because its node is down.</param>
-internal sealed class PortForwardException(string reason, string remedy, bool isOfPod, Exception? inner = null) : IOException(reason, inner)
+/// <param name="isPodSpecific">Whether the failure may affect only this pod, for example because its node is down.</param>
+internal sealed class PortForwardException(string reason, string remedy, bool isPodSpecific, Exception? inner = null)
+    : IOException(reason, inner)
 {
     public string Remedy { get; } = remedy;
 
-    public bool IsOfPod { get; } = isOfPod;
+    public bool IsPodSpecific { get; } = isPodSpecific;
 
     /// <summary>Whether the account lacks the permission for all pods in the namespace.</summary>
     public bool IsDenied { get; private init; }
@@ -98,38 +99,38 @@ internal sealed class PortForwardException(string reason, string remedy, bool is
                 $"this account does not have permission to port-forward to pods in namespace {pod.Namespace}",
                 "Grant get and create on pods/portforward in that namespace (see deploy/plan/rbac.yaml), "
                     + "or run the command inside the cluster",
-                isOfPod: false,
+                isPodSpecific: false,
                 inner
             )
             {
                 IsDenied = true,
             },
-            HttpStatusCode.NotFound => new($"pod {pod} does not exist", "Try again when the pod is running", isOfPod: true, inner),
+            HttpStatusCode.NotFound => new($"pod {pod} does not exist", "Try again when the pod is running", isPodSpecific: true, inner),
             >= HttpStatusCode.InternalServerError => new(
                 $"the API server cannot reach the kubelet for pod {pod} (HTTP {(int)code})",
                 "Check that the pod's node is ready (kubectl get nodes) and that kubectl port-forward works",
-                isOfPod: true,
+                isPodSpecific: true,
                 inner
             ),
             null => new(
                 $"port forwarding to pod {pod} failed: {inner.Message}",
                 "Check that kubectl port-forward works from this machine",
-                isOfPod: false,
+                isPodSpecific: false,
                 inner
             ),
             _ => new(
                 $"the API server rejected port forwarding to pod {pod} (HTTP {(int)code})",
                 "Check that all proxies between this machine and the API server allow WebSocket connections",
-                isOfPod: false,
+                isPodSpecific: false,
                 inner
             ),
         };
 
     /// <summary>Creates the error for a request that the API server has not responded to yet.</summary>
-    public static PortForwardException Pending(ObjectKey pod) =>
+    public static PortForwardException CreateTimeout(ObjectKey pod) =>
         new(
             $"port forwarding to pod {pod} timed out",
             "Check that the pod's node is ready (kubectl get nodes) and that kubectl port-forward works",
-            isOfPod: true
+            isPodSpecific: true
         );
 }

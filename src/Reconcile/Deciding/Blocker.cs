@@ -11,7 +11,7 @@ namespace GitOpsOperator.Reconcile.Deciding;
 public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation)
 {
     public Blocker(BlockerRule kind, string reason, Remedy remedy)
-        : this(kind, reason, remedy.ToString()) => Cures = remedy.Cures;
+        : this(kind, reason, remedy.ToString()) => Fixes = remedy.Fixes;
 
     /// <summary>
     /// The annotations and commands that <see cref="Remediation"/> mentions, as structured data. Empty if the remediation mentions no
@@ -21,7 +21,7 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// Recordings of reconcile passes omit this property. No decision depends on it, and <see cref="Remediation"/> contains the same text.
     /// </remarks>
     [JsonIgnore]
-    public ImmutableArray<BlockerFix> Cures { get; init; } = [];
+    public ImmutableArray<BlockerFix> Fixes { get; init; } = [];
 
     /// <summary>
     /// The digest that the user must add to the manifest to approve the change. Null if an approval would not unblock the change.
@@ -48,7 +48,7 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     public string Rule => Kind.Id;
 
     /// <summary>
-    /// Compares two blockers by all properties except <c>Cures</c>. That array would be compared by reference, and the remediation text
+    /// Compares two blockers by all properties except <c>Fixes</c>. That array would be compared by reference, and the remediation text
     /// already contains the same annotations and commands.
     /// </summary>
     public bool Equals(Blocker? other) =>

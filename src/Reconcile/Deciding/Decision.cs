@@ -17,7 +17,7 @@ public abstract record Decision<TStep>
     public sealed record Progress(string Expected) : Decision<TStep>;
 
     /// <summary>No step is safe until an external condition changes.</summary>
-    public sealed record Blocked(Blocker By) : Decision<TStep>
+    public sealed record Blocked(Blocker Cause) : Decision<TStep>
     {
         public Blocked(BlockerRule rule, string reason, string remediation)
             : this(new Blocker(rule, reason, remediation)) { }
@@ -25,14 +25,14 @@ public abstract record Decision<TStep>
         public Blocked(BlockerRule rule, string reason, Remedy remedy)
             : this(new Blocker(rule, reason, remedy)) { }
 
-        public override Blocker Blocker => By;
+        public override Blocker Blocker => Cause;
     }
 
     /// <summary>The live state matches the desired state.</summary>
     public sealed record Converged : Decision<TStep>;
 
     /// <summary>A rule forbids the desired state. Unlike <c>Blocked</c>, this decision does not clear over time.</summary>
-    public sealed record Refused(Blocker By) : Decision<TStep>
+    public sealed record Refused(Blocker Cause) : Decision<TStep>
     {
         public Refused(BlockerRule rule, string reason, string remediation)
             : this(new Blocker(rule, reason, remediation)) { }
@@ -40,6 +40,6 @@ public abstract record Decision<TStep>
         public Refused(BlockerRule rule, string reason, Remedy remedy)
             : this(new Blocker(rule, reason, remedy)) { }
 
-        public override Blocker Blocker => By;
+        public override Blocker Blocker => Cause;
     }
 }

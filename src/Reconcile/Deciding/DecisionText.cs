@@ -3,20 +3,20 @@ namespace GitOpsOperator.Reconcile.Deciding;
 public static class DecisionText
 {
     /// <summary>Formats a decision as one line. If the operator waits or is blocked, the line includes the reason.</summary>
-    /// <param name="sentence">Returns the step as an imperative sentence without a period.</param>
-    public static string Format<TStep>(Decision<TStep> decision, Func<TStep, string> sentence) =>
+    /// <param name="describeStep">Returns the step as an imperative sentence without a period.</param>
+    public static string Format<TStep>(Decision<TStep> decision, Func<TStep, string> describeStep) =>
         decision switch
         {
-            Decision<TStep>.Act { Step: var step } => $"step: {sentence(step)}",
+            Decision<TStep>.Act { Step: var step } => $"step: {describeStep(step)}",
             Decision<TStep>.Progress { Expected: var expected } => $"waiting for {expected}",
-            Decision<TStep>.Blocked blocked => $"blocked [{blocked.By.Rule}]: {blocked.By.Reason}",
-            Decision<TStep>.Refused refused => $"refused [{refused.By.Rule}]: {refused.By.Reason}",
+            Decision<TStep>.Blocked blocked => $"blocked [{blocked.Cause.Rule}]: {blocked.Cause.Reason}",
+            Decision<TStep>.Refused refused => $"refused [{refused.Cause.Rule}]: {refused.Cause.Reason}",
             _ => "no action: the live state matches the desired state",
         };
 
     /// <summary>
     /// Formats a decision like <see cref="Format{TStep}(Decision{TStep}, Func{TStep, string})"/>, prefixed with the rule ID.
     /// </summary>
-    public static string Format<TStep>(Decision<TStep> decision, string rule, Func<TStep, string> sentence) =>
-        $"{rule}: {Format(decision, sentence)}";
+    public static string Format<TStep>(Decision<TStep> decision, string rule, Func<TStep, string> describeStep) =>
+        $"{rule}: {Format(decision, describeStep)}";
 }

@@ -133,21 +133,21 @@ public static class ReconcileBlockers
     /// Extends a blocker with the repairs that the repository's policy forbids while the cluster uses its last accepted manifest. The user
     /// is therefore warned before such a repair is needed.
     /// </summary>
-    /// <param name="held">The reason why the manifest in Git is not active.</param>
-    public static Blocker WithForbiddenRepairs(Blocker held, PolicyViolations violations)
+    /// <param name="blocker">The reason why the manifest in Git is not active.</param>
+    public static Blocker WithForbiddenRepairs(Blocker blocker, PolicyViolations violations)
     {
         if ((violations.Cluster ?? violations.Pods) is not { } violation)
         {
-            return held;
+            return blocker;
         }
 
         var effect = violations.Cluster is null
             ? "the operator cannot replace lost members, recreate StatefulSets or create any other pods from that manifest"
             : "the operator cannot repair or create any objects for this cluster";
-        return held with
+        return blocker with
         {
             Remediation =
-                $"{held.Remediation}. In the last accepted manifest, {violation.Field} violates the repository's "
+                $"{blocker.Remediation}. In the last accepted manifest, {violation.Field} violates the repository's "
                 + $"allow settings, so {effect}",
         };
     }
@@ -155,11 +155,11 @@ public static class ReconcileBlockers
     /// <summary>
     /// Returns the blocker for a step or object that the repository's policy forbids while the cluster uses its last accepted manifest.
     /// </summary>
-    /// <param name="what">A description of the step or object.</param>
-    public static Blocker NotAllowed(string what, Finding violation) =>
+    /// <param name="description">A description of the step or object.</param>
+    public static Blocker CreateNotAllowed(string description, Finding violation) =>
         new(
             AcceptedNotAllowed,
-            $"{what} is blocked, because the last accepted manifest violates the repository's allow settings: "
+            $"{description} is blocked, because the last accepted manifest violates the repository's allow settings: "
                 + $"{violation.Field}: {violation.Message}",
             "Commit a manifest that the repository's allow settings permit, or change those settings in the operator's configuration. "
                 + "Until then, the operator does not change running workloads"

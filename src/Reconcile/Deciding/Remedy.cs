@@ -16,13 +16,13 @@ public sealed class Remedy
     public static readonly Remedy None = $"";
 
     private readonly StringBuilder _text;
-    private readonly ImmutableArray<BlockerFix>.Builder _cures = ImmutableArray.CreateBuilder<BlockerFix>();
+    private readonly ImmutableArray<BlockerFix>.Builder _fixes = ImmutableArray.CreateBuilder<BlockerFix>();
 
     /// <summary>Called by the compiler for each interpolated string that becomes a remedy.</summary>
     public Remedy(int literalLength, int formattedCount) => _text = new(literalLength + (formattedCount * 16));
 
     /// <summary>The annotations and commands that the remediation contains, in the order in which they appear in the text.</summary>
-    public ImmutableArray<BlockerFix> Cures => _cures.ToImmutable();
+    public ImmutableArray<BlockerFix> Fixes => _fixes.ToImmutable();
 
     public static Remedy operator +(Remedy first, Remedy second) => $"{first}{second}";
 
@@ -40,12 +40,12 @@ public sealed class Remedy
     {
         switch (value)
         {
-            case BlockerFix cure:
-                _cures.Add(cure);
-                _text.Append(cure.Text);
+            case BlockerFix fix:
+                _fixes.Add(fix);
+                _text.Append(fix.Text);
                 break;
             case Remedy part:
-                _cures.AddRange(part._cures);
+                _fixes.AddRange(part._fixes);
                 _text.Append(part._text);
                 break;
             case IFormattable formattable:

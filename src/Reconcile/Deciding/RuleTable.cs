@@ -4,8 +4,8 @@ namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>One rule of a planner.</summary>
 /// <param name="Id">The stable ID in kebab-case, which appears in statuses, recordings and model checks.</param>
-/// <param name="Answer">A pure function that returns the decision, or null if the rule does not apply.</param>
-public sealed record Rule<TContext, TStep>(string Id, Func<TContext, Decision<TStep>?> Answer);
+/// <param name="Evaluate">A pure function that returns the decision, or null if the rule does not apply.</param>
+public sealed record Rule<TContext, TStep>(string Id, Func<TContext, Decision<TStep>?> Evaluate);
 
 /// <summary>
 /// The ordered rules of a planner. The first rule that applies makes the decision. If no rule applies, the cluster has converged.
@@ -23,7 +23,7 @@ public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TConte
     {
         foreach (var rule in rules)
         {
-            if (rule.Answer(context) is { } decision)
+            if (rule.Evaluate(context) is { } decision)
             {
                 return (decision, rule.Id);
             }
@@ -34,5 +34,9 @@ public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TConte
 
     /// <summary>Returns the decision of the first applicable rule after the specified rule, or null if no later rule applies.</summary>
     public Decision<TStep>? DecideAfter(string id, TContext context) =>
-        rules.SkipWhile(rule => rule.Id != id).Skip(1).Select(rule => rule.Answer(context)).FirstOrDefault(answer => answer is not null);
+        rules
+            .SkipWhile(rule => rule.Id != id)
+            .Skip(1)
+            .Select(rule => rule.Evaluate(context))
+            .FirstOrDefault(decision => decision is not null);
 }

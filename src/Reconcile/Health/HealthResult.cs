@@ -34,7 +34,7 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
 
     /// <summary>Describes how a check that was observable before a change fails without any problem, or returns null.</summary>
     /// <param name="hadMoreWork">True if <see cref="KindsOfWork"/> was higher before the change.</param>
-    public string? FindSilentLoss(bool hadMoreWork) =>
+    public string? FindUnreportedLoss(bool hadMoreWork) =>
         this switch
         {
             { IsPending: true } or { IsAssumed: true } => null,
@@ -51,7 +51,12 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
             IsSettling = false,
             IsAssumed = true,
 
-            Problems = [.. Problems.Select(one => one.State == ProblemState.Suspected ? one with { State = ProblemState.Dormant } : one)],
+            Problems =
+            [
+                .. Problems.Select(problem =>
+                    problem.State == ProblemState.Suspected ? problem with { State = ProblemState.Dormant } : problem
+                ),
+            ],
         };
 
     public bool Equals(HealthResult? other) =>

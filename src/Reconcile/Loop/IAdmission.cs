@@ -20,13 +20,13 @@ public interface IAdmission
     /// Renews the cluster's disruption slot after a completed step. A cluster needs one of a limited number of slots to make a disruptive
     /// change.
     /// </summary>
-    void Renew(ClusterKey cluster);
+    void RenewSlot(ClusterKey cluster);
 
     /// <summary>
     /// Releases the cluster's disruption slot, so that another cluster can start a disruptive change. Called when the cluster has finished
     /// its change or cannot continue.
     /// </summary>
-    void Release(ClusterKey cluster);
+    void ReleaseSlot(ClusterKey cluster);
 }
 
 /// <param name="Disruptive">Whether the step interrupts a process that serves clients.</param>
@@ -37,7 +37,7 @@ public sealed record StepRequest(ClusterKey Cluster, bool Disruptive, bool Urgen
     /// Whether the step continues a change that is already in progress. Such a step does not wait for a maintenance window. Null if the
     /// live state does not show this. The step then continues a change if the cluster still holds the disruption slot for that change.
     /// </summary>
-    public bool? HasBegun { get; init; }
+    public bool? HasStarted { get; init; }
 
     /// <summary>
     /// The answer for a step that would begin a disruptive change, if Git may have withdrawn that change. Null for all other manifests.
@@ -58,7 +58,7 @@ public sealed class OpenAdmission : IAdmission
 
     public Denied? Admit(StepRequest step) => null;
 
-    public void Renew(ClusterKey cluster) { }
+    public void RenewSlot(ClusterKey cluster) { }
 
-    public void Release(ClusterKey cluster) { }
+    public void ReleaseSlot(ClusterKey cluster) { }
 }

@@ -23,8 +23,8 @@ public static class ReconcileMetrics
         "Duration of reconcile steps, by step type and outcome"
     );
 
-    internal static void Passed(string domain, string result) => Passes.Add(1, new("domain", domain), new("result", result));
+    internal static void RecordPass(string domain, string result) => Passes.Add(1, new("domain", domain), new("result", result));
 
-    internal static void Stepped(string domain, string step, string outcome, TimeSpan duration) =>
+    internal static void RecordStep(string domain, string step, string outcome, TimeSpan duration) =>
         Steps.Record(duration.TotalSeconds, new("domain", domain), new("step", step), new("outcome", outcome));
 }

@@ -4,27 +4,27 @@ namespace GitOpsOperator.Reconcile.Loop;
 /// Limits how many clusters execute a step at the same time. If thousands of steps ran concurrently, the API server's watch events would
 /// lag, and every decision would use an outdated observation.
 /// </summary>
-/// <param name="most">The maximum number of concurrent steps.</param>
+/// <param name="maxSteps">The maximum number of concurrent steps.</param>
 /// <param name="time">
 /// The clock that determines when a slow step stops counting against the limit. If null, every step counts until it finishes.
 /// </param>
 #pragma warning disable CA1001 // SemaphoreSlim needs disposal only if its wait handle is used.
-public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
+public sealed class StepConcurrencyLimiter(int maxSteps, TimeProvider? time = null)
 #pragma warning restore CA1001
 {
     /// <summary>
     /// The default number of concurrent steps. This number is high enough to keep the API server busy, and low enough for each step to
     /// finish within its timeout.
     /// </summary>
-    public const int Usual = 64;
+    public const int DefaultLimit = 64;
 
     /// <summary>
     /// The time after which a running step stops counting against the concurrency limit. A step that takes longer is usually waiting for a
     /// managed server, for example while the server loads a large configuration. Such a step puts no load on the API server.
     /// </summary>
-    public static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan MaxHoldTime = TimeSpan.FromSeconds(5);
 
-    private readonly SemaphoreSlim _free = new(most);
+    private readonly SemaphoreSlim _semaphore = new(maxSteps);
     private int _waiting;
 
     /// <summary>The number of clusters that are waiting for permission to execute a step.</summary>
@@ -34,38 +34,38 @@ public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
     /// Waits for permission to execute a step. Callers are served in the order of arrival. Dispose of the result when the step has
     /// finished.
     /// </summary>
-    public async Task<Turn> TakeAsync(CancellationToken cancellationToken)
+    public async Task<Permit> AcquireAsync(CancellationToken cancellationToken)
     {
-        var free = _free.WaitAsync(cancellationToken);
-        if (free.IsCompletedSuccessfully)
+        var waitTask = _semaphore.WaitAsync(cancellationToken);
+        if (waitTask.IsCompletedSuccessfully)
         {
-            return new(_free, hasWaited: false, time);
+            return new(_semaphore, hasWaited: false, time);
         }
 
         Interlocked.Increment(ref _waiting);
         try
         {
-            await free;
+            await waitTask;
         }
         finally
         {
             Interlocked.Decrement(ref _waiting);
         }
 
-        return new(_free, hasWaited: true, time);
+        return new(_semaphore, hasWaited: true, time);
     }
 
     /// <summary>Permission to execute one step.</summary>
-    public sealed class Turn : IDisposable
+    public sealed class Permit : IDisposable
     {
-        private readonly ITimer? _end;
-        private SemaphoreSlim? _free;
+        private readonly ITimer? _releaseTimer;
+        private SemaphoreSlim? _semaphore;
 
-        internal Turn(SemaphoreSlim free, bool hasWaited, TimeProvider? time)
+        internal Permit(SemaphoreSlim semaphore, bool hasWaited, TimeProvider? time)
         {
-            _free = free;
+            _semaphore = semaphore;
             HasWaited = hasWaited;
-            _end = time?.CreateTimer(_ => End(), state: null, Longest, Timeout.InfiniteTimeSpan);
+            _releaseTimer = time?.CreateTimer(_ => Release(), state: null, MaxHoldTime, Timeout.InfiniteTimeSpan);
         }
 
         /// <summary>
@@ -75,10 +75,10 @@ public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
 
         public void Dispose()
         {
-            _end?.Dispose();
-            End();
+            _releaseTimer?.Dispose();
+            Release();
         }
 
-        private void End() => Interlocked.Exchange(ref _free, null)?.Release();
+        private void Release() => Interlocked.Exchange(ref _semaphore, null)?.Release();
     }
 }

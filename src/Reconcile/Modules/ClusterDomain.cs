@@ -45,7 +45,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <item>
 /// <term><see cref="Decision{TStep}.Progress"/></term>
 /// <description>
-/// The loop waits for an expected event. The next pass starts when Kubernetes reports a change, when <see cref="DueIn"/> has elapsed, or
+/// The loop waits for an expected event. The next pass starts when Kubernetes reports a change, when <see cref="GetNextTimeout"/> has elapsed, or
 /// after a delay that grows from 0.5 s to 4 s.
 /// </description>
 /// </item>
@@ -101,11 +101,11 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <param name="before">
     /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.
     /// </param>
-    protected internal abstract TDesired DesiredOf(ClusterDocument document, DocumentSource source, TDesired? before);
+    protected internal abstract TDesired BuildDesired(ClusterDocument document, DocumentSource source, TDesired? before);
 
     /// <summary>Adds the spec to a desired state whose manifest takes it from Kubernetes. Runs before each observation.</summary>
     /// <exception cref="MissingSpecException">No usable spec is known.</exception>
-    protected internal virtual Task<TDesired> CompleteAsync(TDesired desired, CancellationToken cancellationToken) =>
+    protected internal virtual Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken) =>
         Task.FromResult(desired);
 
     /// <summary>Copies the result of a pass to objects of other tools. Failures must be logged instead of thrown.</summary>
@@ -126,25 +126,25 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// null if no manifest is stored.
     /// </summary>
     /// <param name="source">The information about the cluster that is available without the manifest.</param>
-    protected internal virtual TDesired? Accepted(ClusterKey cluster, DocumentSource source) => null;
+    protected internal virtual TDesired? LoadAccepted(ClusterKey cluster, DocumentSource source) => null;
 
     /// <summary>
-    /// Checks a step against the repository's policy when the desired state comes from <see cref="Accepted"/>. Returns the violation, or
+    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAccepted"/>. Returns the violation, or
     /// null if the step may run.
     /// </summary>
-    protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired recalled, TLive live, TStep step) => null;
+    protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, TStep step) => null;
 
     /// <summary>
     /// Checks the last accepted manifest against the repository's policy and returns all violations. Returns null if this workload type
     /// does not store accepted manifests.
     /// </summary>
-    protected internal virtual PolicyViolations? JudgeRecalled(DocumentPolicy policy, TDesired recalled, TLive live) => null;
+    protected internal virtual PolicyViolations? ValidateStoredManifest(DocumentPolicy policy, TDesired accepted, TLive live) => null;
 
     /// <summary>
     /// Checks the last accepted manifest against the repository's policy and adds the violations to the live state. The planner uses the
     /// violations to avoid steps that the policy forbids.
     /// </summary>
-    protected internal virtual TLive MarkRefused(DocumentPolicy policy, TDesired recalled, TLive live) => live;
+    protected internal virtual TLive WithPolicyViolations(DocumentPolicy policy, TDesired accepted, TLive live) => live;
 
     /// <summary>
     /// Observes the cluster without changing it. Drift entries in the result have no timestamps, because the reconcile loop adds them
@@ -153,14 +153,14 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal abstract Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken);
 
     /// <summary>Observes the cluster in order to compute a plan. The default implementation calls <see cref="ObserveAsync"/>.</summary>
-    /// <param name="seen">
+    /// <param name="lastObserved">
     /// The last observation that the cluster's reconcile loop made, which is at most one resync interval old. Null if the loop has no
     /// observation.
     /// </param>
-    protected virtual Task<TLive> ObserveForPlanAsync(TDesired desired, TLive? seen, CancellationToken cancellationToken) =>
+    protected virtual Task<TLive> ObserveForPlanAsync(TDesired desired, TLive? lastObserved, CancellationToken cancellationToken) =>
         ObserveAsync(desired, cancellationToken);
 
-    protected internal abstract ImmutableArray<DriftFact> DriftsOf(TLive live);
+    protected internal abstract ImmutableArray<DriftFact> GetDrifts(TLive live);
 
     protected internal abstract TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts);
 
@@ -189,15 +189,15 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     );
 
     /// <summary>
-    /// Returns <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasBegun"/> for a step. By default, no step is urgent.
+    /// Returns <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasStarted"/> for a step. By default, no step is urgent.
     /// </summary>
-    protected internal virtual (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, TStep step) => (false, null);
+    protected internal virtual (bool Urgent, bool? HasStarted) ClassifyForAdmission(TLive live, TStep step) => (false, null);
 
     /// <summary>
     /// Returns how long it takes until the cluster's next timer expires, such as the wait for the cluster to stabilize. Returns null if no
     /// timer is running.
     /// </summary>
-    protected internal virtual TimeSpan? DueIn(TLive live) => null;
+    protected internal virtual TimeSpan? GetNextTimeout(TLive live) => null;
 
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected internal abstract ClusterReport Report(TDesired desired, TLive live, Decision<TStep> decision, string? note);
@@ -223,7 +223,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// Returns the inputs of a decision, so that they can be saved in the file that records reconcile passes. The result must not contain
     /// secrets.
     /// </summary>
-    protected internal abstract object Facts(TDesired desired, TLive live, Decision<TStep> decision);
+    protected internal abstract object GetDecisionFacts(TDesired desired, TLive live, Decision<TStep> decision);
 
     /// <summary>
     /// Starts watching the additional objects that the desired state references. Dispose of the result to stop watching. Returns null if no
@@ -261,16 +261,18 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         Origins.WriteAsync(cluster, origin, cancellationToken);
 
     /// <inheritdoc/>
-    public virtual Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        Task.FromResult(ImmutableArray<CertificateReport>.Empty);
+    public virtual Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
+        ClusterKey cluster,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
     /// <inheritdoc/>
     public abstract bool IsChange(ClusterDocument document);
 
     /// <inheritdoc/>
-    public IClusterControl Control(ClusterKey cluster, Action changed)
+    public IClusterControl CreateControl(ClusterKey cluster, Action onChanged)
     {
-        var control = new ClusterLoop<TDesired, TLive, TStep>(this, cluster, changed);
+        var control = new ClusterLoop<TDesired, TLive, TStep>(this, cluster, onChanged);
         lock (_gate)
         {
             _controls[cluster] = control;
@@ -284,36 +286,36 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     {
         try
         {
-            var desired = await ProposeAsync(document, source, cancellationToken);
-            var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
+            var desired = await BuildProposalAsync(document, source, cancellationToken);
+            var live = await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken);
             Services.Connections?.EnsureReached();
             var plan = PlanWithNote(desired, live);
-            return PlanView.Create(desired.SpecRejection is { } rejection ? plan.NotNewest(rejection) : plan, source);
+            return PlanView.Create(desired.SpecRejection is { } rejection ? plan.WithPendingCommit(rejection) : plan, source);
         }
-        catch (MissingSpecException missing)
+        catch (MissingSpecException exception)
         {
-            return PlanView.Create(PlanGuard.Unknown(document.Key, source.Commit, missing.Blocker), source);
+            return PlanView.Create(PlanGuard.CreateUnknownPlan(document.Key, source.Commit, exception.Blocker), source);
         }
     }
 
     /// <inheritdoc/>
-    public async Task<ImmutableArray<PlanView>> PlanAfterAsync(
+    public async Task<ImmutableArray<PlanView>> PlanAfterLossAsync(
         Loss loss,
         ClusterDocument document,
         DocumentSource source,
         CancellationToken cancellationToken
     )
     {
-        var desired = await ProposeAsync(document, source, cancellationToken);
-        var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
+        var desired = await BuildProposalAsync(document, source, cancellationToken);
+        var live = await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken);
         Services.Connections?.EnsureReached();
         try
         {
-            return [.. (await PlanAfterAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Create(plan, source))];
+            return [.. (await PlanAfterLossAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Create(plan, source))];
         }
         catch (Exception error) when (error is not OperationCanceledException && !ExpectedErrors.Includes(error))
         {
-            return [PlanView.Create(PlanGuard.Unknown(desired, Guard.Report(desired, error)), source)];
+            return [PlanView.Create(PlanGuard.CreateUnknownPlan(desired, Guard.ReportFailure(desired, error)), source)];
         }
     }
 
@@ -321,7 +323,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// Returns one recovery plan for each member, node or zone that the cluster could lose. The result is empty if this workload type does
     /// not support recovery plans.
     /// </summary>
-    protected virtual Task<ImmutableArray<PlanForecast>> PlanAfterAsync(
+    protected virtual Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         TDesired desired,
         TLive live,
@@ -329,23 +331,23 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
 
     /// <inheritdoc/>
-    public async Task<ImmutableArray<DriftEntry>> DriftsAsync(
+    public async Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
         ClusterDocument document,
         DocumentSource source,
         CancellationToken cancellationToken
     )
     {
-        var desired = await ProposeAsync(document, source, cancellationToken);
+        var desired = await BuildProposalAsync(document, source, cancellationToken);
         var ledger = new DriftLedger(new(), Services.Time);
-        ledger.Take(DriftsOf(await ObserveForCommandAsync(desired, cancellationToken)));
+        ledger.RecordObservation(GetDrifts(await ObserveForCommandAsync(desired, cancellationToken)));
         return ExplainDrift(desired, ledger.Entries);
     }
 
     /// <inheritdoc/>
     public async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
-        var desired = await ProposeAsync(document, source, cancellationToken);
-        return Explain(desired, Steady(await ObserveForCommandAsync(desired, cancellationToken)));
+        var desired = await BuildProposalAsync(document, source, cancellationToken);
+        return Explain(desired, AssumeStable(await ObserveForCommandAsync(desired, cancellationToken)));
     }
 
     /// <inheritdoc/>
@@ -361,7 +363,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// Marks the live state as stable. A CLI command observes the cluster only once, so it cannot measure how long the cluster has been
     /// unchanged. The command therefore assumes that the cluster is stable.
     /// </summary>
-    protected virtual TLive Steady(TLive live) => live;
+    protected virtual TLive AssumeStable(TLive live) => live;
 
     /// <summary>
     /// Calls <see cref="ObserveAsync"/> for a CLI command. If the command cannot connect to a member, this method throws instead of
@@ -378,8 +380,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>Observes the cluster for a manifest that may not be merged yet, without computing a plan.</summary>
     protected async Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterDocument document, CancellationToken cancellationToken)
     {
-        var desired = await ProposeAsync(document, new("", "") { IsProposal = true }, cancellationToken);
-        return (desired, await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken));
+        var desired = await BuildProposalAsync(document, new("", "") { IsProposal = true }, cancellationToken);
+        return (desired, await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken));
     }
 
     /// <summary>
@@ -393,20 +395,20 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected internal PlanForecast PlanWithNote(TDesired desired, TLive live)
     {
-        var plan = Times.Estimate(PlanSafely(desired, live));
-        if (plan.Summary.Restart > 0 && DriftsOf(live).FirstOrDefault(fact => fact.IsAddition) is { } addition)
+        var plan = Times.WithEstimates(PlanSafely(desired, live));
+        if (plan.Summary.Restart > 0 && GetDrifts(live).FirstOrDefault(fact => fact.IsAddition) is { } addition)
         {
             plan = plan.WithWarning(
                 $"the plan cannot predict the effect of settings that were added outside Git, such as {addition.Location}"
             );
         }
 
-        var analyzed = Guard.Run(
+        var analyzedPlan = Guard.Run(
             desired,
             () => AnalyzeFaults(desired, live, plan),
             cause => plan.WithWarning($"the effect of a fault during the change is unknown, because the analysis failed with {cause}")
         );
-        return DescribeUnresponsive(live) is { } note ? analyzed.WithWarning(note) : analyzed;
+        return DescribeUnresponsive(live) is { } note ? analyzedPlan.WithWarning(note) : analyzedPlan;
     }
 
     /// <summary>Releases this instance's resources. Called once, after the last reconcile loop has ended.</summary>
@@ -419,7 +421,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>
     /// Discards the state of a reconcile loop that has ended. Has no effect if a new loop has already started for the same cluster.
     /// </summary>
-    internal void End(ClusterKey cluster, ClusterLoop<TDesired, TLive, TStep> control)
+    internal void RemoveLoop(ClusterKey cluster, ClusterLoop<TDesired, TLive, TStep> control)
     {
         lock (_gate)
         {
@@ -431,23 +433,23 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
             _controls.Remove(cluster);
         }
 
-        Reset(cluster);
+        ResetCluster(cluster);
     }
 
     /// <summary>
     /// Discards the in-memory data that the operator keeps about a cluster between observations. Called when the cluster's reconcile loop
     /// ends.
     /// </summary>
-    protected virtual void Reset(ClusterKey cluster) { }
+    protected virtual void ResetCluster(ClusterKey cluster) { }
 
     /// <summary>
     /// Returns the desired state that the cluster's reconcile loop would use if this manifest were in Git. If a selected resource, such as
     /// a monitor, cannot be read, the result contains the last known good version of that resource.
     /// </summary>
-    private Task<TDesired> ProposeAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        CompleteAsync(DesiredOf(document, source, FindControl(document.Key)?.Desired), cancellationToken);
+    private Task<TDesired> BuildProposalAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
+        CompleteDesiredAsync(BuildDesired(document, source, FindControl(document.Key)?.Desired), cancellationToken);
 
-    private TLive? Seen(ClusterKey cluster) => FindControl(cluster)?.Observed;
+    private TLive? FindLastObservation(ClusterKey cluster) => FindControl(cluster)?.Observed;
 
     private ClusterLoop<TDesired, TLive, TStep>? FindControl(ClusterKey cluster)
     {

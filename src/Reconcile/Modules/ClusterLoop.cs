@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// The reconcile loop of one cluster. <see cref="PassAsync"/> shows all phases of a pass in order.
+/// The reconcile loop of one cluster. <see cref="RunPassAsync"/> shows all phases of a pass in order.
 /// <see cref="ClusterDomain{TDesired, TLive, TStep}"/> documents how the loop handles each decision.
 /// </summary>
 internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
@@ -29,7 +29,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private readonly PassExplainer<TDesired, TLive, TStep> _explainer;
     private readonly ChangeSignal _requests = new();
     private readonly PassSchedule _schedule;
-    private readonly Lock _watching = new();
+    private readonly Lock _watchLock = new();
     private IDisposable? _watch;
     private bool _hasEnded;
 
@@ -42,22 +42,22 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// <summary>
     /// The Git revision that was current when the operator rebuilt <see cref="_target"/> from the last accepted manifest.
     /// </summary>
-    private DocumentSource? _kept;
+    private DocumentSource? _acceptedSource;
     private volatile PassTarget<TDesired>? _target;
-    private volatile PassTarget<TDesired>? _reported;
+    private volatile PassTarget<TDesired>? _reportedTarget;
 
     /// <summary>The last reconcile pass. Null before the first pass, after a failed pass and after the loop has ended.</summary>
-    private volatile Pass<TDesired, TLive, TStep>? _last;
+    private volatile Pass<TDesired, TLive, TStep>? _lastPass;
     private TaskCompletionSource? _requestedPass;
 
-    public ClusterLoop(ClusterDomain<TDesired, TLive, TStep> domain, ClusterKey cluster, Action changed)
+    public ClusterLoop(ClusterDomain<TDesired, TLive, TStep> domain, ClusterKey cluster, Action onChanged)
     {
         _domain = domain;
         _services = domain.Services;
         _cluster = cluster;
-        _status = new(cluster, _services.Notify, changed, _services.Time);
+        _status = new(cluster, _services.Notify, onChanged, _services.Time);
         _drifts = new(new(), _services.Time);
-        _admission = new(domain, cluster, _drifts, Record);
+        _admission = new(domain, cluster, _drifts, RecordDecision);
         _runner = new(domain, cluster, _drifts);
         _reporter = new(domain, cluster, _status, _drifts, _services.Loggers.CreateLogger(domain.GetType()));
         _explainer = new(domain);
@@ -65,7 +65,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             _services.Timing,
             _services.Time,
             _requests,
-            domain.View.ChangesOf(cluster.Namespace, cluster.Name),
+            domain.View.GetChangeSignal(cluster.Namespace, cluster.Name),
             _services.Admission.Changes
         );
     }
@@ -74,7 +74,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     public ClusterReport? Report => _status.Report;
 
     /// <inheritdoc/>
-    public bool IsCurrent => _reported is { } reported && reported == _target;
+    public bool IsCurrent => _reportedTarget is { } reported && reported == _target;
 
     /// <summary>The active desired state, or null if it has not been set yet.</summary>
     public TDesired? Desired => _target?.Desired;
@@ -83,28 +83,28 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// The last observation of the cluster. The operator reuses this observation to compute plans for pull requests. Null if there is no
     /// reliable observation.
     /// </summary>
-    public TLive? Observed => _last?.Observed;
+    public TLive? Observed => _lastPass?.Observed;
 
     /// <inheritdoc/>
-    public bool Desire(ClusterDocument document, DocumentSource source)
+    public bool SetDesired(ClusterDocument document, DocumentSource source)
     {
         // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
         // anyway, because the cause of the failure may have been fixed.
         if (
             IsCurrent
-            && _last is not null
-            && _target?.Newer == source.Held
-            && _applied is var (applied, from)
-            && applied.Equals(document)
-            && from.LeadsToSameDecisions(source)
+            && _lastPass is not null
+            && _target?.HoldReason == source.HoldReason
+            && _applied is var (appliedDocument, appliedSource)
+            && appliedDocument.Equals(document)
+            && appliedSource.LeadsToSameDecisions(source)
         )
         {
             return false;
         }
 
         ResumeStatus(source);
-        SetTarget(new(_domain.DesiredOf(document, source, _target?.Desired), source.Held));
-        _applied = (document, source.Decisive);
+        SetTarget(new(_domain.BuildDesired(document, source, _target?.Desired), source.HoldReason));
+        _applied = (document, source.DecisionInputs);
         return true;
     }
 
@@ -116,25 +116,25 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         // The last valid manifest is in memory unless the operator has restarted. After a restart, read the copy that is stored in
         // Kubernetes.
         var desired = _target?.Desired;
-        if (_applied is null && _kept?.LeadsToSameDecisions(source) != true)
+        if (_applied is null && _acceptedSource?.LeadsToSameDecisions(source) != true)
         {
-            desired = _domain.Accepted(_cluster, source) ?? desired;
-            _kept = source.Decisive;
+            desired = _domain.LoadAccepted(_cluster, source) ?? desired;
+            _acceptedSource = source.DecisionInputs;
         }
 
         if (desired is null)
         {
-            if (source.Held is { } why)
+            if (source.HoldReason is { } blocker)
             {
-                _status.PublishUndesired(why);
+                _status.PublishMissingManifest(blocker);
             }
 
             return false;
         }
 
-        if (desired != _target?.Desired || _target.Newer != source.Held)
+        if (desired != _target?.Desired || _target.HoldReason != source.HoldReason)
         {
-            SetTarget(new(desired, source.Held) { Policy = _applied is null ? source.Policy : null });
+            SetTarget(new(desired, source.HoldReason) { Policy = _applied is null ? source.Policy : null });
         }
 
         return true;
@@ -144,20 +144,22 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     public Task ReconcileNowAsync()
     {
         _domain.ExpireReferences();
-        var requested = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        requested = Interlocked.CompareExchange(ref _requestedPass, requested, null) ?? requested;
+        var requestedPass = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        requestedPass = Interlocked.CompareExchange(ref _requestedPass, requestedPass, null) ?? requestedPass;
         _requests.Notify();
-        return requested.Task;
+        return requestedPass.Task;
     }
 
     /// <summary>Explains the cluster's state as of the last reconcile pass. Returns null if no pass is available.</summary>
     public string? Explain() =>
-        _target is { } target && _last is { } last ? _explainer.Explain(target.CompleteLike(last.Target), last) : null;
+        _target is { } target && _lastPass is { } lastPass
+            ? _explainer.Explain(target.ChoosePlannableTarget(lastPass.Target), lastPass)
+            : null;
 
     /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>
     public PlanView? Plan() =>
-        _target is { } target && _last is { } last
-            ? _explainer.Plan(target.CompleteLike(last.Target), last, _applied?.Source ?? new DocumentSource("", ""))
+        _target is { } target && _lastPass is { } lastPass
+            ? _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _applied?.Source ?? new DocumentSource("", ""))
             : null;
 
     /// <inheritdoc/>
@@ -165,38 +167,38 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         try
         {
-            await LoopAsync(cancellationToken);
+            await RunLoopAsync(cancellationToken);
         }
         finally
         {
-            _services.Admission.Release(_cluster);
-            _last = null;
-            Watch(null);
+            _services.Admission.ReleaseSlot(_cluster);
+            _lastPass = null;
+            WatchReferences(null);
             Interlocked.Exchange(ref _requestedPass, null)?.TrySetResult();
-            _domain.End(_cluster, this);
+            _domain.RemoveLoop(_cluster, this);
         }
     }
 
-    private async Task LoopAsync(CancellationToken cancellationToken)
+    private async Task RunLoopAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            _schedule.Begin();
+            _schedule.BeginPass();
             if (_target is not { } target)
             {
                 await _schedule.WaitForRequestAsync(cancellationToken);
                 continue;
             }
 
-            var requested = Interlocked.Exchange(ref _requestedPass, null);
+            var requestedPass = Interlocked.Exchange(ref _requestedPass, null);
             try
             {
-                ScheduleNext(await PassAsync(target, cancellationToken));
+                ScheduleNext(await RunPassAsync(target, cancellationToken));
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
                 // An error must not terminate the reconcile loop of this cluster or of any other cluster.
-                Fail(target, error);
+                HandleFailure(target, error);
             }
             catch (Exception error) when (error is not OperationCanceledException)
             {
@@ -205,12 +207,12 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             }
             finally
             {
-                requested?.TrySetResult();
+                requestedPass?.TrySetResult();
             }
 
             if (Report is { } report)
             {
-                await _domain.ExportStatusAsync((_last?.Target ?? target).Desired, _last?.Live, report, cancellationToken);
+                await _domain.ExportStatusAsync((_lastPass?.Target ?? target).Desired, _lastPass?.Live, report, cancellationToken);
             }
 
             await _schedule.WaitAsync(cancellationToken);
@@ -221,12 +223,12 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// Runs one reconcile pass. The pass observes the cluster, chooses a step, checks that the step may run now, executes the step and
     /// reports the result.
     /// </summary>
-    private async Task<Pass<TDesired, TLive, TStep>> PassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
+    private async Task<Pass<TDesired, TLive, TStep>> RunPassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
         var pass = await ObserveAndDecideAsync(target, cancellationToken);
-        using (var turn = await TakeTurnAsync(pass, cancellationToken))
+        using (var permit = await AcquirePermitAsync(pass, cancellationToken))
         {
-            if (turn is { HasWaited: true })
+            if (permit is { HasWaited: true })
             {
                 // Observe the cluster again. The cluster or its manifest may have changed while the pass waited for the concurrency
                 // limiter.
@@ -244,23 +246,23 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
     private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
-        var desired = await _domain.CompleteAsync(target.Desired, cancellationToken);
-        target = target.Complete(desired, desired.SpecRejection);
+        var desired = await _domain.CompleteDesiredAsync(target.Desired, cancellationToken);
+        target = target.WithResolvedSpec(desired, desired.SpecRejection);
         var observedAt = _services.Time.GetTimestamp();
         _domain.EnsureReadable(_cluster);
         var observed = await _domain.ObserveAsync(desired, cancellationToken);
         _services.Connections?.EnsurePortForwardingWorks(_cluster.Namespace);
-        var live = target.Policy is { } policy ? _domain.MarkRefused(policy, desired, observed) : observed;
+        var live = target.Policy is { } policy ? _domain.WithPolicyViolations(policy, desired, observed) : observed;
 
         // Add the detected drift to the live state, because the planner reads all observations from the live state.
-        live = _domain.WithDrifts(live, _drifts.Take(_domain.DriftsOf(live)));
+        live = _domain.WithDrifts(live, _drifts.RecordObservation(_domain.GetDrifts(live)));
         var (decision, rule) = _domain.Decide(desired, live);
         var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observed };
-        Record(pass, rule);
+        RecordDecision(pass, rule);
         return pass;
     }
 
-    private void Record(Pass<TDesired, TLive, TStep> pass, string rule)
+    private void RecordDecision(Pass<TDesired, TLive, TStep> pass, string rule)
     {
         _reporter.LogDecision(pass, rule);
         if (_services.Recorder is not { } recorder)
@@ -270,23 +272,23 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
         // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
         var desired = pass.Target.Desired;
-        if (_domain.Guard.Run<object?>(desired, () => _domain.Facts(desired, pass.Live, pass.Decision), _ => null) is { } facts)
+        if (_domain.Guard.Run<object?>(desired, () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision), _ => null) is { } facts)
         {
             recorder.Record(_cluster, DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence), facts);
         }
     }
 
     /// <summary>Waits until the concurrency limiter allows a step. Returns null if the pass has no step.</summary>
-    private async Task<StepConcurrencyLimiter.Turn?> TakeTurnAsync(
+    private async Task<StepConcurrencyLimiter.Permit?> AcquirePermitAsync(
         Pass<TDesired, TLive, TStep> pass,
         CancellationToken cancellationToken
-    ) => pass.Decision is Decision<TStep>.Act ? await _services.Turns.TakeAsync(cancellationToken) : null;
+    ) => pass.Decision is Decision<TStep>.Act ? await _services.StepLimiter.AcquireAsync(cancellationToken) : null;
 
     private void ReportPass(Pass<TDesired, TLive, TStep> pass)
     {
-        _last = pass;
-        var report = _reporter.Report(pass);
-        _reported = pass.Target.Declared;
+        _lastPass = pass;
+        var report = _reporter.ReportPass(pass);
+        _reportedTarget = pass.Target.Declared;
         _status.Publish(report);
     }
 
@@ -294,31 +296,31 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         if (pass.Outcome is StepOutcome.Done)
         {
-            _schedule.AfterStep();
+            _schedule.ScheduleAfterStep();
         }
-        else if (pass.Decision is Decision<TStep>.Progress || pass.NotYet is not null)
+        else if (pass.Decision is Decision<TStep>.Progress || pass.IncompleteReason is not null)
         {
-            _schedule.AfterWaiting(_domain.DueIn(pass.Live), pass.IsPostponed);
+            _schedule.ScheduleAfterWait(_domain.GetNextTimeout(pass.Live), pass.IsPostponed);
         }
         else
         {
-            _schedule.AfterRest(pass.IsPostponed);
+            _schedule.ScheduleResync(pass.IsPostponed);
         }
     }
 
-    private void Fail(PassTarget<TDesired> target, Exception error)
+    private void HandleFailure(PassTarget<TDesired> target, Exception error)
     {
-        _last = null;
-        _schedule.AfterFailure();
-        if (_schedule.HasFailedForLong)
+        _lastPass = null;
+        _schedule.ScheduleRetry();
+        if (_schedule.HasReachedMaxBackoff)
         {
             // Let another cluster start a disruptive change only after this cluster has failed repeatedly. After a single failure, this
             // cluster keeps its disruption slot so that it can finish its change.
-            _services.Admission.Release(_cluster);
+            _services.Admission.ReleaseSlot(_cluster);
         }
 
-        var isFirstPass = _reported != target;
-        _reported = target;
+        var isFirstPass = _reportedTarget != target;
+        _reportedTarget = target;
         _reporter.ReportFailure(error, target, isFirstPass, _schedule);
     }
 
@@ -332,33 +334,39 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             return;
         }
 
-        if (source.Written() is { } written)
+        if (source.ReadStoredReport() is { } storedReport)
         {
-            _status.Resume(written);
+            _status.Restore(storedReport);
         }
-        else if (source.Known is { } known)
+        else if (source.RecordedStatus is { } recordedStatus)
         {
-            _status.Resume(ClusterReport.Unseen(_cluster, known.Revision) with { Uid = known.Uid, NextMember = known.NextMember });
+            _status.Restore(
+                ClusterReport.CreateUnobserved(_cluster, recordedStatus.Revision) with
+                {
+                    Uid = recordedStatus.Uid,
+                    NextMember = recordedStatus.NextMember,
+                }
+            );
         }
     }
 
     private void SetTarget(PassTarget<TDesired> target)
     {
         _target = target;
-        Watch(target.Desired);
+        WatchReferences(target.Desired);
         _requests.Notify();
     }
 
     /// <summary>Watches the objects that the desired state references. Passing null stops watching permanently.</summary>
-    private void Watch(TDesired? desired)
+    private void WatchReferences(TDesired? desired)
     {
-        lock (_watching)
+        lock (_watchLock)
         {
             // Start the new watch before stopping the old watch, so that no change is missed in between.
-            var before = _watch;
+            var previousWatch = _watch;
             _hasEnded |= desired is null;
             _watch = desired is null || _hasEnded ? null : _domain.WatchReferences(desired);
-            before?.Dispose();
+            previousWatch?.Dispose();
         }
     }
 }

@@ -16,12 +16,12 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     private readonly ILogger _logger = services.Loggers.CreateLogger<ClusterOrigins>();
 
     /// <summary>The manifest location of each cluster that has a StatefulSet or a DaemonSet.</summary>
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running => Read(view.Sets);
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running => ReadOrigins(view.Sets);
 
     /// <summary>The manifest location of each cluster that has at least one Kubernetes object.</summary>
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> All => Read(view.Sets.Concat(view.Lasting));
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> All => ReadOrigins(view.Sets.Concat(view.ServicesAndConfigMaps));
 
-    private Dictionary<ClusterKey, ClusterOrigin> Read(IEnumerable<IKubernetesObject<V1ObjectMeta>> items)
+    private Dictionary<ClusterKey, ClusterOrigin> ReadOrigins(IEnumerable<IKubernetesObject<V1ObjectMeta>> items)
     {
         var origins = new Dictionary<ClusterKey, ClusterOrigin>();
         foreach (var item in items)
@@ -49,33 +49,35 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     {
         for (var failures = 0; ; )
         {
-            var seen = services.Admission.Changes.Count;
+            var changeCount = services.Admission.Changes.Count;
             if (services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null)
             {
-                await services.Admission.Changes.WaitAsync(seen, cancellationToken);
+                await services.Admission.Changes.WaitAsync(changeCount, cancellationToken);
                 continue;
             }
 
             try
             {
-                foreach (var item in view.Sets.Concat(view.Lasting).Where(item => IsOfAnother(item, cluster, origin)).ToList())
+                foreach (
+                    var item in view.Sets.Concat(view.ServicesAndConfigMaps).Where(item => HasOtherOrigin(item, cluster, origin)).ToList()
+                )
                 {
                     await WriteAsync(item, origin, cancellationToken);
                 }
 
                 return;
             }
-            catch (Exception e)
-                when (e is KubernetesCallException or HttpRequestException or ForeignObjectException or LeadershipLostException)
+            catch (Exception exception)
+                when (exception is KubernetesCallException or HttpRequestException or ForeignObjectException or LeadershipLostException)
             {
-                var pause = services.Timing.Failure.After(++failures);
-                LogNotWritten(cluster, origin.Repository, e.Message, pause);
+                var pause = services.Timing.Failure.GetDelay(++failures);
+                LogWriteFailed(cluster, origin.Repository, exception.Message, pause);
                 await Task.Delay(pause, services.Time, cancellationToken);
             }
         }
     }
 
-    private bool IsOfAnother(IKubernetesObject<V1ObjectMeta> item, ClusterKey cluster, ClusterOrigin origin) =>
+    private bool HasOtherOrigin(IKubernetesObject<V1ObjectMeta> item, ClusterKey cluster, ClusterOrigin origin) =>
         item.Metadata.NamespaceProperty == cluster.Namespace
         && item.GetLabel(ObjectLabels.Cluster) == cluster.Name
         && item.GetLabel(ObjectLabels.Application) == application
@@ -107,5 +109,5 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
         Level = LogLevel.Warning,
         Message = "{Cluster}: cannot record the new source repository {Repository} on the cluster's objects: {Reason}. Retrying in {Pause}"
     )]
-    private partial void LogNotWritten(ClusterKey cluster, string repository, string reason, TimeSpan pause);
+    private partial void LogWriteFailed(ClusterKey cluster, string repository, string reason, TimeSpan pause);
 }

@@ -8,10 +8,10 @@ namespace GitOpsOperator.Reconcile.Modules;
 public sealed record DocumentTemplate(string Domain, string Name, Func<string> Text, Func<string>? Schema)
 {
     /// <summary>Reads an embedded resource from the assembly that contains the given type.</summary>
-    public static string Resource(Type ofDomain, string name)
+    public static string ReadResource(Type domainType, string name)
     {
         using var stream =
-            ofDomain.Assembly.GetManifestResourceStream(name)
+            domainType.Assembly.GetManifestResourceStream(name)
             ?? throw new ArgumentException($"Missing embedded resource {name}", nameof(name));
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();

@@ -15,12 +15,12 @@ public sealed record DomainOptions(string Section, object Values)
     /// <summary>
     /// Returns the RBAC files in <c>deploy/</c> that are needed for the configured options. These files grant additional permissions.
     /// </summary>
-    public Func<IEnumerable<string>> FurtherRoles { get; init; } = () => [];
+    public Func<IEnumerable<string>> AdditionalRoles { get; init; } = () => [];
 
     /// <summary>
     /// The Boolean options that a plan treats as enabled if the operator's configuration is unknown. The configuration is unknown if
     /// neither a configuration file nor a running operator is available. In that case, the plan assumes that the user intends to apply
     /// every manifest.
     /// </summary>
-    public ImmutableArray<string> Assumed { get; init; } = [];
+    public ImmutableArray<string> AssumedEnabled { get; init; } = [];
 }

@@ -37,7 +37,7 @@ public sealed record DomainServices(
     public DateTimeOffset StartedAt { get; } = Time.GetUtcNow();
 
     /// <summary>Limits how many clusters execute a step at the same time.</summary>
-    public StepConcurrencyLimiter Turns { get; init; } = new(StepConcurrencyLimiter.Usual);
+    public StepConcurrencyLimiter StepLimiter { get; init; } = new(StepConcurrencyLimiter.DefaultLimit);
 
     /// <summary>Connects to members from outside the Kubernetes network. Null if the operator connects to members directly.</summary>
     public PodConnections? Connections { get; init; }

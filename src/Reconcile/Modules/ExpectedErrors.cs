@@ -16,5 +16,5 @@ internal static class ExpectedErrors
                 or StaleViewException
                 or UnreadableObjectException
                 or CommandException
-        || TransientWriteError.IsNotYet(error);
+        || TransientWriteError.IsRetryable(error);
 }

@@ -29,8 +29,8 @@ public interface IClusterDomain
     /// <summary>Identifies the part of the watch cache that is too stale for making decisions. Null if the entire cache is fresh.</summary>
     ViewAge? Stale { get; }
 
-    /// <param name="changed">Called from any thread when the cluster's report may have changed.</param>
-    IClusterControl Control(ClusterKey cluster, Action changed);
+    /// <param name="onChanged">Called from any thread when the cluster's report may have changed.</param>
+    IClusterControl CreateControl(ClusterKey cluster, Action onChanged);
 
     /// <summary>
     /// The running clusters that this operator created, each with the location of its manifest. Includes clusters whose manifest has been
@@ -49,7 +49,7 @@ public interface IClusterDomain
     /// other changes.
     /// </summary>
     /// <returns>The cluster's certificates, which may be an empty list.</returns>
-    Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
+    Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
     /// <summary>
@@ -59,7 +59,7 @@ public interface IClusterDomain
     bool IsChange(ClusterDocument document) => false;
 
     /// <summary>Returns the differences between the live cluster and a manifest, without changing the cluster.</summary>
-    Task<ImmutableArray<DriftEntry>> DriftsAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
+    Task<ImmutableArray<DriftEntry>> FindDriftsAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
     /// <summary>Plans the steps that would make the live cluster match a manifest, without changing the cluster.</summary>
     Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
@@ -68,7 +68,7 @@ public interface IClusterDomain
     /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if this workload type
     /// does not support recovery plans.
     /// </summary>
-    Task<ImmutableArray<PlanView>> PlanAfterAsync(
+    Task<ImmutableArray<PlanView>> PlanAfterLossAsync(
         Loss loss,
         ClusterDocument document,
         DocumentSource source,
@@ -114,11 +114,11 @@ public interface IClusterControl
     /// wins.
     /// </summary>
     /// <returns>False if a reconcile pass has already processed the same manifest. In that case, no new pass is requested.</returns>
-    bool Desire(ClusterDocument document, DocumentSource source);
+    bool SetDesired(ClusterDocument document, DocumentSource source);
 
     /// <summary>Continues to reconcile the cluster with its last valid manifest, because the current manifest is unusable.</summary>
     /// <param name="source">
-    /// The revision that contains the unusable manifest. <see cref="DocumentSource.Held"/> contains the reason.
+    /// The revision that contains the unusable manifest. <see cref="DocumentSource.HoldReason"/> contains the reason.
     /// </param>
     /// <returns>False if no valid manifest is known, in which case the cluster cannot be reconciled.</returns>
     bool KeepAccepted(DocumentSource source);
@@ -137,7 +137,7 @@ public interface IClusterControl
 /// <param name="Mode">The drift mode to use if the manifest does not specify one.</param>
 public sealed record DocumentSource(string Repository, string Commit, DriftMode Mode = DriftMode.Correct)
 {
-    private static readonly Func<ClusterReport?> Nothing = () => null;
+    private static readonly Func<ClusterReport?> NoReport = () => null;
 
     /// <summary>
     /// True if the manifest is not committed to Git. If the cluster already matches such a manifest, the plan omits the step that records
@@ -163,13 +163,13 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// <summary>
     /// The cluster's UID and related identifiers, read from the cluster's last status in Git. Null if the status does not record them.
     /// </summary>
-    public RecordedClusterStatus? Known { get; init; }
+    public RecordedClusterStatus? RecordedStatus { get; init; }
 
     /// <summary>Reads the cluster's last status from Git. Returns null if no status exists.</summary>
-    public Func<ClusterReport?> Written { get; init; } = Nothing;
+    public Func<ClusterReport?> ReadStoredReport { get; init; } = NoReport;
 
     /// <summary>The reason why the status in Git could not be read, or null if reading succeeded.</summary>
-    public string? StatusUnread { get; init; }
+    public string? StatusReadError { get; init; }
 
     /// <summary>The approval digests from all manifests in this Git revision.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
@@ -177,10 +177,10 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// <summary>
     /// The last commit that changed each file, keyed by path. Covers the files that contain a selected resource, such as a monitor or rule.
     /// </summary>
-    public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public ImmutableDictionary<string, string> ResourceCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The reason why a newer manifest in Git is not active yet, or null if this manifest is the newest.</summary>
-    public Blocker? Held { get; init; }
+    public Blocker? HoldReason { get; init; }
 
     /// <summary>An optional note for readers of the plan, as a sentence without a period.</summary>
     public string? Note { get; init; }
@@ -189,14 +189,19 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// A copy of this source that is suitable for comparison. The copy omits the fields that change whenever the operator writes the
     /// cluster's status, because no decision depends on those fields.
     /// </summary>
-    internal DocumentSource Decisive => this with { Written = Nothing, Known = Known is null ? null : new(Known.Uid, Known.NextMember) };
+    internal DocumentSource DecisionInputs =>
+        this with
+        {
+            ReadStoredReport = NoReport,
+            RecordedStatus = RecordedStatus is null ? null : new(RecordedStatus.Uid, RecordedStatus.NextMember),
+        };
 
     /// <summary>Returns true if the planner would make the same decisions for both sources. Collections are compared by content.</summary>
     internal bool LeadsToSameDecisions(DocumentSource other) =>
-        Decisive == other.Decisive with { Approvals = Approvals, PartCommits = PartCommits }
+        DecisionInputs == other.DecisionInputs with { Approvals = Approvals, ResourceCommits = ResourceCommits }
         && Approvals.SequenceEqual(other.Approvals)
-        && PartCommits.Count == other.PartCommits.Count
-        && PartCommits.All(part => other.PartCommits.GetValueOrDefault(part.Key) == part.Value);
+        && ResourceCommits.Count == other.ResourceCommits.Count
+        && ResourceCommits.All(entry => other.ResourceCommits.GetValueOrDefault(entry.Key) == entry.Value);
 }
 
 /// <summary>The identity of a cluster, as recorded in its status in Git.</summary>
@@ -218,23 +223,23 @@ public sealed record PlanView(PlanForecast Forecast, string Text, string Markdow
     /// <summary>Renders a plan. If the source has a note and the plan has steps, the note is added to the plan's assumptions.</summary>
     public static PlanView Create(PlanForecast plan, DocumentSource source)
     {
-        var noted = source.Note is { } note && !plan.Steps.IsEmpty ? plan with { Assumptions = plan.Assumptions.Add(note) } : plan;
-        return new(noted, PlanText.Write(noted), PlanMarkdown.Write(noted), PlanJson.Write(noted));
+        var annotatedPlan = source.Note is { } note && !plan.Steps.IsEmpty ? plan with { Assumptions = plan.Assumptions.Add(note) } : plan;
+        return new(annotatedPlan, PlanText.Write(annotatedPlan), PlanMarkdown.Write(annotatedPlan), PlanJson.Write(annotatedPlan));
     }
 
     /// <summary>
     /// Replaces the plan's steps with the blocker that the running operator reports. The operator has observed the cluster over time, so
     /// its decision is more reliable than a plan from a single observation.
     /// </summary>
-    public PlanView StoppedBy(Blocker blocker, PlanVerdict verdict)
+    public PlanView WithBlocker(Blocker blocker, PlanVerdict verdict)
     {
         if (blocker.Kind == ReconcileBlockers.ReportOnly && Verdict is not (PlanVerdict.Waits or PlanVerdict.Refused))
         {
             verdict = PlanVerdict.ReportOnly;
         }
 
-        var stopped = Forecast with { Steps = [], Summary = default, Assumptions = [], Verdict = verdict, Stop = blocker };
-        return new(stopped, PlanText.Write(stopped), PlanMarkdown.Write(stopped), PlanJson.Write(stopped));
+        var blockedPlan = Forecast with { Steps = [], Summary = default, Assumptions = [], Verdict = verdict, Stop = blocker };
+        return new(blockedPlan, PlanText.Write(blockedPlan), PlanMarkdown.Write(blockedPlan), PlanJson.Write(blockedPlan));
     }
 
     public ClusterKey Cluster => Forecast.Cluster;

@@ -23,5 +23,5 @@ public interface IDocumentCheck
     );
 }
 
-/// <param name="Unread">A sentence that names the skipped checks, the reason and the fix. Null if no check was skipped.</param>
-public sealed record DocumentCheckResult(ImmutableArray<Finding> Findings, string? Unread);
+/// <param name="SkippedChecks">A sentence that names the skipped checks, the reason and the fix. Null if no check was skipped.</param>
+public sealed record DocumentCheckResult(ImmutableArray<Finding> Findings, string? SkippedChecks);

@@ -22,7 +22,7 @@ public interface IDomainModule
     /// The custom resource kinds of other operators that this module can also read. The module reads such a kind only if the repository's
     /// configuration lists the kind's API group.
     /// </summary>
-    ImmutableArray<DocumentKind> KindsOfOthers => [];
+    ImmutableArray<DocumentKind> ForeignKinds => [];
 
     /// <summary>This module's section of the operator's configuration, or null if the module has no options.</summary>
     DomainOptions? Options => null;
@@ -43,7 +43,7 @@ public interface IDomainModule
 
     /// <summary>Returns the CLI commands that this module adds.</summary>
     /// <param name="program">The services that are available to the commands.</param>
-    IEnumerable<Command> Commands(ProgramAccess program) => [];
+    IEnumerable<Command> CreateCommands(ProgramAccess program) => [];
 
     /// <summary>The template for new manifests, or null if this module has no template.</summary>
     DocumentTemplate? Template => null;
@@ -58,6 +58,6 @@ public interface IDomainModule
     /// Creates the object that manages all clusters of one kind. If the module is enabled, this method is called once for each manifest
     /// kind that defines clusters.
     /// </summary>
-    /// <param name="clusters">The kind of cluster to manage, which is one of <see cref="Kinds"/>.</param>
-    IClusterDomain Open(DocumentKind clusters, DomainServices services);
+    /// <param name="clusterKind">The kind of cluster to manage, which is one of <see cref="Kinds"/>.</param>
+    IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services);
 }

@@ -13,16 +13,16 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
     public required TLive Observed { get; init; }
 
     /// <summary>The step that <c>IAdmission</c> or the repository's policy postponed, or null if no step was postponed.</summary>
-    public TStep? Postponed { get; init; }
+    public TStep? PostponedStep { get; init; }
 
-    public bool IsPostponed => Postponed is not null;
+    public bool IsPostponed => PostponedStep is not null;
 
     /// <summary>True if the step waits for a newer manifest, whose plan will replace the remaining steps.</summary>
-    public bool WaitsForNewer => IsPostponed && Target.Newer is { } newer && Decision.Blocker?.Kind == newer.Kind;
+    public bool WaitsForNewer => IsPostponed && Target.HoldReason is { } hold && Decision.Blocker?.Kind == hold.Kind;
 
     /// <summary>The outcome of the step, or null if no step was executed.</summary>
     public StepOutcome? Outcome { get; init; }
 
     /// <summary>The reason why the step is incomplete. Null if the step completed or no step was executed.</summary>
-    public string? NotYet => (Outcome as StepOutcome.NotYet)?.Reason;
+    public string? IncompleteReason => (Outcome as StepOutcome.NotYet)?.Reason;
 }

@@ -10,35 +10,35 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> last)
+    public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass)
     {
-        var text = domain.Explain(target.Desired, last.Live);
-        var postponed = last.IsPostponed ? Postponed(last) : "";
-        var newer = target.Newer is { } blocker ? NotInForce(blocker) : "";
-        return postponed.Length + newer.Length > 0 ? $"{text.TrimEnd('\n')}{postponed}{newer}\n" : text;
+        var text = domain.Explain(target.Desired, lastPass.Live);
+        var postponedNote = lastPass.IsPostponed ? DescribePostponed(lastPass) : "";
+        var pendingNote = target.HoldReason is { } blocker ? DescribePendingChange(blocker) : "";
+        return postponedNote.Length + pendingNote.Length > 0 ? $"{text.TrimEnd('\n')}{postponedNote}{pendingNote}\n" : text;
     }
 
-    public PlanView Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> last, DocumentSource source)
+    public PlanView Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, DocumentSource source)
     {
-        var plan = domain.PlanWithNote(target.Desired, last.Live);
-        if (target.Newer is { } newer)
+        var plan = domain.PlanWithNote(target.Desired, lastPass.Live);
+        if (target.HoldReason is { } hold)
         {
-            plan = (last.WaitsForNewer ? plan.WithoutChanges() : plan).NotNewest(newer);
+            plan = (lastPass.WaitsForNewer ? plan.WithoutChanges() : plan).WithPendingCommit(hold);
         }
 
         var view = PlanView.Create(plan, source);
-        return last.Decision.Blocker is { } blocker && blocker.Kind == ReconcileBlockers.AcceptedNotAllowed
-            ? view.StoppedBy(blocker, PlanVerdict.Waits)
+        return lastPass.Decision.Blocker is { } blocker && blocker.Kind == ReconcileBlockers.AcceptedNotAllowed
+            ? view.WithBlocker(blocker, PlanVerdict.Waits)
             : view;
     }
 
-    private static string Postponed(Pass<TDesired, TLive, TStep> pass)
+    private static string DescribePostponed(Pass<TDesired, TLive, TStep> pass)
     {
         var decision = DecisionText.Format(pass.Decision, step => step.Describe(pass.Live).Sentence);
         var remediation = pass.Decision.Blocker is { } blocker ? $"\n  to unblock: {blocker.Remediation}" : "";
         return $"\n\nPostponed\n  {decision}{remediation}";
     }
 
-    private static string NotInForce(Blocker newer) =>
-        $"\n\nPending change\n  the latest change in Git has not been applied: {newer.Reason}\n  to unblock: {newer.Remediation}";
+    private static string DescribePendingChange(Blocker hold) =>
+        $"\n\nPending change\n  the latest change in Git has not been applied: {hold.Reason}\n  to unblock: {hold.Remediation}";
 }

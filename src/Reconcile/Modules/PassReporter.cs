@@ -22,34 +22,34 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    private readonly DecisionReporter<TStep> _decisions = new(cluster, status.Add, logger);
+    private readonly DecisionReporter<TStep> _decisions = new(cluster, status.AddEvent, logger);
     private readonly RemainingSteps<TDesired, TLive, TStep> _remaining = new();
 
     /// <summary>The last commit for which the history records that the plan could not be computed.</summary>
-    private string? _unplanned;
+    private string? _unplannedCommit;
 
     /// <summary>
     /// Logs the decision of a reconcile pass, adds the decision to the cluster's history and returns the report to publish.
     /// </summary>
-    public ClusterReport Report(Pass<TDesired, TLive, TStep> pass)
+    public ClusterReport ReportPass(Pass<TDesired, TLive, TStep> pass)
     {
-        _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.NotYet, pass.Target.Desired.Commit);
-        var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.NotYet) with { Drifts = DriftsOf(pass) };
+        _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
+        var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason) with { Drifts = ListDrifts(pass) };
         if (pass is { IsPostponed: true, WaitsForNewer: false } || pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress)
         {
             report = WithRemainingSteps(report, pass);
         }
         else
         {
-            _remaining.Forget();
+            _remaining.ClearPlan();
         }
 
-        NoteStep(pass, report);
-        var newer = ExplainNewer(pass);
-        status.NoteRefusal(newer);
-        if (newer is not null)
+        RecordStep(pass, report);
+        var hold = ExplainHold(pass);
+        status.RecordRefusal(hold);
+        if (hold is not null)
         {
-            report = report.NotNewest(newer);
+            report = report.WithPendingCommit(hold);
         }
 
         return report;
@@ -69,18 +69,18 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     public void ReportFailure(Exception error, PassTarget<TDesired> target, bool isFirstPass, PassSchedule schedule)
     {
         var commit = target.Desired.Commit;
-        _remaining.Forget();
+        _remaining.ClearPlan();
         LogFailure(error, schedule);
-        ReconcileMetrics.Passed(cluster.Domain, "failed");
+        ReconcileMetrics.RecordPass(cluster.Domain, "failed");
         try
         {
             _decisions.ReportFailure(error, commit);
-            status.PublishFailure(error, commit, isFirstPass, target.Newer);
+            status.PublishFailure(error, commit, isFirstPass, target.HoldReason);
         }
-        catch (Exception unreported)
+        catch (Exception exception)
         {
             // An exception that escaped from here would terminate the cluster's loop.
-            logger.LogError(unreported, "{Cluster}: cannot record the failed reconcile in the status", cluster);
+            logger.LogError(exception, "{Cluster}: cannot record the failed reconcile in the status", cluster);
         }
     }
 
@@ -88,32 +88,32 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     /// Returns the reason why the newest manifest in Git is not active, or null if that manifest is active. If the repository's policy
     /// forbids repairs under the last accepted manifest, the result also lists those repairs.
     /// </summary>
-    private Blocker? ExplainNewer(Pass<TDesired, TLive, TStep> pass) =>
-        pass.Target is { Newer: { } newer, Policy: { } policy }
-        && domain.JudgeRecalled(policy, pass.Target.Desired, pass.Live) is { } violations
-            ? ReconcileBlockers.WithForbiddenRepairs(newer, violations)
-            : pass.Target.Newer;
+    private Blocker? ExplainHold(Pass<TDesired, TLive, TStep> pass) =>
+        pass.Target is { HoldReason: { } hold, Policy: { } policy }
+        && domain.ValidateStoredManifest(policy, pass.Target.Desired, pass.Live) is { } violations
+            ? ReconcileBlockers.WithForbiddenRepairs(hold, violations)
+            : pass.Target.HoldReason;
 
     /// <summary>Adds the planned steps to the report. If the plan cannot be computed, adds a condition with the reason instead.</summary>
     private ClusterReport WithRemainingSteps(ClusterReport report, Pass<TDesired, TLive, TStep> pass)
     {
-        if (_remaining.Continue(pass) is { } known)
+        if (_remaining.AdvancePlan(pass) is { } steps)
         {
-            return report with { Remaining = known };
+            return report with { Remaining = steps };
         }
 
         var plan = domain.PlanSafely(pass.Target.Desired, pass.Live);
         if (plan is not { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
-            return report with { Remaining = _remaining.Begin(pass, plan.Steps) };
+            return report with { Remaining = _remaining.TrackPlan(pass, plan.Steps) };
         }
 
         var reason = ConditionReason.FromRule(failure.Rule);
         var message = $"cannot list the remaining steps: {failure.Reason}. The operator continues to reconcile the cluster";
-        if (_unplanned != plan.Commit)
+        if (_unplannedCommit != plan.Commit)
         {
-            _unplanned = plan.Commit;
-            status.Add(new(cluster, ClusterEventKind.Failed, reason, message));
+            _unplannedCommit = plan.Commit;
+            status.AddEvent(new(cluster, ClusterEventKind.Failed, reason, message));
         }
 
         return report with
@@ -122,16 +122,16 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         };
     }
 
-    private ImmutableArray<DriftEntry> DriftsOf(Pass<TDesired, TLive, TStep> pass)
+    private ImmutableArray<DriftEntry> ListDrifts(Pass<TDesired, TLive, TStep> pass)
     {
-        var entries = domain.ExplainDrift(pass.Target.Desired, [.. drifts.Entries.Where(entry => !entry.Fact.IsUnderWay)]);
+        var entries = domain.ExplainDrift(pass.Target.Desired, [.. drifts.Entries.Where(entry => !entry.Fact.IsInProgress)]);
         return pass.Decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
             ? ClusterReport.ExplainDrift(entries, DriftMode.Correct, $"not corrected while the cluster is blocked by {blocker.Rule}")
             : entries;
     }
 
     /// <summary>Records the duration of each step, and which members the step disrupts.</summary>
-    private void NoteStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
+    private void RecordStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
     {
         switch (pass.Decision)
         {
@@ -139,21 +139,21 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
                 var description = step.Describe(pass.Live);
                 if (pass.Outcome is StepOutcome.Done && !description.IsMinor)
                 {
-                    domain.Times.Begin(cluster, StepKind.GetName(step), description.Subject);
+                    domain.Times.StartMeasurement(cluster, StepKind.GetName(step), description.Subject);
                 }
 
                 if (description.IsDisruptive)
                 {
-                    status.NoteDisruption(description.Subject, report);
+                    status.RecordDisruption(description.Subject, report);
                 }
 
                 break;
             case Decision<TStep>.Converged:
-                domain.Times.End(cluster);
+                domain.Times.EndMeasurement(cluster);
                 status.EndDisruption();
                 break;
             case Decision<TStep>.Blocked or Decision<TStep>.Refused:
-                domain.Times.Forget(cluster);
+                domain.Times.DiscardMeasurement(cluster);
                 break;
         }
     }
@@ -169,7 +169,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             cluster,
             schedule.Failures,
             error.Message,
-            schedule.Pause
+            schedule.Delay
         );
     }
 }

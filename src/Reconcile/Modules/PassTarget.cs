@@ -8,12 +8,12 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// manifests.
 /// </summary>
 /// <param name="desired">The desired state from the active manifest.</param>
-/// <param name="newer">The reason why a newer manifest in Git is not active yet, or null if there is no newer manifest.</param>
-internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? newer)
+/// <param name="holdReason">The reason why a newer manifest in Git is not active yet, or null if there is no newer manifest.</param>
+internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason)
 {
     private PassTarget<TDesired>? _completed;
 
-    /// <summary>The target as Git declares it, before <see cref="Complete"/>.</summary>
+    /// <summary>The target as Git declares it, before <see cref="WithResolvedSpec"/>.</summary>
     public PassTarget<TDesired> Declared
     {
         get => field ?? this;
@@ -22,7 +22,7 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? newer)
 
     public TDesired Desired => desired;
 
-    public Blocker? Newer => newer;
+    public Blocker? HoldReason => holdReason;
 
     /// <summary>
     /// The repository's policy, against which each step is checked. Set only if the manifest was read from Kubernetes instead of Git.
@@ -30,21 +30,22 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? newer)
     public DocumentPolicy? Policy { get; init; }
 
     /// <summary>Returns the target for a spec that was read from Kubernetes. An unchanged spec keeps the same target.</summary>
-    public PassTarget<TDesired> Complete(TDesired complete, Blocker? rejection)
+    public PassTarget<TDesired> WithResolvedSpec(TDesired resolvedDesired, Blocker? rejection)
     {
-        if (ReferenceEquals(complete, desired))
+        if (ReferenceEquals(resolvedDesired, desired))
         {
             return this;
         }
 
-        if (_completed is null || !ReferenceEquals(complete, _completed.Desired))
+        if (_completed is null || !ReferenceEquals(resolvedDesired, _completed.Desired))
         {
-            _completed = new(complete, newer ?? rejection) { Policy = Policy, Declared = this };
+            _completed = new(resolvedDesired, holdReason ?? rejection) { Policy = Policy, Declared = this };
         }
 
         return _completed;
     }
 
     /// <summary>Returns the last pass's target if its spec came from Kubernetes, because Git alone cannot be planned then.</summary>
-    public PassTarget<TDesired> CompleteLike(PassTarget<TDesired> last) => last.Declared == last ? this : last;
+    public PassTarget<TDesired> ChoosePlannableTarget(PassTarget<TDesired> lastTarget) =>
+        lastTarget.Declared == lastTarget ? this : lastTarget;
 }

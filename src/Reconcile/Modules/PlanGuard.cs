@@ -12,15 +12,16 @@ namespace GitOpsOperator.Reconcile.Modules;
 internal sealed class PlanGuard(ILogger logger)
 {
     /// <summary>Limits the memory for failures, because each commit of a pull request can add an entry.</summary>
-    private const int MaxRemembered = 10_000;
+    private const int MaxLoggedFailures = 10_000;
 
     private readonly Lock _gate = new();
     private readonly HashSet<(ClusterKey Cluster, string Commit, Type Error)> _logged = [];
 
     /// <summary>Returns the plan, or a plan with the verdict <see cref="PlanVerdict.Unknown"/> if the computation throws.</summary>
-    public PlanForecast Compute(IDesired desired, Func<PlanForecast> plan) => Run(desired, plan, cause => Unknown(desired, cause));
+    public PlanForecast Compute(IDesired desired, Func<PlanForecast> plan) =>
+        Run(desired, plan, cause => CreateUnknownPlan(desired, cause));
 
-    /// <param name="fallback">Receives the result of <see cref="Report"/> if the simulation throws.</param>
+    /// <param name="fallback">Receives the result of <see cref="ReportFailure"/> if the simulation throws.</param>
     public T Run<T>(IDesired desired, Func<T> simulate, Func<string, T> fallback)
     {
         try
@@ -29,7 +30,7 @@ internal sealed class PlanGuard(ILogger logger)
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            return fallback(Report(desired, error));
+            return fallback(ReportFailure(desired, error));
         }
     }
 
@@ -37,12 +38,12 @@ internal sealed class PlanGuard(ILogger logger)
     /// Logs a failure once for each cluster, commit and exception type. Returns a description for users. The description omits the
     /// exception's message, which could reveal sensitive data in a pull request.
     /// </summary>
-    public string Report(IDesired desired, Exception error)
+    public string ReportFailure(IDesired desired, Exception error)
     {
         bool isNew;
         lock (_gate)
         {
-            if (_logged.Count >= MaxRemembered)
+            if (_logged.Count >= MaxLoggedFailures)
             {
                 _logged.Clear();
             }
@@ -53,24 +54,24 @@ internal sealed class PlanGuard(ILogger logger)
         if (isNew)
         {
             // A command logs only warnings and errors, and it prints them to the user's terminal. Omit the stack trace there.
-            var trace = logger.IsEnabled(LogLevel.Information) ? error : null;
-            logger.LogError(trace, "{Cluster}: cannot compute the plan: {Message}", desired.Cluster, error.Message);
+            var loggedException = logger.IsEnabled(LogLevel.Information) ? error : null;
+            logger.LogError(loggedException, "{Cluster}: cannot compute the plan: {Message}", desired.Cluster, error.Message);
         }
 
         return $"an internal error ({error.GetType().Name})";
     }
 
-    /// <param name="cause">The result of <see cref="Report"/>.</param>
-    public static PlanForecast Unknown(IDesired desired, string cause)
+    /// <param name="cause">The result of <see cref="ReportFailure"/>.</param>
+    public static PlanForecast CreateUnknownPlan(IDesired desired, string cause)
     {
-        var stop = new Blocker(
+        var blocker = new Blocker(
             ReconcileBlockers.PlanFailed,
             $"the simulation failed with {cause}",
             "Report the error from the operator's log as a bug"
         );
-        return Unknown(desired.Cluster, desired.Commit, stop);
+        return CreateUnknownPlan(desired.Cluster, desired.Commit, blocker);
     }
 
-    public static PlanForecast Unknown(ClusterKey cluster, string commit, Blocker stop) =>
-        new(cluster, "", commit, [], [], default, [], PlanVerdict.Unknown, stop) { Noun = "member" };
+    public static PlanForecast CreateUnknownPlan(ClusterKey cluster, string commit, Blocker blocker) =>
+        new(cluster, "", commit, [], [], default, [], PlanVerdict.Unknown, blocker) { Noun = "member" };
 }

@@ -16,13 +16,13 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
     private Expectation? _expected;
 
     /// <summary>Starts to follow a new plan, and returns the sentences of its major steps.</summary>
-    public ImmutableArray<string> Begin(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps)
+    public ImmutableArray<string> TrackPlan(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps)
     {
         _expected = pass switch
         {
             { IsPostponed: true } => null,
             { Decision: Decision<TStep>.Progress progress } => new(pass.Target, steps, progress.Expected),
-            _ when !StartsWithStepOf(steps, pass) => null,
+            _ when !StartsWithPassStep(steps, pass) => null,
             { Outcome: StepOutcome.Done } => new(pass.Target, steps[1..], Awaited: null),
             _ => new(pass.Target, steps, Awaited: null),
         };
@@ -33,7 +33,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
     /// Returns the sentences of the remaining major steps if the pass runs the next planned step or repeats the wait of the previous pass.
     /// Otherwise, returns null, and the caller must compute a new plan.
     /// </summary>
-    public ImmutableArray<string>? Continue(Pass<TDesired, TLive, TStep> pass)
+    public ImmutableArray<string>? AdvancePlan(Pass<TDesired, TLive, TStep> pass)
     {
         (var expected, _expected) = (_expected, null);
         if (expected is null || expected.Target != pass.Target || pass.IsPostponed)
@@ -42,21 +42,27 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
         }
 
         var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress.Expected == expected.Awaited;
-        return isSameWait || StartsWithStepOf(expected.Steps, pass) ? Begin(pass, expected.Steps) : null;
+        return isSameWait || StartsWithPassStep(expected.Steps, pass) ? TrackPlan(pass, expected.Steps) : null;
     }
 
-    public void Forget() => _expected = null;
+    public void ClearPlan() => _expected = null;
 
-    private static bool StartsWithStepOf(ImmutableArray<PlannedStep> steps, Pass<TDesired, TLive, TStep> pass)
+    private static bool StartsWithPassStep(ImmutableArray<PlannedStep> steps, Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass.Decision is not Decision<TStep>.Act(var step) || steps is not [var first, ..] || first.Kind != StepKind.GetName(step))
+        if (
+            pass.Decision is not Decision<TStep>.Act(var step)
+            || steps is not [var firstStep, ..]
+            || firstStep.Kind != StepKind.GetName(step)
+        )
         {
             return false;
         }
 
         // The sentence of a minor step can contain a value that a plan cannot predict, such as a new ID.
         var description = step.Describe(pass.Live);
-        return first.Minor ? description.IsMinor && description.Subject == first.Subject : description.Sentence == first.Sentence;
+        return firstStep.Minor
+            ? description.IsMinor && description.Subject == firstStep.Subject
+            : description.Sentence == firstStep.Sentence;
     }
 
     /// <param name="Awaited">The event that the previous pass waited for, or null if that pass ran a step.</param>

@@ -7,26 +7,27 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// Tracks requests to restart pods. Users make these requests in a manifest or send them directly to the running operator. A request
 /// applies only to pods that are older than the request. Each pod therefore restarts once, even if the request is never removed.
 /// </summary>
-/// <param name="asked">Returns the direct requests in the format of <see cref="Add"/>, or null if there are no requests.</param>
-public sealed class RestartRequests(Func<string?> asked, TimeProvider time)
+/// <param name="readRequests">Returns the direct requests in the format of <see cref="Add"/>, or null if there are no requests.</param>
+public sealed class RestartRequests(Func<string?> readRequests, TimeProvider time)
 {
     /// <summary>How long a request is retained. After this time, the request is assumed to be complete or obsolete.</summary>
-    private static readonly TimeSpan Kept = TimeSpan.FromDays(7);
+    private static readonly TimeSpan Retention = TimeSpan.FromDays(7);
 
     /// <summary>Returns whether a pod needs a restart. A request with a future timestamp takes effect at that time.</summary>
-    /// <param name="before">The restart time from the cluster's manifest, or null if the manifest does not specify one.</param>
-    /// <param name="made">The pod's creation time according to the API server's clock.</param>
-    public bool IsDue(ClusterKey cluster, DateTimeOffset? before, DateTime? made)
+    /// <param name="restartBefore">The restart time from the cluster's manifest, or null if the manifest does not specify one.</param>
+    /// <param name="createdAt">The pod's creation time according to the API server's clock.</param>
+    public bool IsDue(ClusterKey cluster, DateTimeOffset? restartBefore, DateTime? createdAt)
     {
-        if (made is not { } since)
+        if (createdAt is not { } creationTime)
         {
             return false;
         }
 
         var now = time.GetUtcNow();
-        return IsDue(before) || IsDue(Read(asked()).TryGetValue(cluster, out var byHand) ? byHand : null);
+        return IsDue(restartBefore)
+            || IsDue(ParseRequests(readRequests()).TryGetValue(cluster, out var directRequest) ? directRequest : null);
 
-        bool IsDue(DateTimeOffset? at) => at <= now && since < at;
+        bool IsDue(DateTimeOffset? requestedAt) => requestedAt <= now && creationTime < requestedAt;
     }
 
     /// <summary>Adds a request to an operator's existing requests and drops the expired requests.</summary>
@@ -34,23 +35,27 @@ public sealed class RestartRequests(Func<string?> asked, TimeProvider time)
     public static string Add(string? requests, ClusterKey cluster, DateTimeOffset now) =>
         string.Join(
             ' ',
-            Read(requests)
+            ParseRequests(requests)
                 .SetItem(cluster, now)
-                .Where(request => now - request.Value < Kept)
+                .Where(request => now - request.Value < Retention)
                 .Select(request => $"{request.Key}={RestartTime.Write(request.Value)}")
         );
 
-    private static ImmutableSortedDictionary<ClusterKey, DateTimeOffset> Read(string? requests)
+    private static ImmutableSortedDictionary<ClusterKey, DateTimeOffset> ParseRequests(string? requests)
     {
-        var read = ImmutableSortedDictionary.CreateBuilder<ClusterKey, DateTimeOffset>();
+        var timesByCluster = ImmutableSortedDictionary.CreateBuilder<ClusterKey, DateTimeOffset>();
         foreach (var request in (requests ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
-            if (request.Split('=') is [var name, var at] && ClusterKey.TryParse(name, out var cluster) && RestartTime.Parse(at) is { } time)
+            if (
+                request.Split('=') is [var name, var timestamp]
+                && ClusterKey.TryParse(name, out var cluster)
+                && RestartTime.Parse(timestamp) is { } time
+            )
             {
-                read[cluster] = time;
+                timesByCluster[cluster] = time;
             }
         }
 
-        return read.ToImmutable();
+        return timesByCluster.ToImmutable();
     }
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 internal static class RevertNotes
 {
     /// <param name="failure">The reason why the revert failed, or null if it succeeded.</param>
-    public static void Note<TLive>(DriftLedger drifts, IStep<TLive> step, string? failure)
+    public static void RecordAttempt<TLive>(DriftLedger drifts, IStep<TLive> step, string? failure)
         where TLive : class
     {
         if (step is not IRevertStep revert)
@@ -17,11 +17,11 @@ internal static class RevertNotes
 
         if (failure is null)
         {
-            drifts.NoteRevert(revert.Target);
+            drifts.RecordRevert(revert.Target);
         }
         else
         {
-            drifts.NoteFailure(revert.Target, failure);
+            drifts.RecordFailure(revert.Target, failure);
         }
     }
 }

@@ -37,11 +37,11 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     {
         if (pass.Outcome is StepOutcome.Done)
         {
-            _services.Admission.Renew(cluster);
+            _services.Admission.RenewSlot(cluster);
         }
         else if (pass.Decision is Decision<TStep>.Converged or Decision<TStep>.Blocked or Decision<TStep>.Refused)
         {
-            _services.Admission.Release(cluster);
+            _services.Admission.ReleaseSlot(cluster);
         }
     }
 
@@ -57,19 +57,19 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         }
 
         var step = ((Decision<TStep>.Act)pass.Decision).Step;
-        RevertNotes.Note(drifts, step, violation.Message);
+        RevertNotes.RecordAttempt(drifts, step, violation.Message);
         if (
-            domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, IsAllowed) is (Decision<TStep>.Act upkeep, var rule)
-            && IsAllowed(upkeep.Step)
+            domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, IsAllowed) is (Decision<TStep>.Act alternative, var rule)
+            && IsAllowed(alternative.Step)
         )
         {
-            var other = pass with { Decision = upkeep };
-            record(other, rule);
-            return other;
+            var alternativePass = pass with { Decision = alternative };
+            record(alternativePass, rule);
+            return alternativePass;
         }
 
-        var blocker = ReconcileBlockers.NotAllowed($"the next step ({step.Describe(pass.Live).Sentence})", violation);
-        return pass with { Decision = new Decision<TStep>.Blocked(blocker), Postponed = step };
+        var blocker = ReconcileBlockers.CreateNotAllowed($"the next step ({step.Describe(pass.Live).Sentence})", violation);
+        return pass with { Decision = new Decision<TStep>.Blocked(blocker), PostponedStep = step };
 
         bool IsAllowed(TStep candidate) => FindViolation(pass, new Decision<TStep>.Act(candidate)) is null;
     }
@@ -85,68 +85,76 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     /// </summary>
     private Pass<TDesired, TLive, TStep> CheckAdmission(Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Admit(Request(pass, step)) is { } denied)
+        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Admit(CreateRequest(pass, step)) is { } denial)
         {
-            pass = Postpone(pass, step, denied);
+            pass = PostponeStep(pass, step, denial);
         }
 
-        ReconcileMetrics.Passed(cluster.Domain, MetricOf(pass.Decision));
+        ReconcileMetrics.RecordPass(cluster.Domain, GetMetricLabel(pass.Decision));
         return pass;
     }
 
     /// <summary>Returns the pass with an alternative step that may run now, or with the reason why the original step must wait.</summary>
-    private Pass<TDesired, TLive, TStep> Postpone(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denied)
+    private Pass<TDesired, TLive, TStep> PostponeStep(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denial)
     {
-        var meanwhile = step.Describe(pass.Live).IsDisruptive
-            ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, other => _services.Admission.Admit(Request(pass, other)) is null)
+        var alternative = step.Describe(pass.Live).IsDisruptive
+            ? domain.DecideWhilePostponed(
+                pass.Target.Desired,
+                pass.Live,
+                candidate => _services.Admission.Admit(CreateRequest(pass, candidate)) is null
+            )
             : null;
-        if (meanwhile is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
+        if (alternative is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
         {
-            return pass with { Decision = WaitFor(denied, beside: null), Postponed = step };
+            return pass with { Decision = CreateWaitDecision(denial, secondBlocker: null), PostponedStep = step };
         }
 
         if (decision is not Decision<TStep>.Act)
         {
-            return pass with { Decision = WaitFor(denied, decision.Blocker), Postponed = step };
+            return pass with { Decision = CreateWaitDecision(denial, decision.Blocker), PostponedStep = step };
         }
 
-        var other = pass with { Decision = decision };
-        record(other, rule);
-        return other;
+        var alternativePass = pass with { Decision = decision };
+        record(alternativePass, rule);
+        return alternativePass;
     }
 
-    private StepRequest Request(Pass<TDesired, TLive, TStep> pass, TStep step)
+    private StepRequest CreateRequest(Pass<TDesired, TLive, TStep> pass, TStep step)
     {
-        var (isUrgent, hasBegun) = domain.ClassifyForAdmission(pass.Live, step);
+        var (isUrgent, hasStarted) = domain.ClassifyForAdmission(pass.Live, step);
         return new(cluster, step.Describe(pass.Live).IsDisruptive, isUrgent)
         {
-            HasBegun = hasBegun,
-            Superseded = pass.Target.Newer is { SupersedesManifest: true } newer
-                ? new(newer.Kind, newer.Reason, $"{newer.Remediation}. {SupersededNote}")
+            HasStarted = hasStarted,
+            Superseded = pass.Target.HoldReason is { SupersedesManifest: true } hold
+                ? new(hold.Kind, hold.Reason, $"{hold.Remediation}. {SupersededNote}")
                 : null,
         };
     }
 
-    /// <param name="beside">A second blocker to report together with the reason for waiting, or null if there is no second blocker.</param>
-    private static Decision<TStep> WaitFor(Denied denied, Blocker? beside)
+    /// <param name="secondBlocker">A second blocker to report together with the reason for waiting, or null if there is no second blocker.</param>
+    private static Decision<TStep> CreateWaitDecision(Denied denial, Blocker? secondBlocker)
     {
-        if (denied.Remediation is not { } remediation)
+        if (denial.Remediation is not { } remediation)
         {
-            return new Decision<TStep>.Progress(denied.Reason);
+            return new Decision<TStep>.Progress(denial.Reason);
         }
 
-        return beside is null
-            ? new Decision<TStep>.Blocked(denied.Rule, denied.Reason, remediation)
+        return secondBlocker is null
+            ? new Decision<TStep>.Blocked(denial.Rule, denial.Reason, remediation)
             : new Decision<TStep>.Blocked(
-                new Blocker(denied.Rule, $"{denied.Reason}. In addition, {beside.Reason}", $"{remediation}. {beside.Remediation}")
+                new Blocker(
+                    denial.Rule,
+                    $"{denial.Reason}. In addition, {secondBlocker.Reason}",
+                    $"{remediation}. {secondBlocker.Remediation}"
+                )
                 {
-                    Cures = beside.Cures,
-                    Approval = beside.Approval,
+                    Fixes = secondBlocker.Fixes,
+                    Approval = secondBlocker.Approval,
                 }
             );
     }
 
-    private static string MetricOf(Decision<TStep> decision) =>
+    private static string GetMetricLabel(Decision<TStep> decision) =>
         decision switch
         {
             Decision<TStep>.Act => "step",

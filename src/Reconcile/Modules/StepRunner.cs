@@ -34,14 +34,14 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            var outcome = await ExecuteInTimeAsync(pass, step, cancellationToken);
-            RevertNotes.Note(drifts, step, failure: (outcome as StepOutcome.NotYet)?.Reason);
+            var outcome = await ExecuteWithTimeoutAsync(pass, step, cancellationToken);
+            RevertNotes.RecordAttempt(drifts, step, failure: (outcome as StepOutcome.NotYet)?.Reason);
             return pass with { Outcome = outcome };
         }
         catch (Exception error)
         {
-            RevertNotes.Note(drifts, step, error.Message);
-            if (RefusalOf(error) is { } refusal)
+            RevertNotes.RecordAttempt(drifts, step, error.Message);
+            if (FindRefusal(error) is { } refusal)
             {
                 return pass with { Decision = new Decision<TStep>.Blocked(refusal) };
             }
@@ -51,37 +51,41 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
     }
 
     /// <exception cref="TimeoutException">The step took longer than its limit.</exception>
-    private async Task<StepOutcome> ExecuteInTimeAsync(Pass<TDesired, TLive, TStep> pass, TStep step, CancellationToken cancellationToken)
+    private async Task<StepOutcome> ExecuteWithTimeoutAsync(
+        Pass<TDesired, TLive, TStep> pass,
+        TStep step,
+        CancellationToken cancellationToken
+    )
     {
         var limit = step.TimeLimit ?? _services.Timing.StepLimit;
         using var timeout = new CancellationTokenSource(limit, _services.Time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(
             timeout.Token,
             step.TimeLimit is null ? CancellationToken.None : cancellationToken
         );
-        var begun = _services.Time.GetTimestamp();
+        var startedAt = _services.Time.GetTimestamp();
         try
         {
-            var outcome = await domain.ExecuteAsync(pass.Target.Desired, pass.Live, pass.ObservedAt, step, stop.Token);
-            Measure(outcome is StepOutcome.Done ? "done" : "not-yet");
+            var outcome = await domain.ExecuteAsync(pass.Target.Desired, pass.Live, pass.ObservedAt, step, cancellation.Token);
+            RecordDuration(outcome is StepOutcome.Done ? "done" : "not-yet");
             return outcome;
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            Measure("not-yet");
+            RecordDuration("not-yet");
             throw new TimeoutException($"step {StepKind.GetName(step)} timed out after {limit.TotalSeconds:0} s");
         }
-        catch (KubernetesCallException error) when (RefusalOf(error) is not null)
+        catch (KubernetesCallException error) when (FindRefusal(error) is not null)
         {
-            Measure("refused");
+            RecordDuration("refused");
             throw;
         }
 
-        void Measure(string outcome) =>
-            ReconcileMetrics.Stepped(cluster.Domain, StepKind.GetName(step), outcome, _services.Time.GetElapsedTime(begun));
+        void RecordDuration(string outcome) =>
+            ReconcileMetrics.RecordStep(cluster.Domain, StepKind.GetName(step), outcome, _services.Time.GetElapsedTime(startedAt));
     }
 
     /// <summary>Returns the blocker for a write that the API server rejected, or null for any other error.</summary>
-    private Blocker? RefusalOf(Exception error) =>
-        error is KubernetesCallException refused ? RefusedWrite.By(refused, cluster.Namespace) : null;
+    private Blocker? FindRefusal(Exception error) =>
+        error is KubernetesCallException callError ? RefusedWrite.FindBlocker(callError, cluster.Namespace) : null;
 }

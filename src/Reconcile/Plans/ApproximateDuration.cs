@@ -10,24 +10,24 @@ public static class ApproximateDuration
     /// <returns>The total duration of the steps, such as <c>about 2 min</c>. Null if the duration of any step is unknown.</returns>
     public static string? Describe(IEnumerable<PlannedStep> steps)
     {
-        var all = TimeSpan.Zero;
+        var total = TimeSpan.Zero;
         foreach (var step in steps)
         {
-            if (step.Takes is not { } takes)
+            if (step.Duration is not { } duration)
             {
                 return null;
             }
 
-            all += takes;
+            total += duration;
         }
 
-        var near = Seconds.MinBy(about => Math.Abs(Math.Log(about / Math.Max(1, all.TotalSeconds))));
-        var (count, unit) = near switch
+        var seconds = Seconds.MinBy(candidate => Math.Abs(Math.Log(candidate / Math.Max(1, total.TotalSeconds))));
+        var (count, unit) = seconds switch
         {
-            < 60 => (near, "s"),
-            < 3600 => (near / 60, "min"),
-            < 86400 => (near / 3600, "h"),
-            _ => (near / 86400, "d"),
+            < 60 => (seconds, "s"),
+            < 3600 => (seconds / 60, "min"),
+            < 86400 => (seconds / 3600, "h"),
+            _ => (seconds / 86400, "d"),
         };
         return string.Create(CultureInfo.InvariantCulture, $"about {count} {unit}");
     }

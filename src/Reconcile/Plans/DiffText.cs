@@ -17,7 +17,7 @@ public static class DiffText
         }
 
         text.Append("\nConfiguration file changes\n");
-        foreach (var line in Lines(diffs))
+        foreach (var line in RenderLines(diffs))
         {
             text.Append($"  {line}\n");
         }
@@ -30,51 +30,51 @@ public static class DiffText
             return;
         }
 
-        ImmutableArray<string> lines = [.. Lines(diffs)];
+        ImmutableArray<string> lines = [.. RenderLines(diffs)];
 
         // Make the fence longer than any run of backticks in the diff, so that the diff cannot close the code block.
-        var fence = new string('`', Math.Max(3, lines.Max(MaxRun) + 1));
+        var fence = new string('`', Math.Max(3, lines.Max(CountMaxBacktickRun) + 1));
         text.Append($"\n**Configuration file changes**\n\n{fence}diff\n{string.Join('\n', lines)}\n{fence}\n");
     }
 
-    private static IEnumerable<string> Lines(ImmutableArray<TextDiff> diffs)
+    private static IEnumerable<string> RenderLines(ImmutableArray<TextDiff> diffs)
     {
-        var left = MaxLines;
+        var remainingLines = MaxLines;
         foreach (var (diff, index) in diffs.Select((diff, index) => (diff, index)))
         {
-            if (left <= 0)
+            if (remainingLines <= 0)
             {
                 yield return $"# and {diffs.Length - index} more: "
-                    + $"{string.Join(", ", diffs.Skip(index).Take(20).Select(rest => MarkdownText.Printable(rest.Title)))}";
+                    + $"{string.Join(", ", diffs.Skip(index).Take(20).Select(omittedDiff => MarkdownText.ToPrintable(omittedDiff.Title)))}";
                 yield break;
             }
 
-            yield return $"# {MarkdownText.Printable(diff.Title)}";
-            foreach (var line in diff.Lines.Take(left))
+            yield return $"# {MarkdownText.ToPrintable(diff.Title)}";
+            foreach (var line in diff.Lines.Take(remainingLines))
             {
-                yield return MarkdownText.Printable(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
+                yield return MarkdownText.ToPrintable(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
             }
 
-            if (diff.Lines.Length > left)
+            if (diff.Lines.Length > remainingLines)
             {
-                var omitted = diff.Lines.Length - left;
+                var omitted = diff.Lines.Length - remainingLines;
                 yield return $"# and {omitted} more {(omitted == 1 ? "line" : "lines")}";
             }
 
-            left -= diff.Lines.Length;
+            remainingLines -= diff.Lines.Length;
         }
     }
 
-    private static int MaxRun(string line)
+    private static int CountMaxBacktickRun(string line)
     {
-        var longest = 0;
+        var maxRun = 0;
         var run = 0;
-        foreach (var letter in line)
+        foreach (var character in line)
         {
-            run = letter == '`' ? run + 1 : 0;
-            longest = Math.Max(longest, run);
+            run = character == '`' ? run + 1 : 0;
+            maxRun = Math.Max(maxRun, run);
         }
 
-        return longest;
+        return maxRun;
     }
 }

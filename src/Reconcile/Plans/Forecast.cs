@@ -36,7 +36,7 @@ public static class Forecast
     /// The number of additional decisions that a plan may make for each member of a large cluster. This number is enough for one restart
     /// and several waits.
     /// </summary>
-    private const int MaxDecisionsForEach = 20;
+    private const int MaxDecisionsPerMember = 20;
 
     /// <param name="apply">Returns the state immediately after a step.</param>
     /// <param name="advance">
@@ -46,7 +46,7 @@ public static class Forecast
     /// <param name="size">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
     /// <param name="isSuspended">Whether the manifest suspends all changes to the cluster.</param>
     /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
-    public static Forecast<TLive, TStep> Unfold<TLive, TStep>(
+    public static Forecast<TLive, TStep> Simulate<TLive, TStep>(
         ClusterKey cluster,
         TLive live,
         Func<TLive, Decision<TStep>> decide,
@@ -61,8 +61,8 @@ public static class Forecast
     {
         var steps = ImmutableArray.CreateBuilder<PlannedStep>();
         var actions = ImmutableArray.CreateBuilder<TStep>();
-        string? waited = null;
-        var limit = MaxDecisions + (MaxDecisionsForEach * size);
+        string? firstWait = null;
+        var limit = MaxDecisions + (MaxDecisionsPerMember * size);
         for (var decisions = 0; decisions < limit; decisions++)
         {
             switch (decide(live))
@@ -73,25 +73,27 @@ public static class Forecast
                     actions.Add(step);
                     live = after;
                     break;
-                case Decision<TStep>.Progress progress when advance(live) is var later && ReferenceEquals(later, live):
-                    return End(PlanVerdict.Waits, Waiting(progress.Expected));
+                case Decision<TStep>.Progress progress when advance(live) is var nextState && ReferenceEquals(nextState, live):
+                    return CreateForecast(PlanVerdict.Waits, CreateWaitBlocker(progress.Expected));
                 case Decision<TStep>.Progress progress:
-                    waited ??= progress.Expected;
+                    firstWait ??= progress.Expected;
                     live = advance(live);
                     break;
                 case Decision<TStep>.Blocked blocked:
-                    return End(Classify(blocked.By, isSuspended), blocked.By);
+                    return CreateForecast(ClassifyBlocker(blocked.Cause, isSuspended), blocked.Cause);
                 case Decision<TStep>.Refused refused:
-                    return End(PlanVerdict.Refused, refused.By);
+                    return CreateForecast(PlanVerdict.Refused, refused.Cause);
                 case Decision<TStep>.Converged:
                     // The simulated cluster may converge without any step, just by waiting. In that case, the plan must report that the
                     // operator is waiting, because the real cluster has not converged yet.
                     if (steps.Count > 0)
                     {
-                        return End(PlanVerdict.Changes, null);
+                        return CreateForecast(PlanVerdict.Changes, null);
                     }
 
-                    return waited is null ? End(PlanVerdict.NothingToDo, null) : End(PlanVerdict.Waits, Waiting(waited));
+                    return firstWait is null
+                        ? CreateForecast(PlanVerdict.NothingToDo, null)
+                        : CreateForecast(PlanVerdict.Waits, CreateWaitBlocker(firstWait));
                 default:
                     throw new InvalidOperationException("Unknown decision type");
             }
@@ -102,21 +104,21 @@ public static class Forecast
                 + string.Join("; ", steps.TakeLast(4).Select(step => step.Sentence))
         );
 
-        static Blocker Waiting(string expected) =>
+        static Blocker CreateWaitBlocker(string expected) =>
             new(ReconcileBlockers.Waiting, $"waiting for {expected}", "The operator resumes automatically");
 
-        Forecast<TLive, TStep> End(PlanVerdict verdict, Blocker? stop) =>
-            new(steps.ToImmutable(), actions.ToImmutable(), live, verdict, stop);
+        Forecast<TLive, TStep> CreateForecast(PlanVerdict verdict, Blocker? blocker) =>
+            new(steps.ToImmutable(), actions.ToImmutable(), live, verdict, blocker);
     }
 
     /// <summary>Distinguishes a stop that the user requested from a stop at which the change waits for an external condition.</summary>
-    private static PlanVerdict Classify(Blocker stop, bool isSuspended)
+    private static PlanVerdict ClassifyBlocker(Blocker blocker, bool isSuspended)
     {
-        if (isSuspended && !stop.NeedsApproval())
+        if (isSuspended && !blocker.NeedsApproval())
         {
             return PlanVerdict.Suspended;
         }
 
-        return stop.Kind == ReconcileBlockers.ReportOnly ? PlanVerdict.ReportOnly : PlanVerdict.Waits;
+        return blocker.Kind == ReconcileBlockers.ReportOnly ? PlanVerdict.ReportOnly : PlanVerdict.Waits;
     }
 }

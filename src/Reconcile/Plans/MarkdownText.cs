@@ -16,7 +16,7 @@ public static partial class MarkdownText
     /// <summary>Escapes text for a paragraph, a list item or a table cell.</summary>
     public static string Escape(string text)
     {
-        var escaped = Write(
+        var escaped = EscapeRunes(
             text,
             rune => rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null
         );
@@ -26,29 +26,29 @@ public static partial class MarkdownText
     }
 
     /// <summary>Escapes text and shortens it to a maximum length.</summary>
-    public static string Escape(string text, int longest)
+    public static string Escape(string text, int maxLength)
     {
-        if (text.Length <= longest)
+        if (text.Length <= maxLength)
         {
             return Escape(text);
         }
 
-        var cut = char.IsHighSurrogate(text[longest - 1]) ? longest - 1 : longest;
-        return Escape(text[..cut]) + "…";
+        var length = char.IsHighSurrogate(text[maxLength - 1]) ? maxLength - 1 : maxLength;
+        return Escape(text[..length]) + "…";
     }
 
     /// <summary>Escapes text for an HTML element, in which Markdown is not interpreted.</summary>
-    public static string Html(string text) => Write(text, rune => rune.Value == '"' ? "&quot;" : null).ToString();
+    public static string EscapeHtml(string text) => EscapeRunes(text, rune => rune.Value == '"' ? "&quot;" : null).ToString();
 
     /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
-    public static string Printable(string text) =>
+    public static string ToPrintable(string text) =>
         LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => DisplayText.IsVisible(rune) ? rune.ToString() : "·")));
 
-    /// <param name="special">Returns the replacement for a character, or null to keep the character.</param>
-    private static StringBuilder Write(string others, Func<Rune, string?> special)
+    /// <param name="findReplacement">Returns the replacement for a character, or null to keep the character.</param>
+    private static StringBuilder EscapeRunes(string input, Func<Rune, string?> findReplacement)
     {
-        var escaped = new StringBuilder(others.Length + 16);
-        foreach (var rune in others.EnumerateRunes())
+        var escaped = new StringBuilder(input.Length + 16);
+        foreach (var rune in input.EnumerateRunes())
         {
             _ = rune.Value switch
             {
@@ -58,7 +58,7 @@ public static partial class MarkdownText
                 '&' => escaped.Append("&amp;"),
                 // A zero-width space after the @ prevents a mention from notifying the user.
                 '@' => escaped.Append("@\u200b"),
-                _ when special(rune) is { } other => escaped.Append(other),
+                _ when findReplacement(rune) is { } replacement => escaped.Append(replacement),
                 _ when !DisplayText.IsVisible(rune) => escaped.Append(CultureInfo.InvariantCulture, $"U+{rune.Value:X4}"),
                 _ => escaped.Append(rune),
             };
@@ -66,10 +66,10 @@ public static partial class MarkdownText
 
         // A reference such as #123 would create a backlink in that issue or merge request. A zero-width space before the number prevents
         // the backlink.
-        var text = Reference().Replace(escaped.ToString(), "$0\u200b");
+        var text = IssueReferenceRegex().Replace(escaped.ToString(), "$0\u200b");
         return escaped.Clear().Append(text);
     }
 
     [GeneratedRegex("(?:[#!%$~]|&amp;|G[HL]-)(?=[0-9])", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex Reference();
+    private static partial Regex IssueReferenceRegex();
 }

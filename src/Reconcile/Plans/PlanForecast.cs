@@ -37,10 +37,10 @@ public sealed record PlanForecast(
     /// The selected resources, such as monitors, that the operator skips because they are invalid. Each entry contains the resource's
     /// location, name and error, with no trailing period. The entries also appear in <see cref="Warnings"/>.
     /// </summary>
-    public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
+    public ImmutableArray<SkippedResource> Skipped { get; init; } = [];
 
     /// <summary>True if the user must commit a fix, because a manifest is rejected or an approval is missing.</summary>
-    public bool NeedsCommit => Verdict == PlanVerdict.Refused || Stop?.Approval is not null || !LeftOut.IsEmpty;
+    public bool NeedsCommit => Verdict == PlanVerdict.Refused || Stop?.Approval is not null || !Skipped.IsEmpty;
 
     /// <summary>
     /// The result of simulating a single fault. Null if this workload type does not simulate faults or the plan has no steps.
@@ -55,25 +55,25 @@ public sealed record PlanForecast(
     /// <summary>The noun for the items that the summary counts, such as <c>member</c> or <c>replica</c>.</summary>
     public required string Noun { get; init; }
 
-    public IEnumerable<PlannedStep> MajorSteps => Steps.Where(s => !s.Minor);
+    public IEnumerable<PlannedStep> MajorSteps => Steps.Where(step => !step.Minor);
 
     /// <summary>
     /// Adjusts the plan for a cluster that still uses an older commit because the newest commit is postponed. If the plan has steps for the
     /// older commit, those steps are kept. Otherwise, the plan reports that the cluster is waiting, instead of reporting that no changes
     /// are needed.
     /// </summary>
-    internal PlanForecast NotNewest(Blocker newer) =>
+    internal PlanForecast WithPendingCommit(Blocker hold) =>
         Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly && Steps.IsEmpty
             ? this with
             {
                 Verdict = PlanVerdict.Waits,
-                Stop = newer,
+                Stop = hold,
             }
-            : WithWarning($"a newer commit has not been applied yet: {newer.Reason}. {newer.Remediation}");
+            : WithWarning($"a newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}");
 
     /// <summary>Returns the plan of a cluster that will not apply its current manifest.</summary>
     internal PlanForecast WithoutChanges() =>
-        new(Cluster, Source, Commit, [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = Noun, LeftOut = LeftOut };
+        new(Cluster, Source, Commit, [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = Noun, Skipped = Skipped };
 
     internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }

@@ -11,7 +11,7 @@ public static class PlanMarkdown
     public static string Write(PlanForecast plan)
     {
         var text = new StringBuilder();
-        text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(PlanText.Origin(plan))}\n\n");
+        text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(PlanText.FormatOrigin(plan))}\n\n");
         foreach (var change in plan.Change)
         {
             text.Append($"- {Escape(change)}\n");
@@ -44,10 +44,10 @@ public static class PlanMarkdown
 
         if (plan.Stop is { } stop)
         {
-            var (state, fix) = PlanText.StopLabels(plan);
+            var (state, fix) = PlanText.GetStopLabels(plan);
             text.Append($"\n**{state}** `{stop.Rule}`: {Escape(stop.Reason)}.\n{fix}: {Escape(stop.Remediation)}.\n");
         }
 
-        return text.Append($"\n**{Escape(PlanText.LastLine(plan))}**\n").ToString();
+        return text.Append($"\n**{Escape(PlanText.FormatSummary(plan))}**\n").ToString();
     }
 }

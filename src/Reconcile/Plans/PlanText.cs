@@ -10,15 +10,15 @@ public static class PlanText
     public static string Write(PlanForecast plan, bool verbose = false)
     {
         var text = new StringBuilder();
-        text.Append($"{plan.Cluster}  ({Printable(Origin(plan))})\n");
+        text.Append($"{plan.Cluster}  ({ToPrintable(FormatOrigin(plan))})\n");
         foreach (var change in plan.Change)
         {
-            text.Append($"  {Printable(change)}\n");
+            text.Append($"  {ToPrintable(change)}\n");
         }
 
         foreach (var warning in plan.Warnings)
         {
-            text.Append($"  ! {Printable(warning)}\n");
+            text.Append($"  ! {ToPrintable(warning)}\n");
         }
 
         WriteSteps(text, plan);
@@ -28,7 +28,7 @@ public static class PlanText
             text.Append("\nAssumptions\n");
             foreach (var assumption in plan.Assumptions)
             {
-                text.Append($"  * {Printable(assumption)}\n");
+                text.Append($"  * {ToPrintable(assumption)}\n");
             }
         }
 
@@ -39,22 +39,22 @@ public static class PlanText
             {
                 foreach (var detail in faults.Details)
                 {
-                    text.Append($"  * {Printable(detail)}\n");
+                    text.Append($"  * {ToPrintable(detail)}\n");
                 }
             }
         }
 
         if (plan.Stop is { } stop)
         {
-            var (state, fix) = StopLabels(plan);
-            text.Append($"\n{state} [{stop.Rule}]: {Printable(stop.Reason)}.\n  {fix}: {Printable(stop.Remediation)}.\n");
+            var (state, fix) = GetStopLabels(plan);
+            text.Append($"\n{state} [{stop.Rule}]: {ToPrintable(stop.Reason)}.\n  {fix}: {ToPrintable(stop.Remediation)}.\n");
         }
 
-        return text.Append($"\n{LastLine(plan)}\n").ToString();
+        return text.Append($"\n{FormatSummary(plan)}\n").ToString();
     }
 
     /// <summary>Returns the summary line.</summary>
-    public static string LastLine(PlanForecast plan) =>
+    public static string FormatSummary(PlanForecast plan) =>
         plan switch
         {
             { Steps.Length: 0, Verdict: PlanVerdict.NothingToDo } => "No changes. The cluster matches the desired state.",
@@ -64,15 +64,15 @@ public static class PlanText
             { Verdict: PlanVerdict.Unknown } => "Plan: unknown. The steps could not be computed.",
             { Steps.Length: 0 } => "Plan: waiting. No changes will be made yet.",
             { Summary: { Add: 0, Remove: 0, Replace: 0, Restart: 0 } } =>
-                $"Plan: {Count(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{Then(plan)}.",
-            _ => $"Plan: {plan.Summary.Describe(plan.Noun)}{Then(plan)}.",
+                $"Plan: {FormatCount(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{DescribeRemainder(plan)}.",
+            _ => $"Plan: {plan.Summary.Describe(plan.Noun)}{DescribeRemainder(plan)}.",
         };
 
     /// <summary>Returns the manifest's location and commit. The result is not sanitized.</summary>
-    internal static string Origin(PlanForecast plan) => $"{plan.Source} at {ShortCommit(plan.Commit)}".TrimStart();
+    internal static string FormatOrigin(PlanForecast plan) => $"{plan.Source} at {ShortenCommit(plan.Commit)}".TrimStart();
 
     /// <summary>Returns the labels for the reason and the remediation of <see cref="PlanForecast.Stop"/>.</summary>
-    internal static (string State, string Fix) StopLabels(PlanForecast plan) =>
+    internal static (string State, string Fix) GetStopLabels(PlanForecast plan) =>
         plan.Verdict switch
         {
             PlanVerdict.Refused => ("Refused", "Remediation"),
@@ -83,9 +83,9 @@ public static class PlanText
         };
 
     /// <summary>Sanitizes untrusted text, such as names and server responses, while preserving its line breaks.</summary>
-    private static string Printable(string text) => string.Join('\n', text.Split('\n').Select(MarkdownText.Printable));
+    private static string ToPrintable(string text) => string.Join('\n', text.Split('\n').Select(MarkdownText.ToPrintable));
 
-    private static string Then(PlanForecast plan) =>
+    private static string DescribeRemainder(PlanForecast plan) =>
         plan.Verdict switch
         {
             PlanVerdict.Refused => ". The rest of the change is refused",
@@ -95,28 +95,30 @@ public static class PlanText
             _ => "",
         };
 
-    private static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
+    private static string FormatCount(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
     private static void WriteSteps(StringBuilder text, PlanForecast plan)
     {
-        var shown = plan.MajorSteps.ToArray();
-        if (shown.Length > 0)
+        var majorSteps = plan.MajorSteps.ToArray();
+        if (majorSteps.Length > 0)
         {
             text.Append('\n');
         }
 
         var number = 0;
-        foreach (var step in shown)
+        foreach (var step in majorSteps)
         {
-            text.Append($"  {step.Symbol} {++number, 2}. {Printable(step.Sentence)}\n");
+            text.Append($"  {step.Symbol} {++number, 2}. {ToPrintable(step.Sentence)}\n");
             // If the step changes any figure, such as the quorum size, show all figures before and after the step. Users can therefore also
             // see which figures are unaffected.
-            var changes = step.Figures.Any(f => f.Before != f.After);
-            var figures = step.Figures.Select(f => changes ? $"{f.Name} {f.Before} -> {f.After}" : $"{f.Name} {f.Before}");
+            var hasChanges = step.Figures.Any(figure => figure.Before != figure.After);
+            var figures = step.Figures.Select(figure =>
+                hasChanges ? $"{figure.Name} {figure.Before} -> {figure.After}" : $"{figure.Name} {figure.Before}"
+            );
             text.Append($"        {string.Join(", ", figures)}\n");
             if (step.ClientImpact.Length > 0)
             {
-                text.Append($"        clients: {Printable(step.ClientImpact)}\n");
+                text.Append($"        clients: {ToPrintable(step.ClientImpact)}\n");
             }
 
             if (!step.Reversible)
@@ -125,10 +127,10 @@ public static class PlanText
             }
         }
 
-        var minor = plan.Steps.Length - shown.Length;
-        if (minor > 0)
+        var minorCount = plan.Steps.Length - majorSteps.Length;
+        if (minorCount > 0)
         {
-            text.Append($"  {(shown.Length > 0 ? "  and" : "~")} {Count(minor, "bookkeeping step")}\n");
+            text.Append($"  {(majorSteps.Length > 0 ? "  and" : "~")} {FormatCount(minorCount, "bookkeeping step")}\n");
         }
     }
 
@@ -136,6 +138,6 @@ public static class PlanText
     /// Shortens a commit hash to eight characters. If the text contains a space, it is a description rather than a hash and is returned in
     /// full.
     /// </summary>
-    public static string ShortCommit(string commit) =>
+    public static string ShortenCommit(string commit) =>
         commit.Length > 8 && !commit.Contains(' ', StringComparison.Ordinal) ? commit[..8] : commit;
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Reconcile.Plans;
 /// <param name="Sentence">The step as an imperative sentence without a period.</param>
 /// <param name="Figures">Values such as the quorum size before and after the step, in display order.</param>
 /// <param name="ClientImpact">The step's effect on clients.</param>
-/// <param name="WayBack">The way to undo the step, or null if the step is irreversible.</param>
+/// <param name="Rollback">The way to undo the step, or null if the step is irreversible.</param>
 /// <param name="Minor">Whether the step only supports another step. Minor steps are counted but not listed.</param>
 public sealed record PlannedStep(
     char Symbol,
@@ -20,7 +20,7 @@ public sealed record PlannedStep(
     ImmutableArray<PlanFigure> Figures,
     string ClientImpact,
     RiskClass Risk,
-    string? WayBack,
+    string? Rollback,
     bool Minor
 )
 {
@@ -28,11 +28,11 @@ public sealed record PlannedStep(
     /// The estimated duration of the step, including the wait after the step. The estimate is based on recent steps of the same kind. Null
     /// if the operator has not executed such a step.
     /// </summary>
-    public TimeSpan? Takes { get; init; }
+    public TimeSpan? Duration { get; init; }
 
     public ImpactLevel ImpactLevel { get; init; }
 
-    public bool Reversible => WayBack is not null;
+    public bool Reversible => Rollback is not null;
 
     /// <summary>True if the step deletes data or cannot be undone.</summary>
     public bool IsPermanent => !Reversible || Risk == RiskClass.Data;

@@ -28,7 +28,7 @@ public static class StepTable
             text.Append(
                     $"| {++number} | `{step.Symbol}` | {Escape(step.Sentence)} | {string.Join(" | ", cells)} | {Escape(step.ClientImpact)} "
                 )
-                .Append($"| {(step.WayBack is { } back ? Escape(back) : "**no**")} |\n");
+                .Append($"| {(step.Rollback is { } rollback ? Escape(rollback) : "**no**")} |\n");
         }
     }
 }

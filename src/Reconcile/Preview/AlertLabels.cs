@@ -9,8 +9,8 @@ public sealed class AlertLabels
     private readonly ImmutableHashSet<string> _names;
     private readonly bool _isOpen;
 
-    private AlertLabels(ImmutableDictionary<string, string> known, ImmutableHashSet<string> names, bool isOpen) =>
-        (Known, _names, _isOpen) = (known, names, isOpen);
+    private AlertLabels(ImmutableDictionary<string, string> knownValues, ImmutableHashSet<string> names, bool isOpen) =>
+        (Known, _names, _isOpen) = (knownValues, names, isOpen);
 
     /// <summary>A label set in which every label is absent.</summary>
     public static AlertLabels None { get; } = new([], [], isOpen: false);
@@ -36,10 +36,10 @@ public sealed class AlertLabels
     public AlertLabels Without(IReadOnlyCollection<string> names) =>
         new(Known.RemoveRange(names), _isOpen ? _names.Union(names) : _names.Except(names), _isOpen);
 
-    public AlertLabels KeepOnly(IEnumerable<string> names) => names.Aggregate(None, (kept, name) => kept.CopyFrom(this, name));
+    public AlertLabels KeepOnly(IEnumerable<string> names) => names.Aggregate(None, (labels, name) => labels.CopyFrom(this, name));
 
     /// <summary>Returns the labels of an alert that has either this label set or the other one.</summary>
-    public AlertLabels Or(AlertLabels other)
+    public AlertLabels MergeAlternative(AlertLabels other)
     {
         var isOpen = _isOpen || other._isOpen;
         return new(

@@ -20,35 +20,35 @@ public sealed class AlertPreviewBuilder(
         var comparisons = new List<Comparison>();
         foreach (var (cluster, source) in sources.Where(entry => entry.Cluster.MayChange || changedRouters.Count > 0))
         {
-            if (await CompareAsync(cluster, source, cancellationToken) is { } comparison)
+            if (await CompareRulesAsync(cluster, source, cancellationToken) is { } comparison)
             {
                 comparisons.Add(comparison);
             }
         }
 
         using var deadline = new CancellationTokenSource(limits.Timeout, time);
-        var changed = new List<(Comparison Comparison, RulePair Pair, AlertRoute Route)>();
+        var changedRules = new List<(Comparison Comparison, RulePair Pair, AlertRoute Route)>();
         foreach (var comparison in comparisons)
         {
             foreach (var pair in comparison.Pairs.Where(pair => pair.IsChanged))
             {
-                changed.Add((comparison, pair, await RouteChangedAsync(comparison.After, pair.Rule, deadline, cancellationToken)));
+                changedRules.Add((comparison, pair, await RouteChangedAsync(comparison.After, pair.Rule, deadline, cancellationToken)));
             }
         }
 
         var rerouted = await ListReroutedAsync(comparisons, changedRouters, deadline, cancellationToken);
         var budget = new QueryBudget(limits, time);
         var rules = ImmutableArray.CreateBuilder<RulePreview>();
-        foreach (var (comparison, (title, rule, former), route) in changed)
+        foreach (var (comparison, (title, rule, formerRule), route) in changedRules)
         {
-            var series = await comparison.Counter.CountAsync(rule, former, comparison.Recorded, budget, cancellationToken);
-            rules.Add(new(comparison.Cluster, title, IsNew: former is null, series, route) { Location = rule.Location });
+            var series = await comparison.Counter.CountAsync(rule, formerRule, comparison.RecordedMetrics, budget, cancellationToken);
+            rules.Add(new(comparison.Cluster, title, IsNew: formerRule is null, series, route) { Location = rule.Location });
         }
 
         return new(rules.ToImmutable(), rerouted, [.. _notes]);
     }
 
-    private async Task<Comparison?> CompareAsync(PreviewedCluster cluster, IAlertSource source, CancellationToken cancellationToken)
+    private async Task<Comparison?> CompareRulesAsync(PreviewedCluster cluster, IAlertSource source, CancellationToken cancellationToken)
     {
         var state = await source.ReadRulesAsync(cluster.Document, cancellationToken);
         if (state.Proposed is not { } after)
@@ -64,10 +64,10 @@ public sealed class AlertPreviewBuilder(
             _ => (await source.ReadRulesAsync(cluster.Former, cancellationToken)).Proposed ?? state.Active,
         };
         var comparison = new Comparison(cluster.Key, before, after, state.Counter);
-        var paired = comparison.Pairs.Select(pair => pair.Former).ToHashSet<AlertRule?>(ReferenceEqualityComparer.Instance);
-        if (before.Rules.Where(rule => !paired.Contains(rule)).Select(rule => rule.Name).Distinct().ToList() is [_, ..] removed)
+        var pairedRules = comparison.Pairs.Select(pair => pair.Former).ToHashSet<AlertRule?>(ReferenceEqualityComparer.Instance);
+        if (before.Rules.Where(rule => !pairedRules.Contains(rule)).Select(rule => rule.Name).Distinct().ToList() is [_, ..] removedRules)
         {
-            _notes.Add($"the change removes these alerting rules from {cluster.Key}: {string.Join(", ", removed)}");
+            _notes.Add($"the change removes these alerting rules from {cluster.Key}: {string.Join(", ", removedRules)}");
         }
 
         return comparison;
@@ -86,7 +86,7 @@ public sealed class AlertPreviewBuilder(
         }
         catch (AlertRoutingException failure)
         {
-            return AlertRoute.Unknown($"receivers are unknown, because {failure.Message}");
+            return AlertRoute.CreateUnknown($"receivers are unknown, because {failure.Message}");
         }
     }
 
@@ -98,24 +98,24 @@ public sealed class AlertPreviewBuilder(
     )
     {
         var rerouted = ImmutableArray.CreateBuilder<ReroutedAlert>();
-        var unused = changedRouters.ToHashSet();
-        var compared = 0;
+        var unusedRouters = changedRouters.ToHashSet();
+        var comparedCount = 0;
         try
         {
             foreach (var comparison in comparisons)
             {
-                var used = await _routing.ListRoutersAsync(comparison.After, cancellationToken);
-                unused.ExceptWith(comparison.After.Rules.IsEmpty ? [] : used);
-                if (!used.Intersect(changedRouters).Any() && comparison.Before.DeliverySettings == comparison.After.DeliverySettings)
+                var usedRouters = await _routing.ListRoutersAsync(comparison.After, cancellationToken);
+                unusedRouters.ExceptWith(comparison.After.Rules.IsEmpty ? [] : usedRouters);
+                if (!usedRouters.Intersect(changedRouters).Any() && comparison.Before.DeliverySettings == comparison.After.DeliverySettings)
                 {
                     continue;
                 }
 
-                foreach (var (title, rule, former) in comparison.Pairs.Where(pair => !pair.IsChanged))
+                foreach (var (title, rule, formerRule) in comparison.Pairs.Where(pair => !pair.IsChanged))
                 {
-                    var before = await RouteAsync(comparison.Before, former!, isAfter: false, deadline, cancellationToken);
+                    var before = await RouteAsync(comparison.Before, formerRule!, isAfter: false, deadline, cancellationToken);
                     var after = await RouteAsync(comparison.After, rule, isAfter: true, deadline, cancellationToken);
-                    compared++;
+                    comparedCount++;
                     _notes.AddRange(after.Caveats.Except(_notes).ToList());
                     if (!before.HasSameReceivers(after) || before.Conditions != after.Conditions)
                     {
@@ -131,9 +131,11 @@ public sealed class AlertPreviewBuilder(
         }
 
         _notes.AddRange(
-            unused.Order().Select(router => $"the routes of {router} change, but no alerting rule in these manifests sends alerts to it")
+            unusedRouters
+                .Order()
+                .Select(router => $"the routes of {router} change, but no alerting rule in these manifests sends alerts to it")
         );
-        if (compared > 0 && rerouted.Count == 0 && _notes.Count == 0)
+        if (comparedCount > 0 && rerouted.Count == 0 && _notes.Count == 0)
         {
             _notes.Add("the existing alerting rules keep their receivers");
         }
@@ -150,10 +152,10 @@ public sealed class AlertPreviewBuilder(
         CancellationToken cancellationToken
     )
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            return await _routing.RouteAsync(rules, rule, isAfter, either.Token);
+            return await _routing.RouteAsync(rules, rule, isAfter, linkedSource.Token);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -163,9 +165,10 @@ public sealed class AlertPreviewBuilder(
 
     private sealed record Comparison(ClusterKey Cluster, AlertRuleSet Before, AlertRuleSet After, ISeriesCounter Counter)
     {
-        public IReadOnlyList<RulePair> Pairs { get; } = RuleComparison.Pair(Before, After);
+        public IReadOnlyList<RulePair> Pairs { get; } = RuleComparison.PairRules(Before, After);
 
         /// <summary>The metrics whose recording rules are new or changed.</summary>
-        public HashSet<string> Recorded { get; } = [.. After.Recordings.Except(Before.Recordings).Select(recording => recording.Metric)];
+        public HashSet<string> RecordedMetrics { get; } =
+        [.. After.Recordings.Except(Before.Recordings).Select(recording => recording.Metric)];
     }
 }

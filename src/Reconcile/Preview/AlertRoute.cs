@@ -27,7 +27,7 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
     /// <summary>True if it is certain that the alert causes no notification.</summary>
     public bool IsUndelivered => Caveats.IsEmpty && !Receivers.Concat(Conditional).Any(receiver => receiver.HasIntegrations);
 
-    public static AlertRoute Unknown(string reason) => new([]) { Caveats = [reason] };
+    public static AlertRoute CreateUnknown(string reason) => new([]) { Caveats = [reason] };
 
     /// <summary>Combines the routes of an alert that is sent to several clusters.</summary>
     public static AlertRoute Combine(IReadOnlyCollection<AlertRoute> routes) =>

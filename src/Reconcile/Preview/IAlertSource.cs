@@ -54,12 +54,12 @@ public readonly record struct AlertDestination(string Namespace, string Service)
 /// <summary>Evaluates alerting rules on a live cluster. Results never contain label values or error messages from that cluster.</summary>
 public interface ISeriesCounter
 {
-    /// <param name="former">The previous version of the rule, or null if the rule is new.</param>
-    /// <param name="recorded">The metrics whose recording rules are added or changed together with the rule.</param>
+    /// <param name="formerRule">The previous version of the rule, or null if the rule is new.</param>
+    /// <param name="recordedMetrics">The metrics whose recording rules are added or changed together with the rule.</param>
     Task<SeriesPreview> CountAsync(
         AlertRule rule,
-        AlertRule? former,
-        IReadOnlySet<string> recorded,
+        AlertRule? formerRule,
+        IReadOnlySet<string> recordedMetrics,
         QueryBudget budget,
         CancellationToken cancellationToken
     );

@@ -23,7 +23,7 @@ public static class OfflineRouting
             foreach (var (cluster, rules) in senders.Where(source => !source.Rules.Rules.IsEmpty))
             {
                 lines.Add($"Receivers of the alerts from {cluster}:");
-                foreach (var (title, rule, _) in RuleComparison.Pair(AlertRuleSet.Empty, rules))
+                foreach (var (title, rule, _) in RuleComparison.PairRules(AlertRuleSet.Empty, rules))
                 {
                     lines.AddRange(Describe(title, await routes.RouteAsync(rule.Labels, cancellationToken)));
                 }
@@ -38,7 +38,7 @@ public static class OfflineRouting
 
         return lines.Count == 0
             ? $"No alerting rule in these manifests sends alerts to {router}."
-            : string.Join('\n', lines.Select(MarkdownText.Printable));
+            : string.Join('\n', lines.Select(MarkdownText.ToPrintable));
     }
 
     private static IEnumerable<string> Describe(string alert, AlertRoute route)
@@ -51,7 +51,7 @@ public static class OfflineRouting
 
         if (!route.MissingLabels.IsEmpty)
         {
-            var labels = PreviewMessages.NameLabels(route.MissingLabels, int.MaxValue);
+            var labels = PreviewMessages.FormatLabels(route.MissingLabels, int.MaxValue);
             yield return $"    other routes require the {labels}, which the alert lacks";
         }
     }

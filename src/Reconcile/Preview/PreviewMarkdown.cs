@@ -14,39 +14,43 @@ public static partial class PreviewMarkdown
     /// <summary>The row limits to try for each table and list, until the section fits.</summary>
     private static readonly int[] RowLimits = [20, 5, 1];
 
-    /// <param name="longest">The maximum length. If not even one row fits, the result is empty.</param>
-    /// <param name="link">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
-    public static string Write(AlertPreview preview, int longest, Func<SourceLocation, string?> link) =>
-        preview.IsEmpty ? "" : RowLimits.Select(rows => WriteRows(preview, rows, link)).FirstOrDefault(text => text.Length <= longest, "");
+    /// <param name="maxLength">The maximum length. If not even one row fits, the result is empty.</param>
+    /// <param name="findUrl">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
+    public static string Write(AlertPreview preview, int maxLength, Func<SourceLocation, string?> findUrl) =>
+        preview.IsEmpty
+            ? ""
+            : RowLimits.Select(rows => WriteRows(preview, rows, findUrl)).FirstOrDefault(text => text.Length <= maxLength, "");
 
     /// <summary>Removes the series counts from a comment, so that comments that differ only in their counts compare as equal.</summary>
-    public static string RemoveCounts(string comment) => Count().Replace(comment, "");
+    public static string RemoveCounts(string comment) => SeriesCountRegex().Replace(comment, "");
 
-    private static string WriteRows(AlertPreview preview, int maxRows, Func<SourceLocation, string?> link)
+    private static string WriteRows(AlertPreview preview, int maxRows, Func<SourceLocation, string?> findUrl)
     {
         var clusters = preview
             .Rules.Select(rule => rule.Cluster)
             .Concat(preview.Rerouted.Select(alert => alert.Cluster))
             .Distinct()
             .ToList();
-        var text = new StringBuilder("\n**Alert preview**").Append(clusters is [var only] ? $" for {Escape($"{only}")}\n" : "\n");
-        var omitted = 0;
-        Append(
-            "| alert | rule | series now | receivers |\n|---|---|---|---|\n",
-            preview.Rules.OrderByDescending(rule => PreviewMessages.ListWarnings(rule, MaxNames).Any()).Select(RuleRow)
+        var text = new StringBuilder("\n**Alert preview**").Append(
+            clusters is [var onlyCluster] ? $" for {Escape($"{onlyCluster}")}\n" : "\n"
         );
-        Append(
+        var omitted = 0;
+        AppendSection(
+            "| alert | rule | series now | receivers |\n|---|---|---|---|\n",
+            preview.Rules.OrderByDescending(rule => PreviewMessages.ListWarnings(rule, MaxNames).Any()).Select(RenderRuleRow)
+        );
+        AppendSection(
             "| existing alerts | receivers before | receivers after |\n|---|---|---|\n",
             PreviewMessages
                 .GroupRerouted(preview, MaxNames)
-                .Select(row => $"| {Cell(row.Alerts)} | {Cell(row.Before)} | {Cell(row.After)} |")
+                .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |")
         );
-        Append(
+        AppendSection(
             "",
             PreviewMessages
                 .ListWarnings(preview, MaxNames)
-                .Select(warning => $"- **Warning:** {Cell(warning)}")
-                .Concat(PreviewMessages.ListNotes(preview).Select(note => $"- {Cell(note)}"))
+                .Select(warning => $"- **Warning:** {EscapeCell(warning)}")
+                .Concat(PreviewMessages.ListNotes(preview).Select(note => $"- {EscapeCell(note)}"))
         );
         if (omitted > 0)
         {
@@ -55,28 +59,31 @@ public static partial class PreviewMarkdown
 
         return text.ToString();
 
-        void Append(string header, IEnumerable<string> lines)
+        void AppendSection(string header, IEnumerable<string> lines)
         {
-            var all = lines.ToList();
-            omitted += Math.Max(0, all.Count - maxRows);
-            if (all.Count > 0)
+            var rows = lines.ToList();
+            omitted += Math.Max(0, rows.Count - maxRows);
+            if (rows.Count > 0)
             {
-                text.Append('\n').Append(header).AppendJoin('\n', all.Take(maxRows)).Append('\n');
+                text.Append('\n').Append(header).AppendJoin('\n', rows.Take(maxRows)).Append('\n');
             }
         }
 
-        string RuleRow(RulePreview rule)
+        string RenderRuleRow(RulePreview rule)
         {
-            var name = rule.Location is { } location && link(location) is { } url ? $"[{Cell(rule.Alert)}]({url})" : Cell(rule.Alert);
+            var name =
+                rule.Location is { } location && findUrl(location) is { } url
+                    ? $"[{EscapeCell(rule.Alert)}]({url})"
+                    : EscapeCell(rule.Alert);
             var cluster = clusters.Count > 1 ? $" in {Escape($"{rule.Cluster}")}" : "";
             var series = PreviewMessages.DescribeSeries(rule, count => $"<samp>{count}</samp>");
-            var receivers = Cell(PreviewMessages.DescribeRoute(rule.Route, MaxNames));
+            var receivers = EscapeCell(PreviewMessages.DescribeRoute(rule.Route, MaxNames));
             return $"| {name}{cluster} | {(rule.IsNew ? "new" : "changed")} | {series} | {receivers} |";
         }
     }
 
-    private static string Cell(string text) => Escape(text, MaxCellLength);
+    private static string EscapeCell(string text) => Escape(text, MaxCellLength);
 
     [GeneratedRegex("<samp>[0-9]+</samp>", RegexOptions.CultureInvariant)]
-    private static partial Regex Count();
+    private static partial Regex SeriesCountRegex();
 }

@@ -14,22 +14,22 @@ internal static class PreviewMessages
     /// <summary>Lists the warnings as sentences with periods.</summary>
     public static IEnumerable<string> ListWarnings(AlertPreview preview, int maxNames)
     {
-        var ofRules = from rule in preview.Rules from warning in ListWarnings(rule, maxNames) select (rule.Alert, Warning: warning);
-        var ofRerouted =
+        var ruleWarnings = from rule in preview.Rules from warning in ListWarnings(rule, maxNames) select (rule.Alert, Warning: warning);
+        var routeWarnings =
             from alert in preview.Rerouted
             where alert.After.IsUndelivered && !alert.Before.IsUndelivered
             select (alert.Alert, Warning: DescribeUndelivered(alert.Cluster, alert.After, maxNames));
-        return ofRules
-            .Concat(ofRerouted)
+        return ruleWarnings
+            .Concat(routeWarnings)
             .GroupBy(entry => entry.Warning, entry => entry.Alert)
-            .Select(alerts => $"{Join(alerts, maxNames)}: {alerts.Key}.");
+            .Select(alerts => $"{JoinNames(alerts, maxNames)}: {alerts.Key}.");
     }
 
     public static IEnumerable<string> ListWarnings(RulePreview rule, int maxNames)
     {
-        if (rule.Series.MissingMetrics is { IsEmpty: false } missing)
+        if (rule.Series.MissingMetrics is { IsEmpty: false } metrics)
         {
-            yield return $"no series exist for {Join(missing, maxNames)}. Check the spelling, and that the metric is scraped";
+            yield return $"no series exist for {JoinNames(metrics, maxNames)}. Check the spelling, and that the metric is scraped";
         }
 
         if (rule.Series.Fails)
@@ -54,10 +54,10 @@ internal static class PreviewMessages
     /// <param name="format">Formats one count.</param>
     public static string DescribeSeries(RulePreview rule, Func<long, string> format)
     {
-        var (count, former) = (rule.Series.Count, rule.Series.FormerCount);
-        return rule.IsNew || (count ?? former) is null ? Describe(count) : $"{Describe(count)} (old rule: {Describe(former)})";
+        var (count, formerCount) = (rule.Series.Count, rule.Series.FormerCount);
+        return rule.IsNew || (count ?? formerCount) is null ? Describe(count) : $"{Describe(count)} (old rule: {Describe(formerCount)})";
 
-        string Describe(long? value) => value is { } known ? format(known) : Unknown;
+        string Describe(long? value) => value is { } number ? format(number) : Unknown;
     }
 
     /// <param name="other">A route to compare with. Receivers that only one route has come first, so a shortened list shows them.</param>
@@ -68,7 +68,7 @@ internal static class PreviewMessages
             return route.Caveats.IsEmpty ? "none" : Unknown;
         }
 
-        var labels = NameLabels(route.DependsOn, maxNames);
+        var labels = FormatLabels(route.DependsOn, maxNames);
         string[] parts =
         [
             Describe(route.Receivers, other?.Receivers ?? []),
@@ -78,7 +78,7 @@ internal static class PreviewMessages
         return string.Join("; ", parts.Where(part => part.Length > 0));
 
         string Describe(ImmutableArray<AlertReceiver> receivers, ImmutableArray<AlertReceiver> common) =>
-            Join(
+            JoinNames(
                 receivers
                     .OrderBy(common.Contains)
                     .Select(receiver => receiver.HasIntegrations ? receiver.Name : $"{receiver.Name} (no integrations)"),
@@ -91,17 +91,17 @@ internal static class PreviewMessages
         preview
             .Rerouted.OrderByDescending(alert => alert.After.IsUndelivered)
             .GroupBy(
-                alert => (Before: DescribeRoute(alert.Before, maxNames, alert.After), After: DescribeAfter(alert, maxNames)),
+                alert => (Before: DescribeRoute(alert.Before, maxNames, alert.After), After: DescribeNewRoute(alert, maxNames)),
                 alert => alert.Alert
             )
-            .Select(alerts => (Join(alerts, maxNames), alerts.Key.Before, alerts.Key.After));
+            .Select(alerts => (JoinNames(alerts, maxNames), alerts.Key.Before, alerts.Key.After));
 
-    public static string NameLabels(ImmutableArray<string> labels, int maxNames) =>
-        $"{(labels.Length == 1 ? "label" : "labels")} {Join(labels.Select(label => $"\"{label}\""), maxNames)}";
+    public static string FormatLabels(ImmutableArray<string> labels, int maxNames) =>
+        $"{(labels.Length == 1 ? "label" : "labels")} {JoinNames(labels.Select(label => $"\"{label}\""), maxNames)}";
 
-    private static string DescribeAfter(ReroutedAlert alert, int maxNames) =>
+    private static string DescribeNewRoute(ReroutedAlert alert, int maxNames) =>
         alert.Before.HasSameReceivers(alert.After)
-            ? $"the same receivers, with different conditions on the series {NameLabels(alert.After.DependsOn, maxNames)}"
+            ? $"the same receivers, with different conditions on the series {FormatLabels(alert.After.DependsOn, maxNames)}"
             : DescribeRoute(alert.After, maxNames, alert.Before);
 
     private static string DescribeUndelivered(ClusterKey cluster, AlertRoute route, int maxNames)
@@ -114,12 +114,13 @@ internal static class PreviewMessages
         const string Discarded = "no notification will be sent, because the alert reaches no receiver with integrations";
         return route.MissingLabels.IsEmpty
             ? Discarded
-            : $"{Discarded}. Other routes require the {NameLabels(route.MissingLabels, maxNames)}, which the alert lacks";
+            : $"{Discarded}. Other routes require the {FormatLabels(route.MissingLabels, maxNames)}, which the alert lacks";
     }
 
-    private static string Join(IEnumerable<string> names, int maxNames)
+    private static string JoinNames(IEnumerable<string> names, int maxNames)
     {
-        var all = names.Distinct().ToList();
-        return string.Join(", ", all.Take(maxNames)) + (all.Count > maxNames ? $" and {all.Count - maxNames} more" : "");
+        var uniqueNames = names.Distinct().ToList();
+        return string.Join(", ", uniqueNames.Take(maxNames))
+            + (uniqueNames.Count > maxNames ? $" and {uniqueNames.Count - maxNames} more" : "");
     }
 }

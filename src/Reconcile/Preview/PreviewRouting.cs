@@ -6,57 +6,57 @@ namespace GitOpsOperator.Reconcile.Preview;
 internal sealed class PreviewRouting(IReadOnlyList<(PreviewedCluster Cluster, IAlertRouter Router)> routers)
 {
     private readonly Dictionary<ClusterKey, Versions> _versions = [];
-    private readonly Dictionary<AlertDestination, List<Versions>> _behind = [];
+    private readonly Dictionary<AlertDestination, List<Versions>> _routersByDestination = [];
 
     /// <summary>Returns the clusters whose routes the change modifies.</summary>
     public async Task<IReadOnlyList<ClusterKey>> ListChangedAsync(CancellationToken cancellationToken)
     {
-        var changed = new List<ClusterKey>();
+        var changedClusters = new List<ClusterKey>();
         foreach (var (cluster, router) in routers.Where(entry => entry.Cluster.MayChange))
         {
-            var versions = await ReadAsync(cluster, router, cancellationToken);
+            var versions = await ReadVersionsAsync(cluster, router, cancellationToken);
             if (versions.After is not null && versions.After.Digest != versions.Before?.Digest)
             {
-                changed.Add(cluster.Key);
+                changedClusters.Add(cluster.Key);
             }
         }
 
-        return changed;
+        return changedClusters;
     }
 
     /// <summary>Returns the clusters that get the alerts of the given rules.</summary>
     public async Task<IReadOnlyList<ClusterKey>> ListRoutersAsync(AlertRuleSet rules, CancellationToken cancellationToken)
     {
-        var found = new List<ClusterKey>();
+        var clusters = new List<ClusterKey>();
         foreach (var destination in rules.Destinations)
         {
-            found.AddRange((await FindBehindAsync(destination, cancellationToken)).Select(versions => versions.Cluster));
+            clusters.AddRange((await FindRoutersAsync(destination, cancellationToken)).Select(versions => versions.Cluster));
         }
 
-        return found;
+        return clusters;
     }
 
     /// <param name="isAfter">True to use the routes after the change, or false to use the routes before the change.</param>
     /// <exception cref="AlertRoutingException">The routes cannot be evaluated.</exception>
     public async Task<AlertRoute> RouteAsync(AlertRuleSet rules, AlertRule rule, bool isAfter, CancellationToken cancellationToken)
     {
-        var routes = rules.Caveats.Select(AlertRoute.Unknown).ToList();
+        var routes = rules.Caveats.Select(AlertRoute.CreateUnknown).ToList();
         foreach (var destination in rules.Destinations)
         {
-            var behind = await FindBehindAsync(destination, cancellationToken);
-            if (behind.Count == 0)
+            var destinationRouters = await FindRoutersAsync(destination, cancellationToken);
+            if (destinationRouters.Count == 0)
             {
                 routes.Add(
-                    AlertRoute.Unknown($"the receivers behind {destination} are unknown, because these manifests do not define them")
+                    AlertRoute.CreateUnknown($"the receivers behind {destination} are unknown, because these manifests do not define them")
                 );
             }
 
-            foreach (var (cluster, before, after) in behind)
+            foreach (var (cluster, before, after) in destinationRouters)
             {
                 routes.Add(
                     (isAfter ? after : before) is { } tree
                         ? await tree.RouteAsync(rule.Labels, cancellationToken)
-                        : AlertRoute.Unknown($"the receivers of {cluster} are unknown, because it has no valid configuration")
+                        : AlertRoute.CreateUnknown($"the receivers of {cluster} are unknown, because it has no valid configuration")
                 );
             }
         }
@@ -64,30 +64,30 @@ internal sealed class PreviewRouting(IReadOnlyList<(PreviewedCluster Cluster, IA
         return AlertRoute.Combine(routes);
     }
 
-    private async Task<List<Versions>> FindBehindAsync(AlertDestination destination, CancellationToken cancellationToken)
+    private async Task<List<Versions>> FindRoutersAsync(AlertDestination destination, CancellationToken cancellationToken)
     {
-        if (_behind.TryGetValue(destination, out var known))
+        if (_routersByDestination.TryGetValue(destination, out var cached))
         {
-            return known;
+            return cached;
         }
 
-        var behind = new List<Versions>();
+        var destinationRouters = new List<Versions>();
         foreach (var (cluster, router) in routers)
         {
             if (await router.ReceivesAsync(cluster.Document, destination, cancellationToken))
             {
-                behind.Add(await ReadAsync(cluster, router, cancellationToken));
+                destinationRouters.Add(await ReadVersionsAsync(cluster, router, cancellationToken));
             }
         }
 
-        return _behind[destination] = behind;
+        return _routersByDestination[destination] = destinationRouters;
     }
 
-    private async Task<Versions> ReadAsync(PreviewedCluster cluster, IAlertRouter router, CancellationToken cancellationToken)
+    private async Task<Versions> ReadVersionsAsync(PreviewedCluster cluster, IAlertRouter router, CancellationToken cancellationToken)
     {
-        if (_versions.TryGetValue(cluster.Key, out var known))
+        if (_versions.TryGetValue(cluster.Key, out var cached))
         {
-            return known;
+            return cached;
         }
 
         var state = await router.ReadRoutesAsync(cluster.Document, cancellationToken);

@@ -25,6 +25,6 @@ public static class PreviewText
 
         lines.AddRange(PreviewMessages.ListWarnings(preview, AllNames).Select(warning => $"  ! {warning}"));
         lines.AddRange(PreviewMessages.ListNotes(preview).Select(note => $"  {note}"));
-        return string.Join('\n', lines.Select(MarkdownText.Printable));
+        return string.Join('\n', lines.Select(MarkdownText.ToPrintable));
     }
 }

@@ -28,13 +28,13 @@ public sealed class QueryBudget(PreviewLimits limits, TimeProvider time)
 
     /// <summary>Runs a query and charges it to the budget. Check <see cref="Refusal"/> first.</summary>
     /// <param name="query">Runs the query. Its argument is the query's time limit.</param>
-    public async Task<T> SpendAsync<T>(Func<TimeSpan, Task<T>> query)
+    public async Task<T> RunQueryAsync<T>(Func<TimeSpan, Task<T>> query)
     {
         var remaining = limits.Timeout - _spent;
-        var started = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         _queries++;
         var result = await query(remaining < limits.QueryTimeout ? remaining : limits.QueryTimeout);
-        _spent += time.GetElapsedTime(started);
+        _spent += time.GetElapsedTime(startedAt);
         return result;
     }
 }

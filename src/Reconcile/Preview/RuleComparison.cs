@@ -15,29 +15,32 @@ internal static class RuleComparison
         rule => rule.Name,
     ];
 
-    public static IReadOnlyList<RulePair> Pair(AlertRuleSet before, AlertRuleSet after)
+    public static IReadOnlyList<RulePair> PairRules(AlertRuleSet before, AlertRuleSet after)
     {
-        var formers = new AlertRule?[after.Rules.Length];
+        var formerRules = new AlertRule?[after.Rules.Length];
         IEnumerable<AlertRule> unpaired = before.Rules;
         foreach (var key in Keys)
         {
-            var candidates = unpaired.GroupBy(key).ToDictionary(same => same.Key, same => new Queue<AlertRule>(same));
-            for (var index = 0; index < formers.Length; index++)
+            var candidates = unpaired.GroupBy(key).ToDictionary(matches => matches.Key, matches => new Queue<AlertRule>(matches));
+            for (var index = 0; index < formerRules.Length; index++)
             {
-                if (formers[index] is null && candidates.TryGetValue(key(after.Rules[index]), out var same) && same.Count > 0)
+                if (formerRules[index] is null && candidates.TryGetValue(key(after.Rules[index]), out var matches) && matches.Count > 0)
                 {
-                    formers[index] = same.Dequeue();
+                    formerRules[index] = matches.Dequeue();
                 }
             }
 
-            unpaired = candidates.Values.SelectMany(same => same);
+            unpaired = candidates.Values.SelectMany(matches => matches);
         }
 
-        var names = after.Rules.CountBy(rule => rule.Name).ToDictionary();
-        return [.. after.Rules.Zip(formers, (rule, former) => new RulePair(TitleOf(rule, names[rule.Name] > 1), rule, former))];
+        var nameCounts = after.Rules.CountBy(rule => rule.Name).ToDictionary();
+        return
+        [
+            .. after.Rules.Zip(formerRules, (rule, former) => new RulePair(FormatTitle(rule, nameCounts[rule.Name] > 1), rule, former)),
+        ];
     }
 
-    private static string TitleOf(AlertRule rule, bool isAmbiguous) =>
+    private static string FormatTitle(AlertRule rule, bool isAmbiguous) =>
         isAmbiguous && rule.Labels.Known.TryGetValue(Severity, out var severity) ? $"{rule.Name} ({severity})" : rule.Name;
 }
 

@@ -10,7 +10,7 @@ public static class PassParts
     public const string Nothing = "nothing";
 
     /// <summary>The prefix that is added to the value of an observed object while the object is being deleted.</summary>
-    public const string Going = "going ";
+    public const string DeletingPrefix = "going ";
 
     /// <summary>
     /// Returns the given state, followed by the states that the simulated cluster reaches if the operator takes no step. The sequence ends
@@ -18,7 +18,7 @@ public static class PassParts
     /// </summary>
     /// <param name="advance">Returns the next state, or the same instance if the state does not change.</param>
     /// <param name="rounds">The maximum number of states to return.</param>
-    public static IEnumerable<TLive> AndAfter<TLive>(TLive live, Func<TLive, TLive> advance, int rounds)
+    public static IEnumerable<TLive> SimulateIdleStates<TLive>(TLive live, Func<TLive, TLive> advance, int rounds)
         where TLive : class
     {
         for (var round = 0; round < rounds; round++)

@@ -34,7 +34,7 @@ public sealed partial class PassRecorder : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger<PassRecorder> _logger;
     private FileStream? _file;
-    private bool _ended;
+    private bool _isStopped;
 
     /// <summary>
     /// Creates a recorder that appends to a file. The file is opened when the first reconcile pass is recorded. If a write fails, the
@@ -50,7 +50,7 @@ public sealed partial class PassRecorder : IDisposable
         );
         lock (_gate)
         {
-            if (_ended)
+            if (_isStopped)
             {
                 return;
             }
@@ -65,24 +65,24 @@ public sealed partial class PassRecorder : IDisposable
                     return;
                 }
 
-                LogFull(_path, MaxBytes / (1024 * 1024));
+                LogSizeLimitReached(_path, MaxBytes / (1024 * 1024));
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                LogBroken(_path, e.Message);
+                LogWriteFailed(_path, exception.Message);
             }
 
-            _ended = true;
+            _isStopped = true;
         }
     }
 
     public void Dispose() => _file?.Dispose();
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Recording stopped because {File} reached the size limit of {Megabytes} MiB")]
-    private partial void LogFull(string file, long megabytes);
+    private partial void LogSizeLimitReached(string file, long megabytes);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Recording stopped because {File} cannot be written: {Reason}")]
-    private partial void LogBroken(string file, string reason);
+    private partial void LogWriteFailed(string file, string reason);
 }
 
 /// <summary>One reconcile pass in a recording.</summary>

@@ -31,15 +31,15 @@ public sealed class ClusterObjects : ISelectableObjects
 
     private readonly CachedKind<V1Namespace>? _namespaces;
     private readonly ImmutableArray<CachedKind<CustomObject>> _kinds;
-    private readonly CachedKinds _all;
+    private readonly CachedKinds _allKinds;
     private readonly CachedKinds _onlyNamespaces;
-    private (long Count, SelectableObjects Objects)? _known;
+    private (long Count, SelectableObjects Objects)? _snapshot;
 
     /// <param name="kinds">
     /// The kinds to watch, with the plural names that API URLs use. If the list is empty, only namespaces are watched.
     /// </param>
-    /// <param name="changed">Called from any thread when a watched object changes.</param>
-    public ClusterObjects(KubernetesCache cache, ImmutableArray<(DocumentKind Kind, string Plural)> kinds, Action changed)
+    /// <param name="onChanged">Called from any thread when a watched object changes.</param>
+    public ClusterObjects(KubernetesCache cache, ImmutableArray<(DocumentKind Kind, string Plural)> kinds, Action onChanged)
     {
         WatchesObjects = !kinds.IsEmpty;
         _reader = new(kinds.Select(kind => kind.Kind), Limits);
@@ -58,34 +58,34 @@ public sealed class ClusterObjects : ISelectableObjects
                             ResourceVersion = item.Metadata.ResourceVersion,
                         },
                     },
-                _ => Changed(),
+                _ => NotifyChanged(),
                 metadataOnly: true
             );
         _kinds =
         [
             .. kinds.Select(kind =>
                 cache.RequestOnDemand<CustomObject>(
-                    ApiResources.Custom(kind.Kind.Name, kind.Kind.ApiGroup, kind.Kind.Version, kind.Plural),
-                    item => Keep(kind.Kind, item),
+                    ApiResources.CreateCustom(kind.Kind.Name, kind.Kind.ApiGroup, kind.Kind.Version, kind.Plural),
+                    item => CacheObject(kind.Kind, item),
                     item =>
                     {
                         // A deletion always counts as a change, even if the object's last update changed only its status.
                         if (!Unchanged.TryGetValue(item, out _) || Find(kind.Kind.Name, item) != item)
                         {
-                            Changed();
+                            NotifyChanged();
                         }
                     }
                 )
             ),
         ];
         ICachedKind[] namespaces = _namespaces is null ? [] : [_namespaces];
-        _all = cache.Together([.. namespaces, .. _kinds]);
-        _onlyNamespaces = cache.Together(namespaces);
+        _allKinds = cache.GroupKinds([.. namespaces, .. _kinds]);
+        _onlyNamespaces = cache.GroupKinds(namespaces);
 
-        void Changed()
+        void NotifyChanged()
         {
             _changes.Notify();
-            changed();
+            onChanged();
         }
     }
 
@@ -94,24 +94,24 @@ public sealed class ClusterObjects : ISelectableObjects
     public bool KnowsNamespaces => _namespaces is not null;
 
     /// <summary>Identifies the cached objects that are too stale for making decisions. Null if all objects are fresh.</summary>
-    public ViewAge? Stale => _all.Stale;
+    public ViewAge? Stale => _allKinds.Stale;
 
     /// <summary>Starts watching the objects that a manifest can select. Dispose of the result to stop watching.</summary>
-    /// <param name="takesFromCluster">
+    /// <param name="selectsFromCluster">
     /// True if the manifest selects objects from Kubernetes. Null if the manifest does not configure this behavior.
     /// </param>
-    public IDisposable Watch(bool? takesFromCluster) =>
-        new Holds([
+    public IDisposable Watch(bool? selectsFromCluster) =>
+        new WatchHandles([
             .. _namespaces is null ? (IDisposable[])[] : [_namespaces.Watch()],
-            .. TakesObjects(takesFromCluster) ? _kinds.Select(kind => kind.Watch()) : [],
+            .. SelectsObjects(selectsFromCluster) ? _kinds.Select(kind => kind.Watch()) : [],
         ]);
 
     /// <summary>Waits until the objects that a manifest can select are cached.</summary>
     /// <exception cref="StaleViewException">The objects have not been listed or are too stale for making decisions.</exception>
-    public Task WaitFreshAsync(bool? takesFromCluster, CancellationToken cancellationToken) =>
-        (TakesObjects(takesFromCluster) ? _all : _onlyNamespaces).WaitFreshAsync(cancellationToken);
+    public Task WaitFreshAsync(bool? selectsFromCluster, CancellationToken cancellationToken) =>
+        (SelectsObjects(selectsFromCluster) ? _allKinds : _onlyNamespaces).WaitFreshAsync(cancellationToken);
 
-    public SelectableObjects Now
+    public SelectableObjects Current
     {
         get
         {
@@ -119,12 +119,12 @@ public sealed class ClusterObjects : ISelectableObjects
             {
                 // Read the change count before the objects, so that a concurrent change causes another read.
                 var count = _changes.Count;
-                if (_known?.Count != count)
+                if (_snapshot?.Count != count)
                 {
-                    _known = (count, Read());
+                    _snapshot = (count, ReadSnapshot());
                 }
 
-                return _known.Value.Objects;
+                return _snapshot.Value.Objects;
             }
         }
     }
@@ -134,22 +134,22 @@ public sealed class ClusterObjects : ISelectableObjects
         _kinds.SelectMany(kind => kind.Objects.Values.Select(item => (kind.Kind, item)));
 
     private CustomObject? Find(string kind, CustomObject item) =>
-        _kinds.FirstOrDefault(known => known.Kind == kind)?.Find(item.Metadata.NamespaceProperty, item.Metadata.Name);
+        _kinds.FirstOrDefault(cachedKind => cachedKind.Kind == kind)?.Find(item.Metadata.NamespaceProperty, item.Metadata.Name);
 
-    private bool TakesObjects(bool? takesFromCluster) => WatchesObjects && takesFromCluster != false;
+    private bool SelectsObjects(bool? selectsFromCluster) => WatchesObjects && selectsFromCluster != false;
 
-    private SelectableObjects Read()
+    private SelectableObjects ReadSnapshot()
     {
         var objects = Items.ToDictionary(entry => GetFile(entry.Item).Path);
-        var read = _reader.Read([.. objects.Values.Select(entry => GetFile(entry.Item))]);
+        var state = _reader.Read([.. objects.Values.Select(entry => GetFile(entry.Item))]);
 
         // The reader cannot identify an object that exceeds a limit, so the subject of each finding is derived from its path.
-        var findings = read
+        var findings = state
             .Findings.Select(finding => (Finding: finding, Object: objects.GetValueOrDefault(finding.Location.Path)))
             .Where(entry => entry.Object.Item is not null)
             .ToList();
         return new(
-            read.Parts,
+            state.Resources,
             [.. findings.Select(entry => entry.Finding with { Subject = GetKey(entry.Object) })],
             (_namespaces?.Objects.Values ?? []).ToImmutableDictionary(
                 item => item.Metadata.Name,
@@ -178,10 +178,10 @@ public sealed class ClusterObjects : ISelectableObjects
     /// Caches the object as YAML text and discards the parsed spec. If an update changed only the object's status, the previously cached
     /// text is reused.
     /// </summary>
-    private CustomObject Keep(DocumentKind kind, CustomObject item)
+    private CustomObject CacheObject(DocumentKind kind, CustomObject item)
     {
         var metadata = item.Metadata;
-        var kept = new CustomObject
+        var trimmedItem = new CustomObject
         {
             Metadata = new()
             {
@@ -195,27 +195,31 @@ public sealed class ClusterObjects : ISelectableObjects
             Status = item.Status,
         };
         var text = CustomObjectYaml.Write(kind, item);
-        if (Find(kind.Name, item) is { } shown && Files.TryGetValue(shown, out var known) && known.Content.Span.SequenceEqual(text.Span))
+        if (
+            Find(kind.Name, item) is { } cachedItem
+            && Files.TryGetValue(cachedItem, out var cachedFile)
+            && cachedFile.Content.Span.SequenceEqual(text.Span)
+        )
         {
-            Files.Add(kept, known);
-            Unchanged.Add(kept, known);
-            return kept;
+            Files.Add(trimmedItem, cachedFile);
+            Unchanged.Add(trimmedItem, cachedFile);
+            return trimmedItem;
         }
 
         Files.Add(
-            kept,
+            trimmedItem,
             new($"{kind.Name} {metadata.NamespaceProperty}/{metadata.Name}.yaml", $"{metadata.Uid} {metadata.ResourceVersion}", text)
         );
-        return kept;
+        return trimmedItem;
     }
 
-    private sealed class Holds(ImmutableArray<IDisposable> holds) : IDisposable
+    private sealed class WatchHandles(ImmutableArray<IDisposable> watches) : IDisposable
     {
         public void Dispose()
         {
-            foreach (var hold in holds)
+            foreach (var watch in watches)
             {
-                hold.Dispose();
+                watch.Dispose();
             }
         }
     }

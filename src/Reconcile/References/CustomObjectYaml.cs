@@ -45,7 +45,7 @@ public static partial class CustomObjectYaml
 
         var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
         return Encoding.UTF8.GetBytes(
-            Escape()
+            EscapeRegex()
                 .Replace(
                     text,
                     escape =>
@@ -53,12 +53,12 @@ public static partial class CustomObjectYaml
                             ? escape.Value
                             : string.Create(
                                 CultureInfo.InvariantCulture,
-                                $"\\U{char.ConvertToUtf32(Unit(high), Unit(escape.Groups["low"].Value)):X8}"
+                                $"\\U{char.ConvertToUtf32(ParseCodeUnit(high), ParseCodeUnit(escape.Groups["low"].Value)):X8}"
                             )
                 )
         );
 
-        static char Unit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        static char ParseCodeUnit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
 
     /// <summary>
@@ -66,5 +66,5 @@ public static partial class CustomObjectYaml
     /// sequence.
     /// </summary>
     [GeneratedRegex(@"\\(?:u(?<high>[dD][89abAB][0-9a-fA-F]{2})\\u(?<low>[dD][c-fC-F][0-9a-fA-F]{2})|.)", RegexOptions.CultureInvariant)]
-    private static partial Regex Escape();
+    private static partial Regex EscapeRegex();
 }

@@ -48,7 +48,7 @@ public sealed record FollowedDocument(
     {
         if (
             secret?.Data is null
-            || !Ownership.IsOurs(secret.Metadata, owner)
+            || !Ownership.IsOwned(secret.Metadata, owner)
             || secret.GetLabel(ObjectLabels.Cluster) != cluster.Name
             || !secret.Data.TryGetValue(Entry, out var content)
         )

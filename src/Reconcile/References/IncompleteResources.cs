@@ -21,19 +21,19 @@ public sealed class IncompleteResources(TimeProvider time)
     /// </summary>
     public static readonly string Deadline = $"if the referenced object is still missing after {Grace.TotalMinutes} minutes";
 
-    private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _since = [];
+    private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _missingSince = [];
 
     /// <summary>
     /// Records whether a referenced object is missing. Returns true if the object has been missing for longer than the grace period.
     /// </summary>
-    public bool IsOverdue(ClusterKey cluster, string part, bool isIncomplete)
+    public bool IsOverdue(ClusterKey cluster, string resource, bool isIncomplete)
     {
         if (!isIncomplete)
         {
-            _since.TryRemove((cluster, part), out _);
+            _missingSince.TryRemove((cluster, resource), out _);
             return false;
         }
 
-        return time.GetElapsedTime(_since.GetOrAdd((cluster, part), _ => time.GetTimestamp())) > Grace;
+        return time.GetElapsedTime(_missingSince.GetOrAdd((cluster, resource), _ => time.GetTimestamp())) > Grace;
     }
 }

@@ -17,15 +17,15 @@ namespace GitOpsOperator.Reconcile.References;
 /// <param name="Name">The name that the other operator puts in the labels of its objects.</param>
 /// <param name="Group">The API group of the other operator's custom resources.</param>
 /// <param name="Plural">The plural name of the kind in API URLs.</param>
-/// <param name="Mark">An annotation that the other operator sets on its StatefulSets but not on its DaemonSets.</param>
-public sealed record OtherOperator(string Name, string Group, string Version, string Kind, string Plural, string Mark)
+/// <param name="MarkerAnnotation">An annotation that the other operator sets on its StatefulSets but not on its DaemonSets.</param>
+public sealed record OtherOperator(string Name, string Group, string Version, string Kind, string Plural, string MarkerAnnotation)
 {
     /// <summary>Returns whether the other operator created or adopted an object.</summary>
-    public bool Made(V1ObjectMeta metadata) =>
+    public bool IsCreator(V1ObjectMeta metadata) =>
         metadata.OwnerReferences?.Any(reference =>
             reference.Kind == Kind && reference.ApiVersion.StartsWith($"{Group}/", StringComparison.Ordinal)
         ) == true
-        || metadata.Annotations?.ContainsKey(Mark) == true
+        || metadata.Annotations?.ContainsKey(MarkerAnnotation) == true
         || (metadata.Labels is { } labels && labels.TryGetValue(ObjectLabels.ManagedBy, out var manager) && manager == Name);
 
     /// <summary>
@@ -33,7 +33,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
     /// </summary>
     /// <param name="read">Reads the StatefulSet, or a DaemonSet converted to a StatefulSet.</param>
     /// <param name="name">The name of the custom resource that would own the StatefulSet.</param>
-    public async Task<OperatedSet?> ReadAsync(
+    public async Task<OperatedSet?> ReadStatefulSetAsync(
         IKubernetes client,
         string @namespace,
         Func<Task<V1StatefulSet>> read,
@@ -41,7 +41,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         CancellationToken cancellationToken
     )
     {
-        if (await FindAsync(read) is not { } set || !Made(set.Metadata))
+        if (await ReadIfExistsAsync(read) is not { } set || !IsCreator(set.Metadata))
         {
             return null;
         }
@@ -51,38 +51,44 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         return new(
             set,
             [.. pods.Items.Where(pod => pod.Metadata.OwnerReferences?.Any(owner => owner.Uid == set.Metadata.Uid) == true)],
-            await HoldAsync(client, @namespace, name, cancellationToken)
+            await ReadStateAsync(client, @namespace, name, cancellationToken)
         );
     }
 
     /// <summary>Reads a custom resource. Returns null if the resource or its CRD does not exist.</summary>
     public Task<CustomObject?> ReadResourceAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken) =>
-        FindAsync(() =>
+        ReadIfExistsAsync(() =>
             client.CustomObjects.GetNamespacedCustomObjectAsync<CustomObject>(Group, Version, @namespace, Plural, name, cancellationToken)
         );
 
     /// <summary>Returns whether the other operator created a Secret with this name.</summary>
-    public async Task<bool> HasMadeSecretAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken) =>
-        await FindAsync(() => client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken)) is { } secret
-        && Made(secret.Metadata);
+    public async Task<bool> HasCreatedSecretAsync(
+        IKubernetes client,
+        string @namespace,
+        string name,
+        CancellationToken cancellationToken
+    ) =>
+        await ReadIfExistsAsync(() => client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken))
+            is { } secret
+        && IsCreator(secret.Metadata);
 
     /// <summary>
     /// Returns the reason why the other operator's objects cannot be adopted yet. Returns null if the other operator no longer manages the
     /// objects.
     /// </summary>
-    /// <param name="made">The names of the other operator's StatefulSets.</param>
-    public Blocker? Blocks(OtherOperatorState? hold, string @namespace, string name, string made) =>
-        hold switch
+    /// <param name="setNames">The names of the other operator's StatefulSets.</param>
+    public Blocker? FindAdoptionBlocker(OtherOperatorState? state, string @namespace, string name, string setNames) =>
+        state switch
         {
             null or OtherOperatorState.Released => null,
             OtherOperatorState.Unknown => new(
                 ReconcileBlockers.OtherOperatorActive,
-                $"cannot determine whether {Name} still manages {made}: this operator does not have permission to read {Kind} resources",
+                $"cannot determine whether {Name} still manages {setNames}: this operator does not have permission to read {Kind} resources",
                 $"Grant this operator permission to get {Plural} in API group {Group} (see the files in deploy/)"
             ),
             _ => new(
                 ReconcileBlockers.OtherOperatorActive,
-                $"{Name} still manages {made}, because {Kind} {@namespace}/{name} is not paused",
+                $"{Name} still manages {setNames}, because {Kind} {@namespace}/{name} is not paused",
                 $"To migrate the cluster to this operator, pause the {Kind} resource (do not delete it): kubectl -n {@namespace} patch "
                     + $"{Kind.ToLowerInvariant()} {name} --type merge -p "
                     + "'{\"spec\":{\"paused\":true}}'. "
@@ -93,7 +99,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
     /// <summary>
     /// Reads <c>spec.paused</c> from the custom resource. The other operator stops reconciling a resource that is paused or deleted.
     /// </summary>
-    private async Task<OtherOperatorState> HoldAsync(
+    private async Task<OtherOperatorState> ReadStateAsync(
         IKubernetes client,
         string @namespace,
         string name,
@@ -102,25 +108,25 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
     {
         try
         {
-            var found = await ReadResourceAsync(client, @namespace, name, cancellationToken);
-            return found is null || found.Spec?["paused"]?.GetValueKind() == JsonValueKind.True
+            var resource = await ReadResourceAsync(client, @namespace, name, cancellationToken);
+            return resource is null || resource.Spec?["paused"]?.GetValueKind() == JsonValueKind.True
                 ? OtherOperatorState.Released
                 : OtherOperatorState.Managed;
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             return OtherOperatorState.Unknown;
         }
     }
 
     /// <summary>Reads an object from the API server. Returns null if the object does not exist.</summary>
-    private static async Task<T?> FindAsync<T>(Func<Task<T>> read)
+    private static async Task<T?> ReadIfExistsAsync<T>(Func<Task<T>> read)
     {
         try
         {
             return await read();
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return default;
         }

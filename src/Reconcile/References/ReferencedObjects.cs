@@ -33,7 +33,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
     /// How long an object is cached. For comparison, the kubelet takes a minute or more to update a mounted Secret
     /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
     /// </summary>
-    private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The cached objects. The cache key includes the service account that read the object, because another account may lack permission to
@@ -42,22 +42,22 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
     private readonly ConcurrentDictionary<
         (string? Account, ReferencedObject Reference),
         (long ReadAt, IReadOnlyDictionary<string, string> Entries)
-    > _read = [];
+    > _cache = [];
 
     public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
         var key = (Impersonation.Account, reference);
-        if (_read.TryGetValue(key, out var known) && IsFresh(known.ReadAt))
+        if (_cache.TryGetValue(key, out var cached) && IsFresh(cached.ReadAt))
         {
-            return known.Entries;
+            return cached.Entries;
         }
 
         // Evict expired entries, because they may contain passwords.
-        foreach (var (stale, entry) in _read)
+        foreach (var (cachedKey, entry) in _cache)
         {
             if (!IsFresh(entry.ReadAt))
             {
-                _read.TryRemove(stale, out _);
+                _cache.TryRemove(cachedKey, out _);
             }
         }
 
@@ -65,7 +65,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         var entries = await FetchAsync(reference, cancellationToken);
         if (entries is not null)
         {
-            _read[key] = (readAt, entries);
+            _cache[key] = (readAt, entries);
         }
 
         return entries;
@@ -78,20 +78,20 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         {
             return (await ReadAsync(reference, cancellationToken))?.GetValueOrDefault(key);
         }
-        catch (KubernetesCallException refused) when (refused.StatusCode == HttpStatusCode.Forbidden)
+        catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {
             return null;
         }
     }
 
-    public void Clear() => _read.Clear();
+    public void Clear() => _cache.Clear();
 
-    private bool IsFresh(long readAt) => time.GetElapsedTime(readAt) < Freshness;
+    private bool IsFresh(long readAt) => time.GetElapsedTime(readAt) < CacheLifetime;
 
     private async Task<Dictionary<string, string>?> FetchAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
         // Reject invalid names. The client library does not escape names in URLs, so "../" could reach another namespace.
-        if (!MetadataStyle.Object.IsName(reference.Name) || !MetadataStyle.Object.IsName(reference.Namespace))
+        if (!MetadataStyle.Object.IsValidName(reference.Name) || !MetadataStyle.Object.IsValidName(reference.Namespace))
         {
             return null;
         }
@@ -100,12 +100,12 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         {
             if (!reference.IsSecret)
             {
-                var map = await client.CoreV1.ReadNamespacedConfigMapAsync(
+                var configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(
                     reference.Name,
                     reference.Namespace,
                     cancellationToken: cancellationToken
                 );
-                return map.Data is { } texts ? new(texts) : [];
+                return configMap.Data is { } texts ? new(texts) : [];
             }
 
             var secret = await client.CoreV1.ReadNamespacedSecretAsync(
@@ -115,13 +115,13 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
             );
             return secret.Data is { } data ? data.ToDictionary(entry => entry.Key, entry => Encoding.UTF8.GetString(entry.Value)) : [];
         }
-        catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
-        catch (HttpOperationException refused)
+        catch (HttpOperationException exception)
         {
-            throw new KubernetesCallException($"read {reference}", refused);
+            throw new KubernetesCallException($"read {reference}", exception);
         }
     }
 }

@@ -9,30 +9,30 @@ namespace GitOpsOperator.Reconcile.References;
 /// <param name="role">The ClusterRole that grants access to the Secrets. Error messages suggest it.</param>
 public sealed class SecretReader(IKubernetes client, string role)
 {
-    /// <param name="last">The previously read Secret, which is returned if the API server is unavailable.</param>
+    /// <param name="lastSecret">The previously read Secret, which is returned if the API server is unavailable.</param>
     /// <returns>The Secret, or the reason why it could not be read, as a sentence without a period.</returns>
-    public async Task<(V1Secret? Secret, string? Fault)> ReadAsync(
+    public async Task<(V1Secret? Secret, string? Error)> ReadAsync(
         string @namespace,
         string name,
         CancellationToken cancellationToken,
-        V1Secret? last = null
+        V1Secret? lastSecret = null
     )
     {
         try
         {
             return (await client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken), null);
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return (null, $"Secret {name} does not exist");
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             return (null, DeniedRead.Describe(new(IsSecret: true, @namespace, name), role));
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
-            return last?.Metadata.Name == name ? (last, null) : (null, $"cannot read Secret {name}: {e.Message}");
+            return lastSecret?.Metadata.Name == name ? (lastSecret, null) : (null, $"cannot read Secret {name}: {exception.Message}");
         }
     }
 }

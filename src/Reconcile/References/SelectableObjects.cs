@@ -14,7 +14,7 @@ public sealed record SelectableObjects(
 )
 {
     /// <summary>The text that messages show instead of a file and line if an object comes from Kubernetes.</summary>
-    public const string Place = "in the cluster";
+    public const string LocationText = "in the cluster";
 
     public static readonly SelectableObjects None = new([], [], ImmutableDictionary<string, IReadOnlyDictionary<string, string>>.Empty);
 
@@ -25,11 +25,11 @@ public sealed record SelectableObjects(
     /// Returns only the objects in namespaces that the manifest's repository may use. This restriction matters because selecting an object
     /// grants access to the Secrets that the object references.
     /// </summary>
-    public SelectableObjects For(ClusterDocument document) =>
+    public SelectableObjects FilterByPolicy(ClusterDocument document) =>
         this with
         {
-            Objects = [.. Objects.Where(item => document.Policy.Reaches(item.Key.Namespace))],
-            Findings = [.. Findings.Where(finding => finding.Subject is { } key && document.Policy.Reaches(key.Namespace))],
+            Objects = [.. Objects.Where(item => document.Policy.AllowsNamespace(item.Key.Namespace))],
+            Findings = [.. Findings.Where(finding => finding.Subject is { } key && document.Policy.AllowsNamespace(key.Namespace))],
         };
 }
 
@@ -42,5 +42,5 @@ public interface ISelectableObjects
     /// <summary>True if the operator knows the labels of namespaces. False if it knows only their names.</summary>
     bool KnowsNamespaces => true;
 
-    SelectableObjects Now { get; }
+    SelectableObjects Current { get; }
 }

@@ -24,21 +24,21 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
             return null;
         }
 
-        var selector = spec.Selector is { } given ? $", selector {KubernetesJson.Serialize(given)}" : "";
+        var selector = spec.Selector is { } labelSelector ? $", selector {KubernetesJson.Serialize(labelSelector)}" : "";
         var kind =
             $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of "
             + $"{(spec.StorageClassName is { } name ? $"class {name}" : "the default class")}{selector}";
-        return new(template.Metadata.Name, SizeOf(template), kind)
+        return new(template.Metadata.Name, GetSize(template), kind)
         {
-            Metadata = Text("label", template.Metadata.Labels) + Text("annotation", template.Metadata.Annotations),
+            Metadata = FormatEntries("label", template.Metadata.Labels) + FormatEntries("annotation", template.Metadata.Annotations),
         };
     }
 
-    private static string Text(string kind, IDictionary<string, string>? entries) =>
+    private static string FormatEntries(string kind, IDictionary<string, string>? entries) =>
         string.Concat(entries?.Select(entry => $"{kind} {entry.Key}={entry.Value}\n").Order(StringComparer.Ordinal).ToArray() ?? []);
 
     /// <summary>Returns the requested size, or zero if the PVC does not request a size.</summary>
-    public static Quantity SizeOf(V1PersistentVolumeClaim claim) => ClaimRequest.SizeOf(claim) ?? default;
+    public static Quantity GetSize(V1PersistentVolumeClaim claim) => ClaimRequest.GetSize(claim) ?? default;
 
-    public string ClaimOf(string pod) => $"{Name}-{pod}";
+    public string GetClaimName(string pod) => $"{Name}-{pod}";
 }

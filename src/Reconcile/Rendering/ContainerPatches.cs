@@ -12,9 +12,9 @@ namespace GitOpsOperator.Reconcile.Rendering;
 /// </summary>
 public static class ContainerPatches
 {
-    public static IEnumerable<V1Container> Apply(IReadOnlyList<V1Container> rendered, SpecNode given)
+    public static IEnumerable<V1Container> Apply(IReadOnlyList<V1Container> rendered, SpecNode patchList)
     {
-        var patches = given
+        var patches = patchList
             .Items.Select(patch => (Name: patch["name"].Text ?? "", Patch: JsonNode.Parse(patch.ToString())!.AsObject()))
             .ToList();
         return
@@ -24,17 +24,17 @@ public static class ContainerPatches
                     .Where(patch => patch.Name == container.Name)
                     .Aggregate(
                         container,
-                        (known, patch) =>
-                            Read(StrategicMerge.Apply(JsonNode.Parse(KubernetesJson.Serialize(known))!.AsObject(), patch.Patch))
+                        (merged, patch) =>
+                            ParseContainer(StrategicMerge.Apply(JsonNode.Parse(KubernetesJson.Serialize(merged))!.AsObject(), patch.Patch))
                     )
             ),
             .. patches
                 .Where(patch =>
                     rendered.All(container => container.Name != patch.Name) && patch.Patch["image"]?.ToString() is { Length: > 0 }
                 )
-                .Select(patch => Read(StrategicMerge.Apply([], patch.Patch))),
+                .Select(patch => ParseContainer(StrategicMerge.Apply([], patch.Patch))),
         ];
     }
 
-    private static V1Container Read(JsonObject container) => KubernetesJson.Deserialize<V1Container>(container.ToJsonString());
+    private static V1Container ParseContainer(JsonObject container) => KubernetesJson.Deserialize<V1Container>(container.ToJsonString());
 }

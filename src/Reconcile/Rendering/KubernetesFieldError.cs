@@ -7,33 +7,38 @@ namespace GitOpsOperator.Reconcile.Rendering;
 /// <param name="Path">The location within the value, such as <c>[0].weight</c>. Empty if the client does not report a location.</param>
 public sealed record KubernetesFieldError(string Path, string Cause)
 {
-    private const int Longest = 200;
+    private const int MaxLength = 200;
 
     /// <summary>The validation message, which is displayed after the field name.</summary>
     public string Message => $"invalid value: {Cause}. See the Kubernetes API reference for valid values";
 
     /// <summary>Runs a deserialization and returns its error, or null if it succeeds.</summary>
-    public static KubernetesFieldError? Find(Action read)
+    public static KubernetesFieldError? Find(Action deserialize)
     {
         try
         {
-            read();
+            deserialize();
             return null;
         }
-        catch (JsonException fault)
+        catch (JsonException exception)
         {
             // Prefer the inner exception's message. The outer message is less specific and repeats the path.
-            var cause = fault.InnerException?.Message ?? fault.Message.Split(" Path: ")[0];
-            return new(DisplayText.Shorten(fault.Path?.TrimStart('$') ?? "", Longest), CauseOf(cause));
+            var cause = exception.InnerException?.Message ?? exception.Message.Split(" Path: ")[0];
+            return new(DisplayText.Shorten(exception.Path?.TrimStart('$') ?? "", MaxLength), FormatCause(cause));
         }
-        catch (Exception fault)
-            when (fault is FormatException or ArgumentException or ArithmeticException or InvalidOperationException or NotSupportedException
+        catch (Exception exception)
+            when (exception
+                    is FormatException
+                        or ArgumentException
+                        or ArithmeticException
+                        or InvalidOperationException
+                        or NotSupportedException
             )
         {
             // The client's converters, such as the timestamp converter, throw exceptions that the serializer does not wrap.
-            return new("", CauseOf(fault.Message));
+            return new("", FormatCause(exception.Message));
         }
     }
 
-    private static string CauseOf(string message) => DisplayText.Shorten(message, Longest).TrimEnd('.');
+    private static string FormatCause(string message) => DisplayText.Shorten(message, MaxLength).TrimEnd('.');
 }

@@ -12,43 +12,43 @@ namespace GitOpsOperator.Reconcile.Rendering;
 /// </summary>
 internal static class KubernetesFieldValidator
 {
-    private static readonly (string Path, Func<SpecNode, object?> Read)[] Parts =
+    private static readonly (string Path, Func<SpecNode, object?> Read)[] TypedFields =
     [
-        ("affinity", Own<V1Affinity>),
-        ("containers", Own<List<V1Container>>),
-        ("dnsConfig", Own<V1PodDNSConfig>),
-        ("hostAliases", Own<List<V1HostAlias>>),
-        ("imagePullSecrets", Own<List<V1LocalObjectReference>>),
-        ("initContainers", Own<List<V1Container>>),
-        ("persistentVolumeClaimRetentionPolicy", Own<V1StatefulSetPersistentVolumeClaimRetentionPolicy>),
-        ("securityContext", Own<V1PodSecurityContext>),
-        ("storage.emptyDir", Own<V1EmptyDirVolumeSource>),
-        ("storage.ephemeral", Own<V1EphemeralVolumeSource>),
-        ("storage.volumeClaimTemplate.spec.dataSource", Own<V1TypedLocalObjectReference>),
-        ("storage.volumeClaimTemplate.spec.dataSourceRef", Own<V1TypedObjectReference>),
-        ("storage.volumeClaimTemplate.spec.selector", Own<V1LabelSelector>),
-        ("thanos.resources", Own<V1ResourceRequirements>),
-        ("thanos.volumeMounts", Own<List<V1VolumeMount>>),
-        ("tolerations", Own<List<V1Toleration>>),
-        ("topologySpreadConstraints", Own<List<V1TopologySpreadConstraint>>),
-        ("volumeMounts", Own<List<V1VolumeMount>>),
-        ("volumes", Own<List<V1Volume>>),
+        ("affinity", ReadAs<V1Affinity>),
+        ("containers", ReadAs<List<V1Container>>),
+        ("dnsConfig", ReadAs<V1PodDNSConfig>),
+        ("hostAliases", ReadAs<List<V1HostAlias>>),
+        ("imagePullSecrets", ReadAs<List<V1LocalObjectReference>>),
+        ("initContainers", ReadAs<List<V1Container>>),
+        ("persistentVolumeClaimRetentionPolicy", ReadAs<V1StatefulSetPersistentVolumeClaimRetentionPolicy>),
+        ("securityContext", ReadAs<V1PodSecurityContext>),
+        ("storage.emptyDir", ReadAs<V1EmptyDirVolumeSource>),
+        ("storage.ephemeral", ReadAs<V1EphemeralVolumeSource>),
+        ("storage.volumeClaimTemplate.spec.dataSource", ReadAs<V1TypedLocalObjectReference>),
+        ("storage.volumeClaimTemplate.spec.dataSourceRef", ReadAs<V1TypedObjectReference>),
+        ("storage.volumeClaimTemplate.spec.selector", ReadAs<V1LabelSelector>),
+        ("thanos.resources", ReadAs<V1ResourceRequirements>),
+        ("thanos.volumeMounts", ReadAs<List<V1VolumeMount>>),
+        ("tolerations", ReadAs<List<V1Toleration>>),
+        ("topologySpreadConstraints", ReadAs<List<V1TopologySpreadConstraint>>),
+        ("volumeMounts", ReadAs<List<V1VolumeMount>>),
+        ("volumes", ReadAs<List<V1Volume>>),
     ];
 
-    public static void Check(Fields spec, SpecNode read)
+    public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        foreach (var (path, convert) in Parts)
+        foreach (var (path, convert) in TypedFields)
         {
             var fields = path.Split('.');
-            if (KubernetesFieldError.Find(() => convert(fields.Aggregate(read, (node, field) => node[field]))) is { } fault)
+            if (KubernetesFieldError.Find(() => convert(fields.Aggregate(parsedSpec, (node, field) => node[field]))) is { } error)
             {
-                spec.Findings.Error(spec.LocationOf(fields[0]), $"spec.{path}{fault.Path}", fault.Message, DocumentRules.FieldValue);
+                spec.Findings.AddError(spec.GetLocation(fields[0]), $"spec.{path}{error.Path}", error.Message, DocumentRules.FieldValue);
             }
         }
 
-        if (read["minReadySeconds"].WholeNumber > int.MaxValue)
+        if (parsedSpec["minReadySeconds"].WholeNumber > int.MaxValue)
         {
-            spec.Error("minReadySeconds", "exceeds the maximum that Kubernetes accepts. Use a smaller value", DocumentRules.FieldValue);
+            spec.AddError("minReadySeconds", "exceeds the maximum that Kubernetes accepts. Use a smaller value", DocumentRules.FieldValue);
         }
     }
 }

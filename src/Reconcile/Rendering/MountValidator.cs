@@ -12,26 +12,26 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
     private readonly HashSet<string> _volumes =
     [
         .. spec["volumes"].Items.Select(volume => volume["name"].Text).OfType<string>(),
-        .. spec["secrets"].Texts.Select(PodFields.SecretVolume),
-        .. spec["configMaps"].Texts.Select(PodFields.ConfigMapVolume),
+        .. spec["secrets"].Texts.Select(PodFields.GetSecretVolumeName),
+        .. spec["configMaps"].Texts.Select(PodFields.GetConfigMapVolumeName),
         .. spec["storage"]["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText is { } claim ? [claim] : Array.Empty<string>(),
     ];
 
-    public void Check(YamlMapping written)
+    public void Check(YamlMapping specYaml)
     {
-        CheckMounts(written, "spec");
-        if (written["thanos"] is YamlMapping thanos)
+        CheckMounts(specYaml, "spec");
+        if (specYaml["thanos"] is YamlMapping thanos)
         {
             CheckMounts(thanos, "spec.thanos");
         }
 
-        foreach (var list in (string[])["containers", "initContainers"])
+        foreach (var listName in (string[])["containers", "initContainers"])
         {
-            foreach (var (index, container) in ((written[list] as YamlSequence)?.Items ?? []).Index())
+            foreach (var (index, container) in ((specYaml[listName] as YamlSequence)?.Items ?? []).Index())
             {
-                if (container is YamlMapping mapping && !PodValidator.IsLeftOut(mapping, containers))
+                if (container is YamlMapping mapping && !PodValidator.IsSkipped(mapping, containers))
                 {
-                    CheckMounts(mapping, $"spec.{list}[{index}]");
+                    CheckMounts(mapping, $"spec.{listName}[{index}]");
                 }
             }
         }
@@ -48,24 +48,24 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
                 continue;
             }
 
-            if (mount["name"] is YamlScalar { Text: var name } at && !_volumes.Contains(name) && !isOwnVolume(name))
+            if (mount["name"] is YamlScalar { Text: var name } nameNode && !_volumes.Contains(name) && !isOwnVolume(name))
             {
-                findings.ErrorOf(
-                    at,
-                    at.Location,
+                findings.AddValueError(
+                    nameNode,
+                    nameNode.Location,
                     $"{field}.name",
-                    $"the pod has no volume named {DisplayText.Quoted(name)}. Add the volume to spec.volumes, or use an existing volume",
+                    $"the pod has no volume named {DisplayText.Quote(name)}. Add the volume to spec.volumes, or use an existing volume",
                     DocumentRules.FieldValue
                 );
             }
 
-            if (mount["mountPath"] is YamlScalar { Text: var folder } place && (folder.Length == 0 || !paths.Add(folder)))
+            if (mount["mountPath"] is YamlScalar { Text: var folder } pathNode && (folder.Length == 0 || !paths.Add(folder)))
             {
-                findings.ErrorOf(
-                    place,
-                    place.Location,
+                findings.AddValueError(
+                    pathNode,
+                    pathNode.Location,
                     $"{field}.mountPath",
-                    $"empty or duplicate mount path {DisplayText.Quoted(folder)}. Use a different path for each volume",
+                    $"empty or duplicate mount path {DisplayText.Quote(folder)}. Use a different path for each volume",
                     DocumentRules.FieldValue
                 );
             }

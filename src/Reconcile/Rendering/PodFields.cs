@@ -20,45 +20,45 @@ public static class PodFields
             ServiceAccountName = spec["serviceAccountName"].NonEmptyText,
             AutomountServiceAccountToken = spec["automountServiceAccountToken"].Boolean,
             TerminationGracePeriodSeconds = spec["terminationGracePeriodSeconds"].WholeNumber ?? terminationGracePeriod,
-            SecurityContext = Own<V1PodSecurityContext>(spec["securityContext"]),
-            NodeSelector = NoneIfEmpty(Texts(spec["nodeSelector"])),
-            Affinity = Own<V1Affinity>(spec["affinity"]),
-            Tolerations = Own<List<V1Toleration>>(spec["tolerations"]),
-            TopologySpreadConstraints = Own<List<V1TopologySpreadConstraint>>(spec["topologySpreadConstraints"]),
+            SecurityContext = ReadAs<V1PodSecurityContext>(spec["securityContext"]),
+            NodeSelector = OmitIfEmpty(ReadStrings(spec["nodeSelector"])),
+            Affinity = ReadAs<V1Affinity>(spec["affinity"]),
+            Tolerations = ReadAs<List<V1Toleration>>(spec["tolerations"]),
+            TopologySpreadConstraints = ReadAs<List<V1TopologySpreadConstraint>>(spec["topologySpreadConstraints"]),
             PriorityClassName = spec["priorityClassName"].NonEmptyText,
-            ImagePullSecrets = Own<List<V1LocalObjectReference>>(spec["imagePullSecrets"]),
+            ImagePullSecrets = ReadAs<List<V1LocalObjectReference>>(spec["imagePullSecrets"]),
             SchedulerName = spec["schedulerName"].NonEmptyText,
             EnableServiceLinks = spec["enableServiceLinks"].Boolean,
             HostUsers = spec["hostUsers"].Boolean,
             HostNetwork = spec["hostNetwork"].Boolean,
             DnsPolicy = spec["dnsPolicy"].NonEmptyText ?? (spec["hostNetwork"].Boolean == true ? HostNetworkDnsPolicy : null),
-            DnsConfig = Own<V1PodDNSConfig>(spec["dnsConfig"]),
-            HostAliases = Own<List<V1HostAlias>>(spec["hostAliases"]),
+            DnsConfig = ReadAs<V1PodDNSConfig>(spec["dnsConfig"]),
+            HostAliases = ReadAs<List<V1HostAlias>>(spec["hostAliases"]),
             InitContainers = spec["initContainers"].Exists ? [.. ContainerPatches.Apply([], spec["initContainers"])] : null,
         };
 
     /// <summary>Renders the volumes of <c>secrets</c>, <c>configMaps</c> and <c>volumes</c>.</summary>
-    public static IEnumerable<V1Volume> Volumes(SpecNode spec)
+    public static IEnumerable<V1Volume> RenderVolumes(SpecNode spec)
     {
         foreach (var secret in spec["secrets"].Texts.Distinct())
         {
             yield return new()
             {
-                Name = SecretVolume(secret),
+                Name = GetSecretVolumeName(secret),
                 Secret = new V1SecretVolumeSource { SecretName = secret },
             };
         }
 
-        foreach (var map in spec["configMaps"].Texts.Distinct())
+        foreach (var configMap in spec["configMaps"].Texts.Distinct())
         {
             yield return new()
             {
-                Name = ConfigMapVolume(map),
-                ConfigMap = new V1ConfigMapVolumeSource { Name = map },
+                Name = GetConfigMapVolumeName(configMap),
+                ConfigMap = new V1ConfigMapVolumeSource { Name = configMap },
             };
         }
 
-        foreach (var volume in Own<List<V1Volume>>(spec["volumes"]) ?? [])
+        foreach (var volume in ReadAs<List<V1Volume>>(spec["volumes"]) ?? [])
         {
             yield return volume;
         }
@@ -66,30 +66,30 @@ public static class PodFields
 
     /// <summary>Renders the main container's mounts for <c>secrets</c>, <c>configMaps</c> and <c>volumeMounts</c>.</summary>
     /// <param name="folder">The parent directory of the <c>secrets</c> and <c>configmaps</c> directories.</param>
-    public static IEnumerable<V1VolumeMount> Mounts(SpecNode spec, string folder)
+    public static IEnumerable<V1VolumeMount> RenderMounts(SpecNode spec, string folder)
     {
         foreach (var secret in spec["secrets"].Texts.Distinct())
         {
-            yield return ReadOnly(SecretVolume(secret), $"{folder}/secrets/{secret}");
+            yield return MountReadOnly(GetSecretVolumeName(secret), $"{folder}/secrets/{secret}");
         }
 
-        foreach (var map in spec["configMaps"].Texts.Distinct())
+        foreach (var configMap in spec["configMaps"].Texts.Distinct())
         {
-            yield return ReadOnly(ConfigMapVolume(map), $"{folder}/configmaps/{map}");
+            yield return MountReadOnly(GetConfigMapVolumeName(configMap), $"{folder}/configmaps/{configMap}");
         }
 
-        foreach (var mount in Own<List<V1VolumeMount>>(spec["volumeMounts"]) ?? [])
+        foreach (var mount in ReadAs<List<V1VolumeMount>>(spec["volumeMounts"]) ?? [])
         {
             yield return mount;
         }
     }
 
-    internal static string SecretVolume(string secret) => VolumeName.From($"secret-{secret}");
+    internal static string GetSecretVolumeName(string secret) => VolumeName.From($"secret-{secret}");
 
-    internal static string ConfigMapVolume(string map) => VolumeName.From($"configmap-{map}");
+    internal static string GetConfigMapVolumeName(string configMap) => VolumeName.From($"configmap-{configMap}");
 
     /// <summary>Mounts a whole volume as a folder. The kubelet does not update individually mounted files.</summary>
-    public static V1VolumeMount ReadOnly(string volume, string path) =>
+    public static V1VolumeMount MountReadOnly(string volume, string path) =>
         new()
         {
             Name = volume,

@@ -12,8 +12,8 @@ namespace GitOpsOperator.Reconcile.Rendering;
 /// </summary>
 /// <param name="containers">The names of the containers that the operator generates. The manifest may patch these containers.</param>
 /// <param name="ports">The port names that the operator uses in the main container, in addition to <c>spec.portName</c>.</param>
-/// <param name="withoutEffect">The validation rule for prometheus-operator features that this operator does not implement.</param>
-public sealed partial class PodValidator(string[] containers, string[] ports, Rule withoutEffect)
+/// <param name="noEffectRule">The validation rule for prometheus-operator features that this operator does not implement.</param>
+public sealed partial class PodValidator(string[] containers, string[] ports, Rule noEffectRule)
 {
     /// <summary>
     /// The prefix of the labels and annotations that the operator sets. The operator's values override any values in the manifest.
@@ -22,56 +22,60 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
 
     private static readonly string[] UpstreamContainerNames = ["config-reloader", "init-config-reloader", "thanos-sidecar"];
 
-    private const string Label = "Use at most 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
+    private const string DnsLabelHint = "Use at most 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
 
-    /// <param name="read">The same spec with the API server's defaults applied.</param>
-    public void Check(Fields spec, SpecNode read)
+    /// <param name="parsedSpec">The same spec with the API server's defaults applied.</param>
+    public void Check(Fields spec, SpecNode parsedSpec)
     {
         if (
-            HasWebPort(read)
-            && read["portName"].NonEmptyText is { } port
-            && (port.Length > 15 || !PortName().IsMatch(port) || ports.Contains(port))
+            HasWebPort(parsedSpec)
+            && parsedSpec["portName"].NonEmptyText is { } port
+            && (port.Length > 15 || !PortNameRegex().IsMatch(port) || ports.Contains(port))
         )
         {
-            var taken = ports.Length == 0 ? "" : $". Reserved names: {string.Join(", ", ports)}";
-            spec.Error(
+            var reservedNote = ports.Length == 0 ? "" : $". Reserved names: {string.Join(", ", ports)}";
+            spec.AddError(
                 "portName",
-                $"invalid port name {DisplayText.Quoted(port)}. Use at most 15 lowercase letters, digits and hyphens, "
-                    + $"with at least one letter and no leading, trailing or consecutive hyphens{taken}",
+                $"invalid port name {DisplayText.Quote(port)}. Use at most 15 lowercase letters, digits and hyphens, "
+                    + $"with at least one letter and no leading, trailing or consecutive hyphens{reservedNote}",
                 DocumentRules.FieldValue
             );
         }
 
-        if (read["mode"].Text != "DaemonSet" && read["serviceName"].NonEmptyText is { } service && !VolumeName.IsLabel(service))
+        if (
+            parsedSpec["mode"].Text != "DaemonSet"
+            && parsedSpec["serviceName"].NonEmptyText is { } service
+            && !VolumeName.IsDnsLabel(service)
+        )
         {
-            spec.Error("serviceName", $"invalid Service name {DisplayText.Quoted(service)}. {Label}", DocumentRules.FieldValue);
+            spec.AddError("serviceName", $"invalid Service name {DisplayText.Quote(service)}. {DnsLabelHint}", DocumentRules.FieldValue);
         }
 
-        if (read["storage"]["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText is { } claim && !VolumeName.IsLabel(claim))
+        if (parsedSpec["storage"]["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText is { } claim && !VolumeName.IsDnsLabel(claim))
         {
-            spec.Error(
+            spec.AddError(
                 "storage",
-                $"invalid volume name {DisplayText.Quoted(claim)} in volumeClaimTemplate.metadata.name. {Label}",
+                $"invalid volume name {DisplayText.Quote(claim)} in volumeClaimTemplate.metadata.name. {DnsLabelHint}",
                 DocumentRules.FieldValue
             );
         }
 
-        WarnOfTemplateWithoutSpec(spec, read["storage"]);
+        WarnOfTemplateWithoutSpec(spec, parsedSpec["storage"]);
         CheckVolumes(spec);
         CheckContainers(spec, "containers");
         CheckContainers(spec, "initContainers");
-        CheckMetadata(spec, read["podMetadata"]);
-        KubernetesFieldValidator.Check(spec, read);
+        CheckMetadata(spec, parsedSpec["podMetadata"]);
+        KubernetesFieldValidator.Check(spec, parsedSpec);
     }
 
     /// <summary>
     /// Returns true if the operator skips a container entry because the entry patches a container that only prometheus-operator runs.
     /// </summary>
-    internal static bool IsLeftOut(YamlMapping container, string[] running) =>
+    internal static bool IsSkipped(YamlMapping container, string[] generatedNames) =>
         !HasImage(container)
         && container["name"] is YamlScalar { Text: var name }
         && UpstreamContainerNames.Contains(name)
-        && !running.Contains(name);
+        && !generatedNames.Contains(name);
 
     private static bool HasImage(YamlMapping container) => container["image"] is YamlScalar { Type: not ScalarType.Null, Text.Length: > 0 };
 
@@ -92,13 +96,13 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
                 "storage",
                 "volumeClaimTemplate has no spec, so the pods use an emptyDir and lose their data when they are deleted. "
                     + "Set volumeClaimTemplate.spec.resources.requests.storage to a size such as 50Gi",
-                withoutEffect
+                noEffectRule
             );
         }
     }
 
     /// <summary>Validates the labels and annotations of the pods.</summary>
-    private static void CheckMetadata(Fields spec, SpecNode read)
+    private static void CheckMetadata(Fields spec, SpecNode metadata)
     {
         foreach (var kind in (string[])["labels", "annotations"])
         {
@@ -112,29 +116,33 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
                 var key in pairs.Entries.Select(entry => entry.Key).Where(key => !key.Text.StartsWith(OwnPrefix, StringComparison.Ordinal))
             )
             {
-                MetadataReader.CheckPair(fields, key, read[kind][key.Text].Text ?? "", isLabel: kind == "labels");
+                MetadataReader.CheckPair(fields, key, metadata[kind][key.Text].Text ?? "", isLabel: kind == "labels");
             }
         }
     }
 
-    private void CheckContainers(Fields spec, string list)
+    private void CheckContainers(Fields spec, string listName)
     {
-        var known = new HashSet<string>(containers, StringComparer.Ordinal);
-        foreach (var (index, item) in ((spec.Mapping[list] as YamlSequence)?.Items ?? []).Index())
+        var usedNames = new HashSet<string>(containers, StringComparer.Ordinal);
+        foreach (var (index, item) in ((spec.Mapping[listName] as YamlSequence)?.Items ?? []).Index())
         {
-            if (item is not YamlMapping container || container["name"] is not YamlScalar { Text: var name } at || containers.Contains(name))
+            if (
+                item is not YamlMapping container
+                || container["name"] is not YamlScalar { Text: var name } nameNode
+                || containers.Contains(name)
+            )
             {
                 continue;
             }
 
-            var path = $"spec.{list}[{index}]";
-            if (!VolumeName.IsLabel(name) || !known.Add(name))
+            var path = $"spec.{listName}[{index}]";
+            if (!VolumeName.IsDnsLabel(name) || !usedNames.Add(name))
             {
-                spec.Findings.ErrorOf(
-                    at,
-                    at.Location,
+                spec.Findings.AddValueError(
+                    nameNode,
+                    nameNode.Location,
                     $"{path}.name",
-                    $"invalid or duplicate container name {DisplayText.Quoted(name)}. {Label}",
+                    $"invalid or duplicate container name {DisplayText.Quote(name)}. {DnsLabelHint}",
                     DocumentRules.FieldValue
                 );
             }
@@ -145,12 +153,12 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
             else if (UpstreamContainerNames.Contains(name))
             {
                 spec.Findings.RemoveRejectionsBelow(path);
-                WarnOfMissingContainer(spec, container, at, path);
+                WarnOfMissingContainer(spec, container, nameNode, path);
             }
             else
             {
-                spec.Findings.Error(
-                    at.Location,
+                spec.Findings.AddError(
+                    nameNode.Location,
                     $"{path}.image",
                     "missing required field. Specify the container image",
                     DocumentRules.MissingField
@@ -165,7 +173,7 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
         var cause = $"because the pod has no {name.Text} container";
         if (name.Text == "thanos-sidecar" || (container["env"] ?? container["envFrom"]) is not YamlSequence { Items.Count: > 0 })
         {
-            spec.Findings.Warn(name.Location, path, $"this entry has no effect, {cause}. Remove the entry", withoutEffect);
+            spec.Findings.Warn(name.Location, path, $"this entry has no effect, {cause}. Remove the entry", noEffectRule);
             return;
         }
 
@@ -175,40 +183,45 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
                 key.Text == "envFrom"
                     ? "List each variable in env instead, with valueFrom.secretKeyRef or valueFrom.configMapKeyRef"
                     : "Remove only this field";
-            spec.Findings.Warn(key.Location, FindingList.Below(path, key.Text), $"this field has no effect, {cause}. {fix}", withoutEffect);
+            spec.Findings.Warn(
+                key.Location,
+                FindingList.JoinPath(path, key.Text),
+                $"this field has no effect, {cause}. {fix}",
+                noEffectRule
+            );
         }
     }
 
     private static void CheckVolumes(Fields spec)
     {
-        var known = new HashSet<string>(StringComparer.Ordinal);
+        var usedNames = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, item) in ((spec.Mapping["volumes"] as YamlSequence)?.Items ?? []).Index())
         {
-            if ((item as YamlMapping)?["name"] is not YamlScalar { Text: var name } at)
+            if ((item as YamlMapping)?["name"] is not YamlScalar { Text: var name } nameNode)
             {
                 continue;
             }
 
-            if (FindVolumeNameError(name, known) is { } fault)
+            if (FindVolumeNameError(name, usedNames) is { } error)
             {
-                spec.Findings.ErrorOf(at, at.Location, $"spec.volumes[{index}].name", fault, DocumentRules.FieldValue);
+                spec.Findings.AddValueError(nameNode, nameNode.Location, $"spec.volumes[{index}].name", error, DocumentRules.FieldValue);
             }
         }
     }
 
-    /// <param name="known">
+    /// <param name="usedNames">
     /// The names of the volumes that appear earlier in the list. If <c>name</c> is valid, this method adds it to the set.
     /// </param>
-    private static string? FindVolumeNameError(string name, HashSet<string> known)
+    private static string? FindVolumeNameError(string name, HashSet<string> usedNames)
     {
-        if (!VolumeName.IsLabel(name))
+        if (!VolumeName.IsDnsLabel(name))
         {
-            return $"invalid volume name {DisplayText.Quoted(name)}. {Label}";
+            return $"invalid volume name {DisplayText.Quote(name)}. {DnsLabelHint}";
         }
 
-        return known.Add(name) ? null : $"duplicate volume name {DisplayText.Quoted(name)}. Use a unique name for each volume";
+        return usedNames.Add(name) ? null : $"duplicate volume name {DisplayText.Quote(name)}. Use a unique name for each volume";
     }
 
     [GeneratedRegex(@"\A(?=.*[a-z])[a-z0-9]+(?:-[a-z0-9]+)*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex PortName();
+    private static partial Regex PortNameRegex();
 }

@@ -14,13 +14,13 @@ namespace GitOpsOperator.Reconcile.Rendering;
 /// </summary>
 public static class RenderedHash
 {
-    private const int ShownBytes = 8;
+    private const int HashBytes = 8;
 
     /// <summary>Adds the hash of an object to its annotations.</summary>
     public static T WithHash<T>(T rendered)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        rendered.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = HashOf(rendered);
+        rendered.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = ComputeHash(rendered);
         return rendered;
     }
 
@@ -28,14 +28,14 @@ public static class RenderedHash
     /// Computes an object's hash. Excludes annotations because they contain the manifest's path in Git, and moving a file must not restart
     /// pods.
     /// </summary>
-    public static string HashOf<T>(T rendered)
+    public static string ComputeHash<T>(T rendered)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         using var json = JsonDocument.Parse(KubernetesJson.Serialize(rendered));
-        return Hash(CanonicalJson.BytesOf(json.RootElement, skip: "annotations"));
+        return Hash(CanonicalJson.ToBytes(json.RootElement, skippedKey: "annotations"));
     }
 
     public static string Hash(string text) => Hash(Encoding.UTF8.GetBytes(text));
 
-    private static string Hash(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA256.HashData(text).AsSpan(0, ShownBytes));
+    private static string Hash(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA256.HashData(text).AsSpan(0, HashBytes));
 }

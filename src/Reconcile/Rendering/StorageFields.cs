@@ -18,51 +18,51 @@ public static class StorageFields
 
     /// <summary>Renders the volume claim template. Returns null if the pod uses ephemeral storage, such as an emptyDir.</summary>
     /// <param name="defaultName">The template name to use if the manifest does not specify one.</param>
-    public static V1PersistentVolumeClaim? Claim(SpecNode storage, string defaultName)
+    public static V1PersistentVolumeClaim? RenderClaim(SpecNode storage, string defaultName)
     {
         if (!HasClaim(storage))
         {
             return null;
         }
 
-        var given = storage["volumeClaimTemplate"];
-        var spec = given["spec"];
+        var template = storage["volumeClaimTemplate"];
+        var spec = template["spec"];
         return new()
         {
             ApiVersion = "v1",
             Kind = "PersistentVolumeClaim",
             Metadata = new V1ObjectMeta
             {
-                Name = ClaimName(storage, defaultName),
-                Labels = NoneIfEmpty(Texts(given["metadata"]["labels"])),
-                Annotations = NoneIfEmpty(Texts(given["metadata"]["annotations"])),
+                Name = GetClaimName(storage, defaultName),
+                Labels = OmitIfEmpty(ReadStrings(template["metadata"]["labels"])),
+                Annotations = OmitIfEmpty(ReadStrings(template["metadata"]["annotations"])),
             },
             Spec = new V1PersistentVolumeClaimSpec
             {
                 AccessModes = spec["accessModes"].Exists ? [.. spec["accessModes"].Texts] : ["ReadWriteOnce"],
                 StorageClassName = spec["storageClassName"].Text,
                 VolumeMode = spec["volumeMode"].NonEmptyText,
-                Selector = Own<V1LabelSelector>(spec["selector"]),
-                DataSource = Own<V1TypedLocalObjectReference>(spec["dataSource"]),
-                DataSourceRef = Own<V1TypedObjectReference>(spec["dataSourceRef"]),
+                Selector = ReadAs<V1LabelSelector>(spec["selector"]),
+                DataSource = ReadAs<V1TypedLocalObjectReference>(spec["dataSource"]),
+                DataSourceRef = ReadAs<V1TypedObjectReference>(spec["dataSourceRef"]),
                 VolumeName = spec["volumeName"].NonEmptyText,
                 VolumeAttributesClassName = spec["volumeAttributesClassName"].NonEmptyText,
                 Resources = new V1VolumeResourceRequirements
                 {
-                    Requests = Quantities(spec["resources"]["requests"]),
-                    Limits = Quantities(spec["resources"]["limits"]),
+                    Requests = ReadQuantities(spec["resources"]["requests"]),
+                    Limits = ReadQuantities(spec["resources"]["limits"]),
                 },
             },
         };
     }
 
     /// <summary>Renders the data volume of a pod that has no volume claim template.</summary>
-    public static V1Volume Unclaimed(SpecNode storage, string name) =>
+    public static V1Volume RenderEphemeralVolume(SpecNode storage, string name) =>
         storage["ephemeral"].Exists
-            ? new() { Name = name, Ephemeral = Own<V1EphemeralVolumeSource>(storage["ephemeral"]) }
-            : new() { Name = name, EmptyDir = Own<V1EmptyDirVolumeSource>(storage["emptyDir"]) ?? new() };
+            ? new() { Name = name, Ephemeral = ReadAs<V1EphemeralVolumeSource>(storage["ephemeral"]) }
+            : new() { Name = name, EmptyDir = ReadAs<V1EmptyDirVolumeSource>(storage["emptyDir"]) ?? new() };
 
     /// <summary>Returns the name of the pod's data volume, whether or not the volume is a PVC.</summary>
-    public static string ClaimName(SpecNode storage, string defaultName) =>
+    public static string GetClaimName(SpecNode storage, string defaultName) =>
         storage["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText ?? defaultName;
 }

@@ -15,22 +15,22 @@ public static partial class VolumeName
     /// </summary>
     public static string From(string name)
     {
-        if (IsLabel(name))
+        if (IsDnsLabel(name))
         {
             return name;
         }
 
         var hash = RenderedHash.Hash(name)[..8];
-        var readable = Other().Replace(name, "-");
-        return $"{readable[..Math.Min(readable.Length, MaxLength - hash.Length - 1)].TrimEnd('-')}-{hash}";
+        var prefix = InvalidCharacterRegex().Replace(name, "-");
+        return $"{prefix[..Math.Min(prefix.Length, MaxLength - hash.Length - 1)].TrimEnd('-')}-{hash}";
     }
 
     /// <summary>Returns whether the name is a DNS label, as Kubernetes requires for volume names.</summary>
-    public static bool IsLabel(string name) => name.Length <= MaxLength && Label().IsMatch(name);
+    public static bool IsDnsLabel(string name) => name.Length <= MaxLength && DnsLabelRegex().IsMatch(name);
 
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]*[a-z0-9])?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Label();
+    private static partial Regex DnsLabelRegex();
 
     [GeneratedRegex("[^-a-z0-9]", RegexOptions.CultureInvariant)]
-    private static partial Regex Other();
+    private static partial Regex InvalidCharacterRegex();
 }

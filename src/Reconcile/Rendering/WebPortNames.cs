@@ -22,10 +22,10 @@ public sealed partial class WebPortNames
     /// </summary>
     private const int AliasOffset = 10_000;
 
-    private readonly ImmutableArray<string> _custom;
+    private readonly ImmutableArray<string> _customNames;
 
     private WebPortNames(IEnumerable<string?> names, string[] otherPorts) =>
-        _custom = [.. names.OfType<string>().Where(name => PortName().IsMatch(name)).Except([Default, .. otherPorts])];
+        _customNames = [.. names.OfType<string>().Where(name => PortNameRegex().IsMatch(name)).Except([Default, .. otherPorts])];
 
     /// <param name="hash">The hash annotation of the existing Service, or null if the Service does not exist.</param>
     /// <param name="portName">The server's <c>spec.portName</c>, if it is set.</param>
@@ -35,7 +35,7 @@ public sealed partial class WebPortNames
 
     /// <summary>Returns a Service port for each name. The first custom name gets the server's own port number.</summary>
     public IEnumerable<V1ServicePort> ToPorts(int port, IntOrString targetPort) =>
-        _custom
+        _customNames
             .Append(Default)
             .Select(
                 (name, index) =>
@@ -53,11 +53,11 @@ public sealed partial class WebPortNames
     {
         service.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = string.Join(
             Separator,
-            _custom.Prepend(RenderedHash.HashOf(service))
+            _customNames.Prepend(RenderedHash.ComputeHash(service))
         );
         return service;
     }
 
     [GeneratedRegex(@"\A[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?\z")]
-    private static partial Regex PortName();
+    private static partial Regex PortNameRegex();
 }

@@ -5,19 +5,21 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public sealed record BackupReport(DateTimeOffset? Kept, DateTimeOffset? Due)
 {
     /// <summary>Describes the state of the backups. The text has no trailing period.</summary>
-    public string Text(DateTimeOffset now)
+    public string Describe(DateTimeOffset now)
     {
-        if (Kept is not { } kept)
+        if (Kept is not { } takenAt)
         {
             return "no backup yet";
         }
 
-        var last = $"last taken {AgeText.Format(now - kept)} ago";
-        if (Due is not { } due)
+        var lastBackup = $"last taken {AgeText.Format(now - takenAt)} ago";
+        if (Due is not { } dueAt)
         {
-            return last;
+            return lastBackup;
         }
 
-        return due > now ? $"{last}, next in {AgeText.Format(due - now)}" : $"{last}, next backup overdue by {AgeText.Format(now - due)}";
+        return dueAt > now
+            ? $"{lastBackup}, next in {AgeText.Format(dueAt - now)}"
+            : $"{lastBackup}, next backup overdue by {AgeText.Format(now - dueAt)}";
     }
 }

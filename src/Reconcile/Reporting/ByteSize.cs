@@ -8,7 +8,7 @@ public static class ByteSize
     private static readonly string[] Units = ["B", "Ki", "Mi", "Gi", "Ti"];
 
     /// <summary>Formats a size with two or three digits: <c>24Mi</c>, <c>1.5Gi</c>.</summary>
-    public static string Text(long bytes)
+    public static string Format(long bytes)
     {
         var size = (double)bytes;
         var unit = 0;

@@ -10,22 +10,22 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public static class CertificateValidity
 {
     /// <returns>The <c>CertificatesValid</c> condition, or an empty array if the cluster has no certificates.</returns>
-    public static ImmutableArray<Condition> ConditionsOf(ImmutableArray<CertificateReport> certificates)
+    public static ImmutableArray<Condition> CreateConditions(ImmutableArray<CertificateReport> certificates)
     {
         if (certificates.IsEmpty)
         {
             return [];
         }
 
-        var first = certificates.MinBy(certificate => certificate.Expires)!;
-        var expires = first.Expires.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
+        var earliest = certificates.MinBy(certificate => certificate.Expires)!;
+        var expires = earliest.Expires.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
         return
         [
             new(
                 "CertificatesValid",
                 true,
                 "Renewed",
-                $"Certificates are valid until {expires} UTC ({first.Name}). The operator renews them automatically. "
+                $"Certificates are valid until {expires} UTC ({earliest.Name}). The operator renews them automatically. "
                     + "If they expire while the operator is down, peer and client connections will fail"
             ),
         ];

@@ -19,37 +19,40 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
     public ImmutableArray<HistoryEntry> Entries { get; private set; } = [];
 
     /// <summary>Restores the history that a previous operator process wrote.</summary>
-    public void Recall(ImmutableArray<HistoryEntry> written) => Entries = [.. written.Concat(Entries).TakeLast(MaxEntries)];
+    public void Restore(ImmutableArray<HistoryEntry> storedEntries) => Entries = [.. storedEntries.Concat(Entries).TakeLast(MaxEntries)];
 
-    public void Add(ClusterEvent news)
+    public void Add(ClusterEvent clusterEvent)
     {
-        if (IsKnown(news))
+        if (ShouldSkip(clusterEvent))
         {
             return;
         }
 
-        Entries = [.. Entries.Append(new(time.GetUtcNow(), news.IsWarning, news.Reason, news.Text)).TakeLast(MaxEntries)];
-        notify(news);
+        Entries =
+        [
+            .. Entries.Append(new(time.GetUtcNow(), clusterEvent.IsWarning, clusterEvent.Reason, clusterEvent.Text)).TakeLast(MaxEntries),
+        ];
+        notify(clusterEvent);
     }
 
-    private bool IsKnown(ClusterEvent news) =>
-        news.Kind switch
+    private bool ShouldSkip(ClusterEvent clusterEvent) =>
+        clusterEvent.Kind switch
         {
             ClusterEventKind.Waiting or ClusterEventKind.Bookkeeping => true,
 
             // Do not report convergence again if the cluster is still converged after an operator restart.
-            ClusterEventKind.Converged => Entries.IsEmpty || Entries[^1].Reason == news.Reason,
+            ClusterEventKind.Converged => Entries.IsEmpty || Entries[^1].Reason == clusterEvent.Reason,
 
             // Skip a blocker that is the same as the last history entry. A blocker repeats when a problem clears briefly and returns, as in
             // a crash loop. It also repeats when a previous operator process already reported the problem.
-            ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => Entries is [.., var last]
-                && last.Reason == news.Reason
-                && VolatileText.EqualIgnoringVolatileParts(last.Text, news.Text),
+            ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => Entries is [.., var lastEntry]
+                && lastEntry.Reason == clusterEvent.Reason
+                && VolatileText.EqualIgnoringVolatileParts(lastEntry.Text, clusterEvent.Text),
 
             // Check the whole history for a duplicate, not just the last entry. The cluster keeps producing other events while its newest
             // manifest is rejected.
             ClusterEventKind.DocumentRefused => Entries.Any(entry =>
-                entry.Reason == news.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, news.Text)
+                entry.Reason == clusterEvent.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, clusterEvent.Text)
             ),
             _ => false,
         };

@@ -68,11 +68,11 @@ public sealed record ClusterReport
         where check is not null
         select (check, condition);
 
-    public IEnumerable<(HealthCheck Check, Condition Condition)> FailedChecks => Checks.Where(one => one.Condition.Status == false);
+    public IEnumerable<(HealthCheck Check, Condition Condition)> FailedChecks => Checks.Where(entry => entry.Condition.Status == false);
 
     /// <summary>The condition of a failed check that is not advisory. Null if there is none, or if the cluster has not converged.</summary>
     public Condition? Degradation =>
-        Phase == ClusterPhase.Converged ? FailedChecks.FirstOrDefault(failed => !failed.Check.IsAdvisory).Condition : null;
+        Phase == ClusterPhase.Converged ? FailedChecks.FirstOrDefault(entry => !entry.Check.IsAdvisory).Condition : null;
 
     /// <summary>The condition of a cluster that should be serving and is not, or null if no outage is known.</summary>
     public Condition? Outage => Conditions.FirstOrDefault(condition => condition is { Type: Condition.Unavailable, Status: true });
@@ -86,13 +86,13 @@ public sealed record ClusterReport
     public ImmutableArray<MemberReport> Members { get; init; } = [];
 
     /// <summary>The resources that the cluster selects, such as monitors and rules, and whether each resource is active.</summary>
-    public ImmutableArray<SelectedResourceReport> Parts { get; init; } = [];
+    public ImmutableArray<SelectedResourceReport> SelectedResources { get; init; } = [];
 
     /// <summary>
-    /// The resources in <see cref="Parts"/> that the operator skips because they are invalid. Each entry contains the resource's location,
+    /// The resources in <see cref="SelectedResources"/> that the operator skips because they are invalid. Each entry contains the resource's location,
     /// name and error, with no trailing period.
     /// </summary>
-    public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
+    public ImmutableArray<SkippedResource> Skipped { get; init; } = [];
 
     /// <summary>The cluster's certificates. Empty if the cluster does not use certificates.</summary>
     public ImmutableArray<CertificateReport> Certificates { get; init; } = [];
@@ -113,7 +113,7 @@ public sealed record ClusterReport
     /// The planned steps after the current step. If the first planned step is postponed, there is no current step, so the result includes
     /// the postponed step.
     /// </summary>
-    public IEnumerable<string> Following => Remaining.Skip(CurrentStep is null ? 0 : 1);
+    public IEnumerable<string> NextSteps => Remaining.Skip(CurrentStep is null ? 0 : 1);
 
     /// <summary>The progress of the current change, or null if no change is in progress.</summary>
     public StepProgress? Progress { get; init; }
@@ -163,7 +163,7 @@ public sealed record ClusterReport
     public ImmutableArray<DriftEntry> Drifts { get; init; } = [];
 
     /// <summary>The current step or blocker as one line. Empty if the cluster has neither.</summary>
-    public string Doing
+    public string Activity
     {
         get
         {
@@ -177,23 +177,23 @@ public sealed record ClusterReport
     }
 
     /// <summary>
-    /// The text of <see cref="Doing"/>, formatted for a table row. The number of skipped resources in <see cref="LeftOut"/> is appended.
+    /// The text of <see cref="Activity"/>, formatted for a table row. The number of skipped resources in <see cref="Skipped"/> is appended.
     /// </summary>
-    public string DoingInTable
+    public string ActivityInTable
     {
         get
         {
-            if (LeftOut.IsEmpty)
+            if (Skipped.IsEmpty)
             {
-                return Doing;
+                return Activity;
             }
 
-            return Doing.Length == 0 ? DescribeLeftOut(LeftOut.Length) : $"{Doing} ({DescribeLeftOut(LeftOut.Length)})";
+            return Activity.Length == 0 ? DescribeSkipped(Skipped.Length) : $"{Activity} ({DescribeSkipped(Skipped.Length)})";
         }
     }
 
-    /// <summary>Formats the number of entries in <see cref="LeftOut"/>.</summary>
-    public static string DescribeLeftOut(int count) => $"{count} selected {(count == 1 ? "resource" : "resources")} rejected or skipped";
+    /// <summary>Formats the number of entries in <see cref="Skipped"/>.</summary>
+    public static string DescribeSkipped(int count) => $"{count} selected {(count == 1 ? "resource" : "resources")} rejected or skipped";
 
     /// <summary>
     /// Returns whether two reports are equal. Ignores the members' measured values, such as the data size, which differ at each
@@ -204,33 +204,33 @@ public sealed record ClusterReport
         && Conditions.SequenceEqual(other.Conditions)
         && Members.Select(WithoutFigures).SequenceEqual(other.Members.Select(WithoutFigures))
         && Health.SequenceEqual(other.Health)
-        && Parts.SequenceEqual(other.Parts)
+        && SelectedResources.SequenceEqual(other.SelectedResources)
         && Certificates.SequenceEqual(other.Certificates)
         && Remaining.SequenceEqual(other.Remaining)
         && History.SequenceEqual(other.History)
         && Drifts.SequenceEqual(other.Drifts)
         && Findings.SequenceEqual(other.Findings)
-        && LeftOut.SequenceEqual(other.LeftOut)
+        && Skipped.SequenceEqual(other.Skipped)
         // Immutable arrays compare by reference, so copy the arrays from the other report before comparing the remaining fields.
         && this with
         {
             Conditions = other.Conditions,
             Members = other.Members,
             Health = other.Health,
-            Parts = other.Parts,
+            SelectedResources = other.SelectedResources,
             Certificates = other.Certificates,
             Remaining = other.Remaining,
             History = other.History,
             Drifts = other.Drifts,
             Findings = other.Findings,
-            LeftOut = other.LeftOut,
+            Skipped = other.Skipped,
         } == other;
 
     private static MemberReport WithoutFigures(MemberReport member) => member with { Figures = [] };
 
     /// <summary>Creates the report for a live cluster that no longer has a manifest.</summary>
     /// <param name="certificates">The certificates that the cluster needs to keep running, if any.</param>
-    public static ClusterReport Orphan(ClusterKey cluster, params ImmutableArray<CertificateReport> certificates) =>
+    public static ClusterReport CreateOrphaned(ClusterKey cluster, params ImmutableArray<CertificateReport> certificates) =>
         new()
         {
             Cluster = cluster,
@@ -249,12 +249,12 @@ public sealed record ClusterReport
                     "The manifest was removed from Git. If you restore the manifest, "
                         + "the operator resumes managing the cluster from its current state"
                 ),
-                .. CertificateValidity.ConditionsOf(certificates),
+                .. CertificateValidity.CreateConditions(certificates),
             ],
         };
 
     /// <summary>Creates the report of a cluster that has not had a successful reconcile pass yet.</summary>
-    public static ClusterReport Unseen(ClusterKey cluster, string? revision) =>
+    public static ClusterReport CreateUnobserved(ClusterKey cluster, string? revision) =>
         new()
         {
             Cluster = cluster,
@@ -268,21 +268,21 @@ public sealed record ClusterReport
     /// <summary>
     /// Returns the report after a failed reconcile pass. The report keeps the last observed state and marks the cluster as blocked.
     /// </summary>
-    public ClusterReport AfterFailure(Exception error) =>
-        Stopped(
+    public ClusterReport WithFailure(Exception error) =>
+        WithBlocker(
             (error as MissingSpecException)?.Blocker
                 ?? new(ReconcileBlockers.PassFailed, error.Message, "The operator retries automatically with backoff")
         );
 
     /// <summary>Returns the report for a cluster that the operator is not observing. The report keeps the last observed state.</summary>
-    public ClusterReport Stopped(Blocker why) =>
-        AfterRefusal(why) with
+    public ClusterReport WithBlocker(Blocker blocker) =>
+        WithRefusal(blocker) with
         {
             Phase = ClusterPhase.Blocked,
             CurrentStep = null,
             Remaining = [],
-            Conditions = AfterRefusal(why).ConditionsAtRest.RemoveAll(condition => condition.Type == UpToDate),
-            Blocker = why,
+            Conditions = WithRefusal(blocker).IdleConditions.RemoveAll(condition => condition.Type == UpToDate),
+            Blocker = blocker,
         };
 
     /// <summary>
@@ -290,50 +290,50 @@ public sealed record ClusterReport
     /// postponement as the blocker if the older commit is fully applied. If the cluster has another blocker, the newest commit may be its
     /// fix, so the remediation explains the postponement. A cluster without a blocker shows the postponement as a condition.
     /// </summary>
-    public ClusterReport NotNewest(Blocker held)
+    public ClusterReport WithPendingCommit(Blocker hold)
     {
-        var report = AfterRefusal(held);
+        var report = WithRefusal(hold);
         if (IsAtRest)
         {
-            return report with { Phase = ClusterPhase.Blocked, Conditions = report.ConditionsAtRest, Blocker = held };
+            return report with { Phase = ClusterPhase.Blocked, Conditions = report.IdleConditions, Blocker = hold };
         }
 
-        if (Blocker?.Kind == held.Kind)
+        if (Blocker?.Kind == hold.Kind)
         {
-            return report with { Blocker = Blocker with { Approval = Blocker.Approval ?? held.Approval } };
+            return report with { Blocker = Blocker with { Approval = Blocker.Approval ?? hold.Approval } };
         }
 
-        if (held.RefusesDocument || held.Kind == ReconcileBlockers.DocumentUnread)
+        if (hold.RefusesDocument || hold.Kind == ReconcileBlockers.DocumentUnread)
         {
             return report;
         }
 
-        var note = $"A newer commit has not been applied yet: {held.Reason}. {held.Remediation}";
-        return Blocker is { } own
+        var note = $"A newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}";
+        return Blocker is { } blocker
             ? report with
             {
-                Blocker = own with { Remediation = $"{own.Remediation}. {note}" },
+                Blocker = blocker with { Remediation = $"{blocker.Remediation}. {note}" },
             }
             : report with
             {
-                Conditions = Conditions.Add(new(UpToDate, false, ConditionReason.FromRule(held.Rule), note)),
+                Conditions = Conditions.Add(new(UpToDate, false, ConditionReason.FromRule(hold.Rule), note)),
             };
     }
 
     /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>
-    private ClusterReport AfterRefusal(Blocker why) =>
-        why.RefusesDocument
+    private ClusterReport WithRefusal(Blocker blocker) =>
+        blocker.RefusesDocument
             ? this with
             {
                 Conditions =
                 [
                     .. Conditions.Where(condition => condition.Type != "Accepted"),
-                    new("Accepted", false, why.Rule, $"{why.Reason}. {why.Remediation}"),
+                    new("Accepted", false, blocker.Rule, $"{blocker.Reason}. {blocker.Remediation}"),
                 ],
             }
             : this;
 
-    private ImmutableArray<Condition> ConditionsAtRest =>
+    private ImmutableArray<Condition> IdleConditions =>
         [
             .. Conditions.Select(condition =>
                 condition.Type == "Progressing"
@@ -357,19 +357,19 @@ public sealed record ClusterReport
     /// <summary>
     /// Marks each drift entry as not being reverted if the drift mode or a pause prevents the operator from reverting drift.
     /// </summary>
-    /// <param name="paused">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
-    public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)
+    /// <param name="pauseReason">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
+    public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? pauseReason)
     {
-        var why = paused ?? (mode == DriftMode.Report ? "not corrected, because the drift mode is set to report" : null);
-        return why is null
+        var reason = pauseReason ?? (mode == DriftMode.Report ? "not corrected, because the drift mode is set to report" : null);
+        return reason is null
             ? entries
             :
             [
                 .. entries.Select(entry =>
-                    entry is { CuredAt: null, Fact: { Class: DriftClass.Drift or DriftClass.Domain, IsAddition: false } }
+                    entry is { ResolvedAt: null, Fact: { Class: DriftClass.Drift or DriftClass.Domain, IsAddition: false } }
                         ? entry with
                         {
-                            Action = why,
+                            Action = reason,
                             When = null,
                         }
                         : entry

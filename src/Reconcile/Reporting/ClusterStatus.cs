@@ -5,8 +5,8 @@ namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>Maintains the status of one cluster, including its last report, its history and its transition times.</summary>
 /// <param name="notify">Receives each new history entry.</param>
-/// <param name="changed">Called after each new report.</param>
-internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> notify, Action changed, TimeProvider time)
+/// <param name="onChanged">Called after each new report.</param>
+internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> notify, Action onChanged, TimeProvider time)
 {
     private readonly ClusterHistory _history = new(notify, time);
     private readonly HealthEvents _health = new();
@@ -19,7 +19,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     private Blocker? _refusal;
 
     /// <summary>The last report that a previous operator process wrote to Git.</summary>
-    private volatile ClusterReport? _written;
+    private volatile ClusterReport? _storedReport;
 
     /// <summary>The last report. Null before the first reconcile pass.</summary>
     public ClusterReport? Report => _report;
@@ -28,53 +28,53 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// The last report from this operator process or a previous process. If no reconcile pass succeeds, new reports are based on this
     /// report, so that they keep the cluster's UID. The next operator process may have no other source for the UID.
     /// </summary>
-    private ClusterReport Last => _report ?? _written ?? ClusterReport.Unseen(cluster, revision: null);
+    private ClusterReport LastReport => _report ?? _storedReport ?? ClusterReport.CreateUnobserved(cluster, revision: null);
 
     /// <summary>
     /// Restores the history and transition times from the last report of a previous process. Has no effect if a report has already been
     /// restored or published.
     /// </summary>
-    public void Resume(ClusterReport written)
+    public void Restore(ClusterReport storedReport)
     {
-        if (_written is not null || _report is not null)
+        if (_storedReport is not null || _report is not null)
         {
             return;
         }
 
-        _history.Recall(written.History);
-        _health.Recall(written);
+        _history.Restore(storedReport.History);
+        _health.Restore(storedReport);
 
         // Drop the old validation findings, because this process validates the manifests again.
-        _written = written with
+        _storedReport = storedReport with
         {
             Findings = [],
         };
-        if (written.Phase == ClusterPhase.Progressing)
+        if (storedReport.Phase == ClusterPhase.Progressing)
         {
             // The previous operator process was in the middle of a change and may have stopped any member.
-            _disrupted.UnionWith(written.Members.Select(member => member.Name));
+            _disrupted.UnionWith(storedReport.Members.Select(member => member.Name));
         }
     }
 
     /// <summary>Adds an event to the history.</summary>
-    public void Add(ClusterEvent news) => _history.Add(news);
+    public void AddEvent(ClusterEvent clusterEvent) => _history.Add(clusterEvent);
 
     /// <summary>Adds a history event if the operator rejected the newest manifest. The event is not repeated for the same reason.</summary>
-    /// <param name="held">The reason why the newest manifest is not active, or null if it is active.</param>
-    public void NoteRefusal(Blocker? held)
+    /// <param name="hold">The reason why the newest manifest is not active, or null if it is active.</param>
+    public void RecordRefusal(Blocker? hold)
     {
-        if (held is { RefusesDocument: true } && held != _refusal)
+        if (hold is { RefusesDocument: true } && hold != _refusal)
         {
-            var text = $"manifest rejected: {held.Reason}. {held.Remediation}";
-            _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.FromRule(held.Rule), text));
+            var text = $"manifest rejected: {hold.Reason}. {hold.Remediation}";
+            _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.FromRule(hold.Rule), text));
         }
 
-        _refusal = held;
+        _refusal = hold;
     }
 
     /// <summary>Records that the operator is stopping a member, so that the member is not reported as lost.</summary>
     /// <param name="subject">The name of the member. If no member has this name, all members in the report are recorded as stopped.</param>
-    public void NoteDisruption(string subject, ClusterReport report)
+    public void RecordDisruption(string subject, ClusterReport report)
     {
         var members = report.Members.Select(member => member.Name).ToList();
         _disrupted.UnionWith(members.Contains(subject) ? [subject] : members);
@@ -86,11 +86,11 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>Publishes the report of a reconcile pass. If a member was lost or has recovered, also publishes an event.</summary>
     public void Publish(ClusterReport report)
     {
-        var before = _report ?? _written;
-        report = ReportTimes.Continue(report, before, _disrupted, time.GetUtcNow());
+        var before = _report ?? _storedReport;
+        report = ReportTimes.CarryOver(report, before, _disrupted, time.GetUtcNow());
         if (report.LastIncident is { } incident && incident != before?.LastIncident)
         {
-            _history.Add(EventOf(incident));
+            _history.Add(CreateEvent(incident));
         }
 
         if (report.DataRisk is { } risk && before?.DataRisk is null)
@@ -100,16 +100,16 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
 
         _health.Update(report).ForEach(_history.Add);
         _report = report with { History = _history.Entries };
-        changed();
+        onChanged();
     }
 
     /// <summary>Publishes a report for a failed reconcile pass. The report keeps the last observed state.</summary>
     /// <param name="commit">The last commit that changed the cluster's manifest, as of the failed pass.</param>
     /// <param name="isNewManifest">Whether the last report describes an earlier manifest.</param>
-    /// <param name="held">The reason why the newest manifest is not active, or null if it is active.</param>
-    public void PublishFailure(Exception error, string commit, bool isNewManifest = false, Blocker? held = null)
+    /// <param name="hold">The reason why the newest manifest is not active, or null if it is active.</param>
+    public void PublishFailure(Exception error, string commit, bool isNewManifest = false, Blocker? hold = null)
     {
-        var report = Last.AfterFailure(error) with { Revision = commit };
+        var report = LastReport.WithFailure(error) with { Revision = commit };
         if (isNewManifest)
         {
             // The new manifest may correct a rejected manifest. Keeping the rejection would make `wait` give up on the correction.
@@ -119,19 +119,19 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
             };
         }
 
-        Publish(held is null ? report : report.NotNewest(held));
+        Publish(hold is null ? report : report.WithPendingCommit(hold));
     }
 
     /// <summary>
     /// Publishes that the cluster is blocked because its desired state is unknown. The report keeps the last observed state.
     /// </summary>
-    public void PublishUndesired(Blocker why)
+    public void PublishMissingManifest(Blocker blocker)
     {
-        NoteRefusal(why);
-        Publish(Last.Stopped(why));
+        RecordRefusal(blocker);
+        Publish(LastReport.WithBlocker(blocker));
     }
 
-    private ClusterEvent EventOf(Incident incident) =>
+    private ClusterEvent CreateEvent(Incident incident) =>
         incident.Ended is null
             ? new(cluster, ClusterEventKind.MemberLost, "MemberLost", $"{incident.Member} is lost: {incident.Because}")
             : new(cluster, ClusterEventKind.MemberRecovered, "MemberRecovered", $"{incident.Member}: {incident.Outcome}");

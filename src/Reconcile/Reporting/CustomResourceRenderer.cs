@@ -43,7 +43,7 @@ public static class CustomResourceRenderer
 
     /// <summary>Renders the status. The conditions follow "Typical status properties" in the Kubernetes API conventions.</summary>
     /// <param name="before">The live object, which provides the previous transition times of the conditions.</param>
-    public static JsonObject Status(ClusterReport report, CustomObject before, DateTimeOffset now)
+    public static JsonObject RenderStatus(ClusterReport report, CustomObject before, DateTimeOffset now)
     {
         var status = new JsonObject
         {
@@ -52,8 +52,8 @@ public static class CustomResourceRenderer
             ["summary"] = report.Summary,
             ["headline"] = report.Summary,
             ["ready"] = report.Members.Count(member => member is { Healthy: true, Role: not "learner" }),
-            ["members"] = new JsonArray([.. report.Members.Select(Member)]),
-            ["conditions"] = new JsonArray([.. Conditions(report).Select(condition => Shown(condition, before, now))]),
+            ["members"] = new JsonArray([.. report.Members.Select(RenderMember)]),
+            ["conditions"] = new JsonArray([.. ListConditions(report).Select(condition => RenderCondition(condition, before, now))]),
         };
         AddText(
             status,
@@ -68,24 +68,24 @@ public static class CustomResourceRenderer
             )
         );
         AddText(status, "revision", report.Revision);
-        AddText(status, "since", DriftTime.Shown(report.Since));
+        AddText(status, "since", DriftTime.ToText(report.Since));
         AddText(status, "currentStep", report.CurrentStep);
         AddText(status, "progress", report.Progress?.ToString());
         if (report.LastIncident is { } incident)
         {
-            status["lastIncident"] = Incident(incident);
+            status["lastIncident"] = RenderIncident(incident);
         }
 
-        if (report.Backup?.Kept is { } kept)
+        if (report.Backup?.Kept is { } lastBackup)
         {
-            status["lastBackup"] = DriftTime.Shown(kept);
+            status["lastBackup"] = DriftTime.ToText(lastBackup);
         }
 
         if (report.Blocker is { } blocker)
         {
-            status["blocked"] = Blocked(blocker, "remediation");
-            AddText(status["blocked"]!.AsObject(), "since", DriftTime.Shown(report.BlockedSince));
-            status["refusal"] = Blocked(blocker, "wayOut");
+            status["blocked"] = RenderBlocker(blocker, "remediation");
+            AddText(status["blocked"]!.AsObject(), "since", DriftTime.ToText(report.BlockedSince));
+            status["refusal"] = RenderBlocker(blocker, "wayOut");
         }
 
         return status;
@@ -94,36 +94,36 @@ public static class CustomResourceRenderer
     /// <summary>Renders the status of a manually created custom resource that does not correspond to a cluster.</summary>
     /// <param name="live">The live object.</param>
     /// <param name="message">A message that explains why the object has no effect and how to proceed.</param>
-    public static JsonObject StatusOfHandMade(CustomObject live, string message, DateTimeOffset now) =>
+    public static JsonObject RenderUnmanagedStatus(CustomObject live, string message, DateTimeOffset now) =>
         new()
         {
             ["observedGeneration"] = live.Metadata.Generation ?? 0,
             ["phase"] = "Unmanaged",
             ["summary"] = "ignored, because this resource was created manually and is not defined in Git",
-            ["conditions"] = new JsonArray(Shown(new("Ready", false, "NotFromGit", message), live, now)),
+            ["conditions"] = new JsonArray(RenderCondition(new("Ready", false, "NotFromGit", message), live, now)),
         };
 
-    /// <param name="remediation">The name of the field that contains the remediation.</param>
-    private static JsonObject Blocked(Blocker blocker, string remediation) =>
+    /// <param name="remediationField">The name of the field that contains the remediation.</param>
+    private static JsonObject RenderBlocker(Blocker blocker, string remediationField) =>
         new()
         {
             ["rule"] = blocker.Rule,
             ["reason"] = blocker.Reason,
-            [remediation] = blocker.Remediation,
+            [remediationField] = blocker.Remediation,
         };
 
     /// <summary>
     /// Returns the fields of the custom resource that a user edited manually. Such edits do not affect the cluster, and the operator
     /// reverts them.
     /// </summary>
-    /// <param name="kept">
+    /// <param name="storedSpec">
     /// The spec that the API server stored after the last apply, or null if this process has not applied the object.
     /// </param>
-    public static ImmutableArray<DriftFact> HandEdits(CustomObject desired, CustomObject live, JsonObject? kept) =>
+    public static ImmutableArray<DriftFact> FindManualEdits(CustomObject desired, CustomObject live, JsonObject? storedSpec) =>
         [
             .. ObjectDrift
-                .Compare(Bare(desired, kept ?? desired.Spec), Bare(live, live.Spec))
-                .Where(fact => fact.Class != DriftClass.Foreign && (fact.Actor is not null || kept is not null))
+                .Compare(WithoutStatus(desired, storedSpec ?? desired.Spec), WithoutStatus(live, live.Spec))
+                .Where(fact => fact.Class != DriftClass.Foreign && (fact.Actor is not null || storedSpec is not null))
                 .Select(fact =>
                     fact with
                     {
@@ -134,12 +134,12 @@ public static class CustomResourceRenderer
                 ),
         ];
 
-    private static IEnumerable<Condition> Conditions(ClusterReport report)
+    private static IEnumerable<Condition> ListConditions(ClusterReport report)
     {
         var drifts = report.Drifts.Where(entry => entry.IsOpen).ToList();
-        if (drifts.Count == 0 && report.Drifts.FirstOrDefault(entry => entry.Fact.IsNotChecked) is { Fact: var skipped })
+        if (drifts.Count == 0 && report.Drifts.FirstOrDefault(entry => entry.Fact.IsNotChecked) is { Fact: var uncheckedFact })
         {
-            return report.Conditions.Append(new("Drifted", null, "NotChecked", $"{skipped.Location}: {skipped.Action}"));
+            return report.Conditions.Append(new("Drifted", null, "NotChecked", $"{uncheckedFact.Location}: {uncheckedFact.Action}"));
         }
 
         return report.Conditions.Append(
@@ -155,9 +155,9 @@ public static class CustomResourceRenderer
         );
     }
 
-    private static JsonObject Member(MemberReport member)
+    private static JsonObject RenderMember(MemberReport member)
     {
-        var shown = new JsonObject
+        var json = new JsonObject
         {
             ["name"] = member.Name,
             ["role"] = member.Role,
@@ -165,29 +165,29 @@ public static class CustomResourceRenderer
             ["healthy"] = member.Healthy,
             ["detail"] = member.Detail,
         };
-        AddText(shown, "since", DriftTime.Shown(member.Since));
-        return shown;
+        AddText(json, "since", DriftTime.ToText(member.Since));
+        return json;
     }
 
-    private static JsonObject Incident(Incident incident)
+    private static JsonObject RenderIncident(Incident incident)
     {
-        var shown = new JsonObject
+        var json = new JsonObject
         {
             ["member"] = incident.Member,
-            ["lost"] = DriftTime.Shown(incident.Lost),
+            ["lost"] = DriftTime.ToText(incident.Lost),
             ["because"] = incident.Because,
         };
-        AddText(shown, "ended", DriftTime.Shown(incident.Ended));
-        AddText(shown, "outcome", incident.Outcome);
-        return shown;
+        AddText(json, "ended", DriftTime.ToText(incident.Ended));
+        AddText(json, "outcome", incident.Outcome);
+        return json;
     }
 
-    private static JsonObject Shown(Condition condition, CustomObject before, DateTimeOffset now)
+    private static JsonObject RenderCondition(Condition condition, CustomObject before, DateTimeOffset now)
     {
         var status = condition.StatusText;
-        var known = (before.Status?["conditions"] as JsonArray)
+        var previous = (before.Status?["conditions"] as JsonArray)
             ?.OfType<JsonObject>()
-            .FirstOrDefault(one => one["type"]?.GetValue<string>() == condition.Type && one["status"]?.GetValue<string>() == status);
+            .FirstOrDefault(entry => entry["type"]?.GetValue<string>() == condition.Type && entry["status"]?.GetValue<string>() == status);
         return new()
         {
             ["type"] = condition.Type,
@@ -196,18 +196,19 @@ public static class CustomResourceRenderer
             ["message"] = condition.Message,
             ["observedGeneration"] = before.Metadata.Generation ?? 0,
             ["lastTransitionTime"] =
-                Earliest(known?["lastTransitionTime"]?.GetValue<string>(), DriftTime.Shown(condition.Since)) ?? DriftTime.Shown(now),
+                GetEarliest(previous?["lastTransitionTime"]?.GetValue<string>(), DriftTime.ToText(condition.Since))
+                ?? DriftTime.ToText(now),
         };
     }
 
     /// <summary>
     /// Returns the earlier of two timestamps. Both strings use the same fixed-length format, so they sort chronologically.
     /// </summary>
-    private static string? Earliest(string? shown, string? known) =>
-        shown is null || (known is not null && string.CompareOrdinal(known, shown) < 0) ? known : shown;
+    private static string? GetEarliest(string? liveTime, string? reportTime) =>
+        liveTime is null || (reportTime is not null && string.CompareOrdinal(reportTime, liveTime) < 0) ? reportTime : liveTime;
 
     /// <summary>Returns the object without its status, because the status is not part of the desired state.</summary>
-    private static CustomObject Bare(CustomObject item, JsonObject? spec) =>
+    private static CustomObject WithoutStatus(CustomObject item, JsonObject? spec) =>
         new()
         {
             ApiVersion = item.ApiVersion,

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public static class DecisionReport
 {
     /// <param name="suspended">Whether the manifest suspends all changes to the cluster.</param>
-    public static ClusterPhase Phase<TStep>(Decision<TStep> decision, bool suspended) =>
+    public static ClusterPhase GetPhase<TStep>(Decision<TStep> decision, bool suspended) =>
         decision switch
         {
             _ when suspended => ClusterPhase.Suspended,
@@ -17,13 +17,13 @@ public static class DecisionReport
         };
 
     /// <summary>Describes the current step, or returns null if no step is in progress.</summary>
-    /// <param name="sentence">Returns the step as an imperative sentence without a period.</param>
+    /// <param name="describeStep">Returns the step as an imperative sentence without a period.</param>
     /// <param name="note">The reason why the step is incomplete, or null if it completed.</param>
-    public static string? CurrentStep<TStep>(Decision<TStep> decision, Func<TStep, string> sentence, string? note)
+    public static string? DescribeCurrentStep<TStep>(Decision<TStep> decision, Func<TStep, string> describeStep, string? note)
     {
         var step = decision switch
         {
-            Decision<TStep>.Act act => sentence(act.Step),
+            Decision<TStep>.Act act => describeStep(act.Step),
             Decision<TStep>.Progress progress => $"waiting for {progress.Expected}",
             _ => null,
         };

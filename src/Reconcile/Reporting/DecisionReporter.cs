@@ -9,14 +9,14 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<ClusterEvent> notify, ILogger logger)
     where TStep : notnull
 {
-    private const int ShortCommit = 7;
+    private const int ShortCommitLength = 7;
     private readonly ILogger _logger = logger;
-    private (string Text, string Commit)? _reported;
+    private (string Text, string Commit)? _lastReported;
 
-    /// <param name="notYet">The reason why the step is incomplete, or null if it completed.</param>
+    /// <param name="waitReason">The reason why the step is incomplete, or null if it completed.</param>
     /// <param name="commit">The commit of the manifest that the decision is based on.</param>
-    public void Report(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? notYet, string commit) =>
-        Report(Describe(decision, describe, notYet, commit), commit);
+    public void Report(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? waitReason, string commit) =>
+        Report(CreateEvent(decision, describe, waitReason, commit), commit);
 
     /// <summary>
     /// Reports a failed reconcile pass. The first decision after a failure is always reported, even if it repeats the last decision before
@@ -25,38 +25,46 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
     public void ReportFailure(Exception error, string commit) =>
         Report(new(cluster, ClusterEventKind.Failed, ConditionReason.FromRule(ReconcileBlockers.PassFailed.Id), error.Message), commit);
 
-    private void Report(ClusterEvent news, string commit)
+    private void Report(ClusterEvent clusterEvent, string commit)
     {
         if (
-            _reported is { } last
-            && (last.Text == news.Text || (last.Commit == commit && VolatileText.EqualIgnoringVolatileParts(last.Text, news.Text)))
+            _lastReported is { } last
+            && (
+                last.Text == clusterEvent.Text
+                || (last.Commit == commit && VolatileText.EqualIgnoringVolatileParts(last.Text, clusterEvent.Text))
+            )
         )
         {
             return;
         }
 
-        _reported = (news.Text, commit);
-        if (news.Kind != ClusterEventKind.Failed)
+        _lastReported = (clusterEvent.Text, commit);
+        if (clusterEvent.Kind != ClusterEventKind.Failed)
         {
-            LogDecision(cluster, news.Text);
+            LogDecision(cluster, clusterEvent.Text);
         }
 
-        notify(news);
+        notify(clusterEvent);
     }
 
-    private ClusterEvent Describe(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? notYet, string commit)
+    private ClusterEvent CreateEvent(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? waitReason, string commit)
     {
         switch (decision)
         {
             case Decision<TStep>.Act { Step: var step }:
                 var description = describe(step);
-                if (notYet is null && description.Warning is { } warning)
+                if (waitReason is null && description.Warning is { } warning)
                 {
                     return new(cluster, ClusterEventKind.Warning, warning.Reason, warning.Text);
                 }
 
-                return notYet is not null
-                    ? new(cluster, ClusterEventKind.Waiting, StepKind.GetName(step), $"{description.Sentence}: not complete yet: {notYet}")
+                return waitReason is not null
+                    ? new(
+                        cluster,
+                        ClusterEventKind.Waiting,
+                        StepKind.GetName(step),
+                        $"{description.Sentence}: not complete yet: {waitReason}"
+                    )
                     : new(
                         cluster,
                         description.IsMinor ? ClusterEventKind.Bookkeeping : ClusterEventKind.Step,
@@ -65,26 +73,26 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
                     );
             case Decision<TStep>.Progress progress:
                 return new(cluster, ClusterEventKind.Waiting, "Waiting", $"waiting for {progress.Expected}");
-            case Decision<TStep>.Blocked { By: var by }:
+            case Decision<TStep>.Blocked { Cause: var blocker }:
                 return new(
                     cluster,
                     ClusterEventKind.Blocked,
-                    ConditionReason.FromRule(by.Rule),
-                    $"blocked by {by.Rule}: {by.Reason}. {by.Remediation}"
+                    ConditionReason.FromRule(blocker.Rule),
+                    $"blocked by {blocker.Rule}: {blocker.Reason}. {blocker.Remediation}"
                 );
-            case Decision<TStep>.Refused { By: var by }:
+            case Decision<TStep>.Refused { Cause: var blocker }:
                 return new(
                     cluster,
                     ClusterEventKind.Refused,
-                    ConditionReason.FromRule(by.Rule),
-                    $"refused by {by.Rule}: {by.Reason}. {by.Remediation}"
+                    ConditionReason.FromRule(blocker.Rule),
+                    $"refused by {blocker.Rule}: {blocker.Reason}. {blocker.Remediation}"
                 );
             default:
                 return new(
                     cluster,
                     ClusterEventKind.Converged,
                     "Converged",
-                    $"converged at {commit[..Math.Min(ShortCommit, commit.Length)]}"
+                    $"converged at {commit[..Math.Min(ShortCommitLength, commit.Length)]}"
                 );
         }
     }

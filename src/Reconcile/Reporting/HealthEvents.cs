@@ -8,14 +8,14 @@ internal sealed class HealthEvents
     private readonly HashSet<HealthCheck> _failing = [];
 
     /// <summary>Restores the failures that a previous operator process has already reported.</summary>
-    public void Recall(ClusterReport written) => _failing.UnionWith(written.FailedChecks.Select(failed => failed.Check));
+    public void Restore(ClusterReport storedReport) => _failing.UnionWith(storedReport.FailedChecks.Select(entry => entry.Check));
 
     public List<ClusterEvent> Update(ClusterReport report)
     {
         List<ClusterEvent> events = [];
         foreach (var check in HealthCheck.All)
         {
-            var condition = report.Conditions.FirstOrDefault(one => one.Type == check.Type);
+            var condition = report.Conditions.FirstOrDefault(candidate => candidate.Type == check.Type);
             if (condition is { Status: false } && _failing.Add(check))
             {
                 events.Add(new(report.Cluster, ClusterEventKind.Warning, condition.Reason, condition.Message));

@@ -12,39 +12,40 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     /// <summary>
     /// How long a member must be unresponsive before the operator records an incident. A normal process restart takes about this long.
     /// </summary>
-    public static readonly TimeSpan Least = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
 
     /// <summary>Describes the incident in one line.</summary>
-    public string Text(DateTimeOffset now) =>
+    public string Describe(DateTimeOffset now) =>
         $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}"
-        + (Ended is { } ended ? $" ({Outcome} after {AgeText.Format(ended - Lost)})" : "");
+        + (Ended is { } endedAt ? $" ({Outcome} after {AgeText.Format(endedAt - Lost)})" : "");
 
     /// <summary>
     /// Updates the cluster's last incident with a new observation. Returns the same instance if the incident is unchanged.
     /// </summary>
-    /// <param name="isOver">Whether the cluster has converged, which means that a removed member will not be replaced.</param>
-    internal static Incident? After(Incident? last, ImmutableArray<MemberReport> members, bool isOver, DateTimeOffset now)
+    /// <param name="isConverged">Whether the cluster has converged, which means that a removed member will not be replaced.</param>
+    internal static Incident? Update(Incident? incident, ImmutableArray<MemberReport> members, bool isConverged, DateTimeOffset now)
     {
-        if (last is { Ended: null })
+        if (incident is { Ended: null })
         {
-            return members.FirstOrDefault(member => member.Name == last.Member) switch
+            return members.FirstOrDefault(member => member.Name == incident.Member) switch
             {
-                { Healthy: true } => last with { Ended = now, Outcome = "healthy again" },
-                null when Successors(last, members) is { Length: > 0 } newcomers => last with
+                { Healthy: true } => incident with { Ended = now, Outcome = "healthy again" },
+                null when FormatReplacements(incident, members) is { Length: > 0 } replacements => incident with
                 {
                     Ended = now,
-                    Outcome = $"replaced by {newcomers}",
+                    Outcome = $"replaced by {replacements}",
                 },
-                null when isOver => last with { Ended = now, Outcome = "removed" },
-                _ => last,
+                null when isConverged => incident with { Ended = now, Outcome = "removed" },
+                _ => incident,
             };
         }
 
-        return members.FirstOrDefault(member => member is { IsLost: true, Since: { } since } && now - since >= Least) is { } lost
-            ? new(lost.Name, lost.Since!.Value, lost.Detail)
-            : last;
+        return
+            members.FirstOrDefault(member => member is { IsLost: true, Since: { } since } && now - since >= MinDuration) is { } lostMember
+            ? new(lostMember.Name, lostMember.Since!.Value, lostMember.Detail)
+            : incident;
     }
 
-    private static string Successors(Incident last, ImmutableArray<MemberReport> members) =>
-        string.Join(", ", members.Where(member => member.Healthy && member.FirstSeen > last.Lost).Select(member => member.Name));
+    private static string FormatReplacements(Incident incident, ImmutableArray<MemberReport> members) =>
+        string.Join(", ", members.Where(member => member.Healthy && member.FirstSeen > incident.Lost).Select(member => member.Name));
 }

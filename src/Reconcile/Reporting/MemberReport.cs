@@ -13,7 +13,7 @@ public sealed record MemberReport(string Name, string Role, string Version, bool
     /// <summary>
     /// True if the member responds to the operator, even if the member is unhealthy. Only an unresponsive member can be reported as lost.
     /// </summary>
-    public bool Answers { get; init; }
+    public bool IsResponsive { get; init; }
 
     /// <summary>True if the member stopped responding although the operator did not stop it.</summary>
     public bool IsLost { get; init; }

@@ -22,16 +22,19 @@ public static class ReportChange
             return $"{incident.Member} is lost: {incident.Because}";
         }
 
-        if (before.Blocker is { } over && report.Blocker is null)
+        if (before.Blocker is { } clearedBlocker && report.Blocker is null)
         {
-            return $"no longer blocked by {over.Rule}";
+            return $"no longer blocked by {clearedBlocker.Rule}";
         }
 
         foreach (var member in report.Members)
         {
-            if (before.Members.FirstOrDefault(known => known.Name == member.Name) is { } known && known.Healthy != member.Healthy)
+            if (
+                before.Members.FirstOrDefault(previous => previous.Name == member.Name) is { } previous
+                && previous.Healthy != member.Healthy
+            )
             {
-                return DescribeHealth(known, member);
+                return DescribeHealth(previous, member);
             }
         }
 

@@ -11,104 +11,110 @@ public static class ReportTimes
     /// <param name="before">
     /// The cluster's last report, which may come from a previous operator process. Null if this is the first report.
     /// </param>
-    /// <param name="disturbed">The members that the operator has deliberately stopped during the current change.</param>
-    public static ClusterReport Continue(ClusterReport report, ClusterReport? before, IReadOnlySet<string> disturbed, DateTimeOffset now)
+    /// <param name="disrupted">The members that the operator has deliberately stopped during the current change.</param>
+    public static ClusterReport CarryOver(ClusterReport report, ClusterReport? before, IReadOnlySet<string> disrupted, DateTimeOffset now)
     {
-        var second = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
-        var texts = new TextStabilizer(IsOn: report.Revision == before?.Revision);
+        var timestamp = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
+        var stabilizer = new TextStabilizer(IsEnabled: report.Revision == before?.Revision);
         ImmutableArray<MemberReport> members =
         [
-            .. report.Members.Select(member => Continue(member, before, texts, disturbed.Contains(member.Name), second)),
+            .. report.Members.Select(member => CarryOver(member, before, stabilizer, disrupted.Contains(member.Name), timestamp)),
         ];
-        return ContinueStep(ContinueBlocker(report, before, texts, second), before, texts, second) with
+        return CarryOverStep(CarryOverBlocker(report, before, stabilizer, timestamp), before, stabilizer, timestamp) with
         {
-            Since = (report.Phase == before?.Phase ? before.Since : null) ?? second,
-            Conditions = [.. report.Conditions.Select(condition => Continue(condition, before, texts, second))],
+            Since = (report.Phase == before?.Phase ? before.Since : null) ?? timestamp,
+            Conditions = [.. report.Conditions.Select(condition => CarryOver(condition, before, stabilizer, timestamp))],
             Members = members,
-            Progress = StepProgress.After(before, report),
-            LastIncident = Incident.After(before?.LastIncident, members, report.Phase == ClusterPhase.Converged, second),
+            Progress = StepProgress.Compute(before, report),
+            LastIncident = Incident.Update(before?.LastIncident, members, report.Phase == ClusterPhase.Converged, timestamp),
         };
     }
 
-    private static ClusterReport ContinueBlocker(ClusterReport report, ClusterReport? before, TextStabilizer texts, DateTimeOffset now)
+    private static ClusterReport CarryOverBlocker(
+        ClusterReport report,
+        ClusterReport? before,
+        TextStabilizer stabilizer,
+        DateTimeOffset now
+    )
     {
         if (report.Blocker is not { } blocker)
         {
             return report with { BlockedSince = null };
         }
 
-        if (before?.Blocker is not { } known || known.Rule != blocker.Rule)
+        if (before?.Blocker is not { } previous || previous.Rule != blocker.Rule)
         {
             return report with { BlockedSince = now };
         }
 
         return report with
         {
-            Blocker = blocker with { Reason = texts.Keep(known.Reason, blocker.Reason) },
+            Blocker = blocker with { Reason = stabilizer.Stabilize(previous.Reason, blocker.Reason) },
             BlockedSince = before.BlockedSince,
         };
     }
 
-    private static ClusterReport ContinueStep(ClusterReport report, ClusterReport? before, TextStabilizer texts, DateTimeOffset now)
+    private static ClusterReport CarryOverStep(ClusterReport report, ClusterReport? before, TextStabilizer stabilizer, DateTimeOffset now)
     {
         if (report.CurrentStep is not { } current)
         {
             return report with { StepSince = null };
         }
 
-        var step = texts.Keep(before?.CurrentStep, current);
+        var step = stabilizer.Stabilize(before?.CurrentStep, current);
         return report with { CurrentStep = step, StepSince = step == before?.CurrentStep ? before.StepSince : now };
     }
 
-    private static Condition Continue(Condition condition, ClusterReport? before, TextStabilizer texts, DateTimeOffset now) =>
-        before?.Conditions.FirstOrDefault(known => known.Type == condition.Type && known.Status == condition.Status) is { } known
+    private static Condition CarryOver(Condition condition, ClusterReport? before, TextStabilizer stabilizer, DateTimeOffset now) =>
+        before?.Conditions.FirstOrDefault(previous => previous.Type == condition.Type && previous.Status == condition.Status)
+            is { } previous
             ? condition with
             {
-                Since = known.Since,
-                Message = texts.Keep(known.Message, condition.Message),
+                Since = previous.Since,
+                Message = stabilizer.Stabilize(previous.Message, condition.Message),
             }
             : condition with
             {
                 Since = now,
             };
 
-    private static MemberReport Continue(
+    private static MemberReport CarryOver(
         MemberReport member,
         ClusterReport? before,
-        TextStabilizer texts,
-        bool isDisturbed,
+        TextStabilizer stabilizer,
+        bool isDisrupted,
         DateTimeOffset now
     )
     {
-        if (before?.Members.FirstOrDefault(known => known.Name == member.Name) is not { } known)
+        if (before?.Members.FirstOrDefault(previous => previous.Name == member.Name) is not { } previous)
         {
             return member with { Since = now, FirstSeen = now };
         }
 
-        member = member with { FirstSeen = known.FirstSeen };
+        member = member with { FirstSeen = previous.FirstSeen };
 
         // A member that was already unhealthy counts as lost from the time it stops responding.
-        var fellSilent = !member.Healthy && !member.Answers && (known.Healthy || known.Answers);
-        if (known.Healthy != member.Healthy || fellSilent)
+        var becameUnresponsive = !member.Healthy && !member.IsResponsive && (previous.Healthy || previous.IsResponsive);
+        if (previous.Healthy != member.Healthy || becameUnresponsive)
         {
-            return member with { Since = now, IsLost = fellSilent && !isDisturbed };
+            return member with { Since = now, IsLost = becameUnresponsive && !isDisrupted };
         }
 
         return member with
         {
-            Since = known.Since,
-            IsLost = known.IsLost,
-            Detail = texts.Keep(known.Detail, member.Detail),
+            Since = previous.Since,
+            IsLost = previous.IsLost,
+            Detail = stabilizer.Stabilize(previous.Detail, member.Detail),
         };
     }
 
-    /// <param name="IsOn">
+    /// <param name="IsEnabled">
     /// True if both reports refer to the same version of the manifest. After a manifest change, a similar message may describe a different
     /// problem.
     /// </param>
-    private sealed record TextStabilizer(bool IsOn)
+    private sealed record TextStabilizer(bool IsEnabled)
     {
-        public string Keep(string? before, string now) =>
-            IsOn && before is not null && VolatileText.EqualIgnoringVolatileParts(before, now) ? before : now;
+        public string Stabilize(string? before, string after) =>
+            IsEnabled && before is not null && VolatileText.EqualIgnoringVolatileParts(before, after) ? before : after;
     }
 }

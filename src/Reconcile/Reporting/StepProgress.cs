@@ -9,16 +9,16 @@ public sealed record StepProgress(int Done, int Total)
     public override string ToString() => $"step {Done + 1} of {Total}";
 
     /// <returns>Null if no change is in progress or the report lists no remaining steps.</returns>
-    internal static StepProgress? After(ClusterReport? before, ClusterReport report)
+    internal static StepProgress? Compute(ClusterReport? before, ClusterReport report)
     {
         if (report.Phase != ClusterPhase.Progressing || report.Remaining.IsEmpty)
         {
             return null;
         }
 
-        var done = before is { Phase: ClusterPhase.Progressing, Progress: { } known }
-            ? known.Done + Math.Max(0, before.Remaining.Length - report.Remaining.Length)
+        var doneCount = before is { Phase: ClusterPhase.Progressing, Progress: { } previous }
+            ? previous.Done + Math.Max(0, before.Remaining.Length - report.Remaining.Length)
             : 0;
-        return new(done, done + report.Remaining.Length);
+        return new(doneCount, doneCount + report.Remaining.Length);
     }
 }

@@ -12,70 +12,71 @@ public sealed class StepTimes(TimeProvider time)
     /// <summary>
     /// The number of measurements kept for each kind of step. Older measurements are dropped because hardware and data sizes change.
     /// </summary>
-    private const int MaxKept = 9;
+    private const int MaxSamples = 9;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<ClusterKey, (string Kind, string Subject, long Since)> _underWay = [];
-    private readonly Dictionary<string, List<TimeSpan>> _taken = new(StringComparer.Ordinal);
+    private readonly Dictionary<ClusterKey, (string Kind, string Subject, long Since)> _inProgress = [];
+    private readonly Dictionary<string, List<TimeSpan>> _durations = new(StringComparer.Ordinal);
 
     /// <summary>Starts a measurement for a step that was executed. Repeating the same step does not restart the measurement.</summary>
-    public void Begin(ClusterKey cluster, string kind, string subject)
+    public void StartMeasurement(ClusterKey cluster, string kind, string subject)
     {
         lock (_gate)
         {
-            if (_underWay.TryGetValue(cluster, out var before) && (before.Kind, before.Subject) == (kind, subject))
+            if (_inProgress.TryGetValue(cluster, out var before) && (before.Kind, before.Subject) == (kind, subject))
             {
                 return;
             }
 
-            Take(cluster);
-            _underWay[cluster] = (kind, subject, time.GetTimestamp());
+            RecordDuration(cluster);
+            _inProgress[cluster] = (kind, subject, time.GetTimestamp());
         }
     }
 
     /// <summary>Ends the current measurement, because the cluster has converged.</summary>
-    public void End(ClusterKey cluster)
+    public void EndMeasurement(ClusterKey cluster)
     {
         lock (_gate)
         {
-            Take(cluster);
+            RecordDuration(cluster);
         }
     }
 
     /// <summary>Discards the current measurement, because the cluster is blocked for a reason unrelated to the step.</summary>
-    public void Forget(ClusterKey cluster)
+    public void DiscardMeasurement(ClusterKey cluster)
     {
         lock (_gate)
         {
-            _underWay.Remove(cluster);
+            _inProgress.Remove(cluster);
         }
     }
 
     /// <summary>Adds the median measured duration to each step of a plan. Steps without measurements get no estimate.</summary>
-    public PlanForecast Estimate(PlanForecast plan)
+    public PlanForecast WithEstimates(PlanForecast plan)
     {
         lock (_gate)
         {
-            return plan with { Steps = [.. plan.Steps.Select(step => step with { Takes = step.Minor ? null : Usual(step.Kind) })] };
+            return plan with { Steps = [.. plan.Steps.Select(step => step with { Duration = step.Minor ? null : GetMedian(step.Kind) })] };
         }
     }
 
-    private TimeSpan? Usual(string kind) => _taken.TryGetValue(kind, out var times) ? times.Order().ElementAt(times.Count / 2) : null;
+    private TimeSpan? GetMedian(string kind) =>
+        _durations.TryGetValue(kind, out var times) ? times.Order().ElementAt(times.Count / 2) : null;
 
-    private void Take(ClusterKey cluster)
+    private void RecordDuration(ClusterKey cluster)
     {
-        if (!_underWay.Remove(cluster, out var ended))
+        if (!_inProgress.Remove(cluster, out var measurement))
         {
             return;
         }
 
-        if (!_taken.TryGetValue(ended.Kind, out var times))
+        if (!_durations.TryGetValue(measurement.Kind, out var times))
         {
-            _taken[ended.Kind] = times = [];
+            _durations[measurement.Kind] = times = [];
         }
 
-        times.Add(time.GetElapsedTime(ended.Since));
-        if (times.Count > MaxKept)
+        times.Add(time.GetElapsedTime(measurement.Since));
+        if (times.Count > MaxSamples)
         {
             times.RemoveAt(0);
         }

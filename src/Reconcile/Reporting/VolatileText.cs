@@ -11,10 +11,10 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public static partial class VolatileText
 {
     public static bool EqualIgnoringVolatileParts(string? left, string? right) =>
-        left == right || (left is not null && right is not null && Lasting(left) == Lasting(right));
+        left == right || (left is not null && right is not null && MaskVolatileParts(left) == MaskVolatileParts(right));
 
-    private static string Lasting(string text) =>
-        Passing().Replace(text.Replace("ErrImagePull", "ImagePullBackOff", StringComparison.Ordinal), "…");
+    private static string MaskVolatileParts(string text) =>
+        VolatilePartRegex().Replace(text.Replace("ErrImagePull", "ImagePullBackOff", StringComparison.Ordinal), "…");
 
     [GeneratedRegex(
         """
@@ -29,5 +29,5 @@ public static partial class VolatileText
             """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.CultureInvariant
     )]
-    private static partial Regex Passing();
+    private static partial Regex VolatilePartRegex();
 }

@@ -7,20 +7,20 @@ public static class BoundedText
 {
     /// <summary>Appends pieces of text in order until the next piece would exceed the maximum length. A piece is never truncated.</summary>
     /// <returns>The number of appended pieces.</returns>
-    public static int AppendWhileFits(this StringBuilder text, int longest, IEnumerable<string> pieces)
+    public static int AppendWhileFits(this StringBuilder text, int maxLength, IEnumerable<string> pieces)
     {
-        var appended = 0;
+        var count = 0;
         foreach (var piece in pieces)
         {
-            if (text.Length + piece.Length > longest)
+            if (text.Length + piece.Length > maxLength)
             {
                 break;
             }
 
             text.Append(piece);
-            appended++;
+            count++;
         }
 
-        return appended;
+        return count;
     }
 }

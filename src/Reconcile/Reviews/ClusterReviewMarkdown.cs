@@ -16,15 +16,17 @@ internal static class ClusterReviewMarkdown
     private const int MaxNamed = 3;
     private const int MaxListed = 200;
 
-    public static string Row(IdenticalChangeGroup clusters, ReviewLinks links) =>
-        $"| {Names(clusters, links)} | {Change(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
+    public static string RenderRow(IdenticalChangeGroup clusters, ReviewLinks links) =>
+        $"| {RenderNames(clusters, links)} | {DescribeChange(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
 
     /// <param name="overall">The verdict on the whole pull request.</param>
-    public static string Details(IdenticalChangeGroup clusters, ReviewVerdict overall)
+    public static string RenderDetails(IdenticalChangeGroup clusters, ReviewVerdict overall)
     {
         var review = clusters.First;
-        var others = clusters.Others.Length == 0 ? "" : $" and {ReviewMessages.Count(clusters.Others.Length, "other")}";
-        var text = new StringBuilder($"\n<details><summary>{Html($"{review.Cluster}{others}: {Summary(review)}")}</summary>\n");
+        var othersSuffix = clusters.Others.Length == 0 ? "" : $" and {ReviewMessages.FormatCount(clusters.Others.Length, "other")}";
+        var text = new StringBuilder(
+            $"\n<details><summary>{EscapeHtml($"{review.Cluster}{othersSuffix}: {Summarize(review)}")}</summary>\n"
+        );
         if (clusters.Others.Length > 0)
         {
             text.Append(
@@ -54,7 +56,7 @@ internal static class ClusterReviewMarkdown
         return text.Append($"\n**Next steps**\n\n{AdviceMessages.Describe(review, overall)}\n\n</details>\n").ToString();
     }
 
-    private static string Names(IdenticalChangeGroup clusters, ReviewLinks links)
+    private static string RenderNames(IdenticalChangeGroup clusters, ReviewLinks links)
     {
         if (clusters.Others.IsEmpty)
         {
@@ -62,12 +64,12 @@ internal static class ClusterReviewMarkdown
             return clusters.First.Location is { } location && links.File(location) is { } address ? $"[{name}]({address})" : name;
         }
 
-        ClusterReview[] all = [clusters.First, .. clusters.Others];
-        return $"**{all.Length} clusters**: {Escape(string.Join(", ", all.Take(MaxNamed).Select(one => one.Cluster.ToString())))}"
-            + (all.Length > MaxNamed ? " …" : "");
+        ClusterReview[] reviews = [clusters.First, .. clusters.Others];
+        return $"**{reviews.Length} clusters**: {Escape(string.Join(", ", reviews.Take(MaxNamed).Select(review => review.Cluster.ToString())))}"
+            + (reviews.Length > MaxNamed ? " …" : "");
     }
 
-    private static string Change(ClusterReview review) =>
+    private static string DescribeChange(ClusterReview review) =>
         review switch
         {
             { Change: DocumentChange.Added } => "new cluster",
@@ -75,19 +77,19 @@ internal static class ClusterReviewMarkdown
             { Fields.Length: > 0 and <= MaxNamed } => string.Join(
                 ", ",
                 review.Fields.Select(field =>
-                    $"{Escape(field.Path, 60)} {Escape(field.Was ?? "(none)", 40)} → {Escape(field.Becomes ?? "(none)", 40)}"
+                    $"{Escape(field.Path, 60)} {Escape(field.OldValue ?? "(none)", 40)} → {Escape(field.NewValue ?? "(none)", 40)}"
                 )
             ),
             _ => $"{review.Fields.Length} fields",
         };
 
-    private static string Summary(ClusterReview review) =>
+    private static string Summarize(ClusterReview review) =>
         review switch
         {
             { Change: DocumentChange.Removed } => "removed from Git",
-            { LeftOut.IsEmpty: false } => ReviewMessages.DescribeSkipped(review.LeftOut.Length),
+            { Skipped.IsEmpty: false } => ReviewMessages.DescribeSkipped(review.Skipped.Length),
             { Error: not null } => "cannot compute the plan",
-            { Plan: { } plan } => PlanText.LastLine(plan),
+            { Plan: { } plan } => PlanText.FormatSummary(plan),
             _ => "not planned",
         };
 
@@ -99,7 +101,7 @@ internal static class ClusterReviewMarkdown
             || (
                 review.Change == DocumentChange.Changed
                 && review.Fields.Length <= MaxNamed
-                && review.Fields.All(field => (field.Was ?? "").Length <= 40 && (field.Becomes ?? "").Length <= 40)
+                && review.Fields.All(field => (field.OldValue ?? "").Length <= 40 && (field.NewValue ?? "").Length <= 40)
             )
         )
         {
@@ -110,8 +112,8 @@ internal static class ClusterReviewMarkdown
         foreach (var field in review.Fields.Take(MaxFields))
         {
             text.Append(
-                $"| {Escape(field.Path, MaxValueLength)} | {Escape(field.Was ?? "", MaxValueLength)} | "
-                    + $"{Escape(field.Becomes ?? "", MaxValueLength)} |\n"
+                $"| {Escape(field.Path, MaxValueLength)} | {Escape(field.OldValue ?? "", MaxValueLength)} | "
+                    + $"{Escape(field.NewValue ?? "", MaxValueLength)} |\n"
             );
         }
 
@@ -170,11 +172,11 @@ internal static class ClusterReviewMarkdown
         }
 
         ImmutableArray<PlannedStep> steps = [.. plan.MajorSteps];
-        var minor = plan.Steps.Length - steps.Length;
+        var minorCount = plan.Steps.Length - steps.Length;
         text.Append("\n**Steps**\n\n");
         if (steps.IsEmpty)
         {
-            text.Append($"{ReviewMessages.Count(minor, "bookkeeping step")}.\n");
+            text.Append($"{ReviewMessages.FormatCount(minorCount, "bookkeeping step")}.\n");
             return;
         }
 
@@ -188,9 +190,9 @@ internal static class ClusterReviewMarkdown
             text.Append($"- client impact: {Escape(impact)}\n");
         }
 
-        if (ApproximateDuration.Describe(steps) is { } takes)
+        if (ApproximateDuration.Describe(steps) is { } duration)
         {
-            text.Append($"- estimated duration: {takes}, based on similar recent steps\n");
+            text.Append($"- estimated duration: {duration}, based on similar recent steps\n");
         }
 
         text.Append(
@@ -199,7 +201,9 @@ internal static class ClusterReviewMarkdown
                 + "</summary>\n"
         );
         StepTable.Write(text, steps);
-        text.Append(minor > 0 ? $"\nPlus {ReviewMessages.Count(minor, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n");
+        text.Append(
+            minorCount > 0 ? $"\nPlus {ReviewMessages.FormatCount(minorCount, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n"
+        );
     }
 
     private static void WriteBlockers(StringBuilder text, PlanForecast plan)
@@ -212,7 +216,7 @@ internal static class ClusterReviewMarkdown
         text.Append(plan.Stop is null ? "\n**Assumptions**\n\n" : "\n**Blockers and assumptions**\n\n");
         if (plan.Stop is { } stop)
         {
-            var (state, fix) = PlanText.StopLabels(plan);
+            var (state, fix) = PlanText.GetStopLabels(plan);
             text.Append($"- **{state}** [{stop.Rule}]: {Escape(stop.Reason)}. {fix}: {Escape(stop.Remediation)}.\n");
         }
 
@@ -227,26 +231,26 @@ internal static class ClusterReviewMarkdown
 
     private static void WriteApproved(StringBuilder text, ClusterReview review)
     {
-        if (review.Approved is not { } approved)
+        if (review.Approved is not { } approvedPlan)
         {
             return;
         }
 
-        text.Append($"\n**After approval**\n\n{Escape(PlanText.LastLine(approved))}\n");
-        WriteSteps(text, approved);
-        WriteIrreversible(text, approved);
+        text.Append($"\n**After approval**\n\n{Escape(PlanText.FormatSummary(approvedPlan))}\n");
+        WriteSteps(text, approvedPlan);
+        WriteIrreversible(text, approvedPlan);
     }
 
     private static void WriteIrreversible(StringBuilder text, PlanForecast plan)
     {
-        var forGood = plan.Steps.Where(step => step.IsPermanent).ToArray();
-        if (forGood.Length == 0)
+        var permanentSteps = plan.Steps.Where(step => step.IsPermanent).ToArray();
+        if (permanentSteps.Length == 0)
         {
             return;
         }
 
         text.Append("\n**Irreversible steps**\n\n");
-        foreach (var step in forGood)
+        foreach (var step in permanentSteps)
         {
             text.Append($"- {Escape(step.Sentence)}\n");
         }

@@ -9,13 +9,15 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
 {
     /// <summary>Groups the clusters that have identical changes. The groups are ordered by their first cluster.</summary>
     public static IEnumerable<IdenticalChangeGroup> Group(IEnumerable<ClusterReview> reviews) =>
-        reviews.GroupBy(Likeness, StringComparer.Ordinal).Select(alike => new IdenticalChangeGroup(alike.First(), [.. alike.Skip(1)]));
+        reviews
+            .GroupBy(ComputeGroupKey, StringComparer.Ordinal)
+            .Select(group => new IdenticalChangeGroup(group.First(), [.. group.Skip(1)]));
 
     /// <summary>
     /// Returns the key by which clusters are grouped. The key contains the details that the review shows for the cluster, with the
     /// cluster's name masked.
     /// </summary>
-    private static string Likeness(ClusterReview review)
+    private static string ComputeGroupKey(ClusterReview review)
     {
         if (review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null })
         {
@@ -24,10 +26,10 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
 
         var fields = review.Fields.Where(field => field.Path != "metadata.name").Select(field => $"{field}");
         var steps = (review.Plan?.Steps ?? []).Select(step =>
-            $"{step.Kind} {step.Symbol} {step.Sentence} {step.ClientImpact} {step.WayBack} "
+            $"{step.Kind} {step.Symbol} {step.Sentence} {step.ClientImpact} {step.Rollback} "
             + string.Join(' ', step.Figures.Select(figure => $"{figure.Before}>{figure.After}"))
         );
-        string?[] said =
+        string?[] details =
         [
             review.Cluster.Domain,
             $"{review.Change} {review.Verdict}",
@@ -39,6 +41,6 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
 
         // Do not mask the cluster's name in field values. For example, two clusters that each use an image named after the cluster do not
         // have the same change.
-        return $"{string.Join('\n', said).Replace(review.Cluster.Name, "*", StringComparison.Ordinal)}\n{string.Join('\n', fields)}";
+        return $"{string.Join('\n', details).Replace(review.Cluster.Name, "*", StringComparison.Ordinal)}\n{string.Join('\n', fields)}";
     }
 }

@@ -15,7 +15,7 @@ public sealed record MergeProgress(string MergeCommit, ImmutableArray<ClusterPro
     public ImmutableArray<Finding> Errors { get; init; } = [];
 
     /// <summary>True if the operator has no more work for this pull request on any cluster, and no validation errors remain.</summary>
-    public bool Done => Errors.IsEmpty && Clusters.All(cluster => cluster.IsOver);
+    public bool Done => Errors.IsEmpty && Clusters.All(cluster => cluster.IsFinished);
 }
 
 /// <param name="Summary">The summary from the cluster's report.</param>
@@ -33,7 +33,7 @@ public sealed record ClusterProgress(
 )
 {
     /// <summary>True if this operator has finished processing the pull request for this cluster.</summary>
-    public bool IsOver => Stage is not (ProgressStage.NotYetSeen or ProgressStage.Underway or ProgressStage.Stopped);
+    public bool IsFinished => Stage is not (ProgressStage.NotYetSeen or ProgressStage.Underway or ProgressStage.Stopped);
 }
 
 public enum ProgressStage

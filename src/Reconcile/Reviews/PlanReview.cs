@@ -17,8 +17,8 @@ public static class PlanReview
     public static ReviewedPlan Summarize(PlanForecast plan, string reviewedIn) =>
         new(
             reviewedIn,
-            Completes(plan),
-            LowestTolerance(plan),
+            ReachesDesiredState(plan),
+            GetLowestTolerance(plan),
             plan.Steps.Any(step => step.Risk == RiskClass.Data),
             plan.Steps.Count(step => !step.Reversible),
             plan.Summary.Remove,
@@ -33,11 +33,11 @@ public static class PlanReview
     /// Computes the current plan and compares it with the reviewed plan. A plan that cannot be computed counts as worse. The change is
     /// therefore held, and the planner can still decide on repairs.
     /// </summary>
-    public static string? WorseThan(ReviewedPlan reviewed, Func<PlanForecast> computePlan)
+    public static string? FindRegression(ReviewedPlan reviewed, Func<PlanForecast> computePlan)
     {
         try
         {
-            return WorseThan(reviewed, computePlan());
+            return FindRegression(reviewed, computePlan());
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
@@ -50,63 +50,63 @@ public static class PlanReview
     /// Returns the reason why the current plan is worse than the reviewed plan, or null if the current plan is not worse. The text has no
     /// trailing period.
     /// </summary>
-    public static string? WorseThan(ReviewedPlan reviewed, PlanForecast plan)
+    public static string? FindRegression(ReviewedPlan reviewed, PlanForecast plan)
     {
-        var now = Summarize(plan, reviewed.ReviewedIn);
+        var current = Summarize(plan, reviewed.ReviewedIn);
         if (plan.FollowsNodes)
         {
             // If a node was added after the review, the plan restarts one more pod in the same way as the other pods. That extra restart
             // does not need a new review.
-            now = now with
+            current = current with
             {
-                Restart = Math.Min(now.Restart, reviewed.Restart),
-                Irreversible = reviewed.Irreversible == 0 ? now.Irreversible : Math.Min(now.Irreversible, reviewed.Irreversible),
+                Restart = Math.Min(current.Restart, reviewed.Restart),
+                Irreversible = reviewed.Irreversible == 0 ? current.Irreversible : Math.Min(current.Irreversible, reviewed.Irreversible),
             };
         }
 
         // Reviews by earlier releases counted most replacements as removals.
-        var uncountedReplacements = reviewed.HasOutage is null ? Math.Max(0, reviewed.Remove - now.Remove) : 0;
+        var uncountedReplacements = reviewed.HasOutage is null ? Math.Max(0, reviewed.Remove - current.Remove) : 0;
         (bool IsWorse, string Text)[] differences =
         [
             (
-                reviewed.Completes && !now.Completes,
+                reviewed.Completes && !current.Completes,
                 $"the change would stop before completion: {plan.Stop?.Reason ?? "no further step is possible"}"
             ),
             (plan.Verdict == PlanVerdict.Unknown, "the current plan is unknown"),
-            (!reviewed.LosesData && now.LosesData, "data would be permanently deleted"),
-            (reviewed.HasOutage == false && now.HasOutage == true, "clients would have an outage"),
+            (!reviewed.LosesData && current.LosesData, "data would be permanently deleted"),
+            (reviewed.HasOutage == false && current.HasOutage == true, "clients would have an outage"),
             (
-                now.Tolerates < reviewed.Tolerates,
-                $"the cluster would tolerate {ReviewMessages.Count(now.Tolerates ?? 0, "member failure")} instead of {reviewed.Tolerates}"
+                current.Tolerates < reviewed.Tolerates,
+                $"the cluster would tolerate {ReviewMessages.FormatCount(current.Tolerates ?? 0, "member failure")} instead of {reviewed.Tolerates}"
             ),
-            (now.Remove > reviewed.Remove, $"{ReviewMessages.Count(now.Remove, "removal")} instead of {reviewed.Remove}"),
+            (current.Remove > reviewed.Remove, $"{ReviewMessages.FormatCount(current.Remove, "removal")} instead of {reviewed.Remove}"),
             (
-                now.Replace > reviewed.Replace + uncountedReplacements,
-                $"{ReviewMessages.Count(now.Replace, "replacement")} instead of {reviewed.Replace}"
+                current.Replace > reviewed.Replace + uncountedReplacements,
+                $"{ReviewMessages.FormatCount(current.Replace, "replacement")} instead of {reviewed.Replace}"
             ),
-            (now.Restart > reviewed.Restart, $"{ReviewMessages.Count(now.Restart, "restart")} instead of {reviewed.Restart}"),
+            (current.Restart > reviewed.Restart, $"{ReviewMessages.FormatCount(current.Restart, "restart")} instead of {reviewed.Restart}"),
             (
-                now.Irreversible > reviewed.Irreversible,
-                $"{ReviewMessages.Count(now.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"
+                current.Irreversible > reviewed.Irreversible,
+                $"{ReviewMessages.FormatCount(current.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"
             ),
         ];
-        var worse = differences.Where(difference => difference.IsWorse).Select(difference => difference.Text).ToArray();
-        return worse.Length == 0 ? null : string.Join("; ", worse);
+        var regressions = differences.Where(difference => difference.IsWorse).Select(difference => difference.Text).ToArray();
+        return regressions.Length == 0 ? null : string.Join("; ", regressions);
     }
 
     /// <summary>Returns the blocker for a change whose plan is worse than the reviewed plan.</summary>
-    public static Blocker Blocks(ReviewedPlan reviewed, string worse) =>
+    public static Blocker CreateBlocker(ReviewedPlan reviewed, string regressions) =>
         new(
             ReconcileBlockers.WorseThanReviewed,
-            $"the change is on hold, because the current plan is riskier than the plan reviewed in {reviewed.ReviewedIn}: {worse}",
+            $"the change is on hold, because the current plan is riskier than the plan reviewed in {reviewed.ReviewedIn}: {regressions}",
             "The operator resumes automatically when these additional risks no longer apply. To proceed sooner, "
                 + "commit another change to the manifest. The earlier review does not apply to the new commit"
         );
 
-    private static bool Completes(PlanForecast plan) =>
+    private static bool ReachesDesiredState(PlanForecast plan) =>
         plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes or PlanVerdict.ReportOnly;
 
-    private static int? LowestTolerance(PlanForecast plan) =>
+    private static int? GetLowestTolerance(PlanForecast plan) =>
         plan
             .Steps.SelectMany(step => step.Figures)
             .Where(figure => figure.Name == Tolerates)

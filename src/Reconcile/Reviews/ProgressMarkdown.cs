@@ -14,47 +14,47 @@ public static class ProgressMarkdown
     /// <summary>Long enough for every recovery option of a cluster without quorum, each with its approval annotation.</summary>
     private const int MaxRemediationLength = 2000;
 
-    private const int Reserve = 300;
+    private const int ReservedLength = 300;
 
-    private const string DoneWord = "**Done:";
+    private const string DonePrefix = "**Done:";
     private const string MergedAs = " (merged as ";
-    private const string Fold = "\n<details><summary>The plan as it was reviewed</summary>\n\n";
-    private const string FoldEnd = "\n</details>";
+    private const string DetailsStart = "\n<details><summary>The plan as it was reviewed</summary>\n\n";
+    private const string DetailsEnd = "\n</details>";
 
     /// <summary>Returns true if a pull request comment by the operator reports that the rollout is complete.</summary>
-    public static bool IsDone(string text) => text.StartsWith(DoneWord, StringComparison.Ordinal);
+    public static bool IsDone(string text) => text.StartsWith(DonePrefix, StringComparison.Ordinal);
 
-    /// <param name="reviewed">
+    /// <param name="reviewedPlan">
     /// The reviewed plan, which is appended in a collapsible section if it fits. Null if the plan is unknown.
     /// </param>
-    public static string Write(MergeProgress progress, string? reviewed, int longest)
+    public static string Write(MergeProgress progress, string? reviewedPlan, int maxLength)
     {
         var text = new StringBuilder(
-            $"{(progress.Done ? DoneWord : "**")}{Verdict(progress)}**{MergedAs}{PlanText.ShortCommit(progress.MergeCommit)})\n"
+            $"{(progress.Done ? DonePrefix : "**")}{Summarize(progress)}**{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)})\n"
         );
         if (progress.Clusters.Length > 0)
         {
             text.Append("\n| cluster | progress | status | current step |\n|---|---|---|---|\n");
         }
 
-        var ordered = progress
+        var clusters = progress
             .Clusters.OrderByDescending(cluster => cluster.Stage == ProgressStage.Stopped)
             .ThenBy(cluster => cluster.Cluster)
             .ToArray();
-        var shown = text.AppendWhileFits(longest - Reserve, ordered.Select(Row));
-        if (shown < ordered.Length)
+        var rowCount = text.AppendWhileFits(maxLength - ReservedLength, clusters.Select(RenderRow));
+        if (rowCount < clusters.Length)
         {
             text.Append(
-                $"\n{ordered.Length - shown} of {ordered.Length} clusters are omitted, "
-                    + $"because a comment is limited to {longest} characters.\n"
+                $"\n{clusters.Length - rowCount} of {clusters.Length} clusters are omitted, "
+                    + $"because a comment is limited to {maxLength} characters.\n"
             );
         }
 
-        text.AppendWhileFits(longest, ordered[..shown].Where(cluster => cluster.Blocker is not null).Select(Blocked));
-        text.AppendWhileFits(longest, progress.Errors.Select(error => $"\n- {Escape($"{error}", 600)}\n"));
-        if (reviewed is not null && text.Length + Fold.Length + reviewed.Length + FoldEnd.Length < longest)
+        text.AppendWhileFits(maxLength, clusters[..rowCount].Where(cluster => cluster.Blocker is not null).Select(RenderBlocker));
+        text.AppendWhileFits(maxLength, progress.Errors.Select(error => $"\n- {Escape($"{error}", 600)}\n"));
+        if (reviewedPlan is not null && text.Length + DetailsStart.Length + reviewedPlan.Length + DetailsEnd.Length < maxLength)
         {
-            text.Append(Fold).Append(reviewed).Append(FoldEnd).Append('\n');
+            text.Append(DetailsStart).Append(reviewedPlan).Append(DetailsEnd).Append('\n');
         }
 
         return text.ToString();
@@ -63,23 +63,23 @@ public static class ProgressMarkdown
     /// <summary>
     /// Extracts the reviewed plan from a pull request comment by the operator. Returns null if the comment contains no plan.
     /// </summary>
-    public static string? ReviewedIn(string text)
+    public static string? ExtractReviewedPlan(string text)
     {
-        var start = text.IndexOf(Fold, StringComparison.Ordinal);
-        var end = text.LastIndexOf(FoldEnd, StringComparison.Ordinal);
-        if (start >= 0 && end >= start + Fold.Length)
+        var start = text.IndexOf(DetailsStart, StringComparison.Ordinal);
+        var end = text.LastIndexOf(DetailsEnd, StringComparison.Ordinal);
+        if (start >= 0 && end >= start + DetailsStart.Length)
         {
-            return text[(start + Fold.Length)..end];
+            return text[(start + DetailsStart.Length)..end];
         }
 
         var isProgress = text.Split('\n')[0].Contains(MergedAs, StringComparison.Ordinal);
         return isProgress ? null : text;
     }
 
-    private static string Row(ClusterProgress cluster) =>
-        $"| {Escape(cluster.Cluster.ToString())} | {Stage(cluster.Stage)} | {Escape(cluster.Summary, 200)} | {Doing(cluster)} |\n";
+    private static string RenderRow(ClusterProgress cluster) =>
+        $"| {Escape(cluster.Cluster.ToString())} | {FormatStage(cluster.Stage)} | {Escape(cluster.Summary, 200)} | {FormatStep(cluster)} |\n";
 
-    private static string Blocked(ClusterProgress cluster)
+    private static string RenderBlocker(ClusterProgress cluster)
     {
         var blocker = cluster.Blocker!;
         var state = cluster.WorseThanReviewed switch
@@ -93,14 +93,14 @@ public static class ProgressMarkdown
             + $"[{blocker.Rule}]: {Escape(blocker.Reason, 600)}. Remediation: {Escape(blocker.Remediation, MaxRemediationLength)}.\n";
     }
 
-    private static string Verdict(MergeProgress progress)
+    private static string Summarize(MergeProgress progress)
     {
-        var done = progress.Clusters.Count(cluster => cluster.IsOver);
+        var done = progress.Clusters.Count(cluster => cluster.IsFinished);
         var stopped = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Stopped);
-        var clusters = ReviewMessages.Count(progress.Clusters.Length, "cluster");
+        var clusters = ReviewMessages.FormatCount(progress.Clusters.Length, "cluster");
         if (progress.Done)
         {
-            var others = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
+            var onOtherShards = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
             var superseded = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Superseded);
             var unmanaged = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Unmanaged);
             var suspended = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Suspended);
@@ -109,12 +109,12 @@ public static class ProgressMarkdown
                 + (suspended == 0 ? "" : $", {suspended} suspended")
                 + (unmanaged == 0 ? "" : $", {unmanaged} no longer managed")
                 + (superseded == 0 ? "" : $", {superseded} superseded by a later commit")
-                + (others == 0 ? "" : $", {others} handled by other operator shards");
+                + (onOtherShards == 0 ? "" : $", {onOtherShards} handled by other operator shards");
         }
 
         if (!progress.Errors.IsEmpty)
         {
-            var errors = ReviewMessages.Count(progress.Errors.Length, "invalid manifest");
+            var errors = ReviewMessages.FormatCount(progress.Errors.Length, "invalid manifest");
             return $"Waiting: {errors} must be corrected"
                 + (progress.Clusters.IsEmpty ? "" : $". Other changes continue ({done} of {clusters} done)");
         }
@@ -122,7 +122,7 @@ public static class ProgressMarkdown
         return stopped > 0 ? $"Waiting: {stopped} of {clusters} blocked, {done} done" : $"In progress: {done} of {clusters} done";
     }
 
-    private static string Stage(ProgressStage stage) =>
+    private static string FormatStage(ProgressStage stage) =>
         stage switch
         {
             ProgressStage.NotYetSeen => "not yet observed",
@@ -135,9 +135,11 @@ public static class ProgressMarkdown
             _ => "superseded by a later commit",
         };
 
-    private static string Doing(ClusterProgress cluster)
+    private static string FormatStep(ClusterProgress cluster)
     {
-        var left = cluster.Remaining.IsDefaultOrEmpty ? "" : $" ({ReviewMessages.Count(cluster.Remaining.Length, "step")} left)";
-        return cluster.Step is { } step ? Escape(step, 300) + left : "";
+        var remainingNote = cluster.Remaining.IsDefaultOrEmpty
+            ? ""
+            : $" ({ReviewMessages.FormatCount(cluster.Remaining.Length, "step")} left)";
+        return cluster.Step is { } step ? Escape(step, 300) + remainingNote : "";
     }
 }

@@ -16,7 +16,7 @@ public sealed record Review
     public required string Head { get; init; }
 
     /// <summary>The number of clusters that the manifests define before or after the merge.</summary>
-    public required int ClustersInAll { get; init; }
+    public required int TotalClusters { get; init; }
 
     /// <summary>The changed clusters, ordered by key.</summary>
     public required ImmutableArray<ClusterReview> Clusters { get; init; }
@@ -34,7 +34,7 @@ public sealed record Review
     /// The reason why the merge as a whole needs an approval. The text has no trailing period. The operator does not apply the merge to any
     /// cluster until the merge is approved. Null if no such approval is needed.
     /// </summary>
-    public string? Held { get; init; }
+    public string? HoldReason { get; init; }
 
     /// <summary>
     /// The order in which the operator rolls out the merge to the clusters. Each entry is a sentence without a trailing period. Empty if
@@ -55,7 +55,7 @@ public sealed record Review
     public string? WithoutLiveState { get; init; }
 
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
-    public ImmutableArray<SkippedResource> LeftOut => [.. Clusters.SelectMany(cluster => cluster.LeftOut).Distinct()];
+    public ImmutableArray<SkippedResource> Skipped => [.. Clusters.SelectMany(cluster => cluster.Skipped).Distinct()];
 
     /// <summary>The steps of all clusters.</summary>
     public IEnumerable<PlannedStep> Steps => Clusters.SelectMany(cluster => cluster.Plan?.Steps ?? []);
@@ -70,8 +70,8 @@ public sealed record Review
                 return ReviewVerdict.Invalid;
             }
 
-            var least = Held is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
-            return Clusters.Select(cluster => cluster.Verdict).Append(least).Max();
+            var minVerdict = HoldReason is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
+            return Clusters.Select(cluster => cluster.Verdict).Append(minVerdict).Max();
         }
     }
 
@@ -82,11 +82,11 @@ public sealed record Review
         ExitCodes.From(Clusters.Select(cluster => cluster.Verdict).Append(Verdict).Select(ReviewVerdicts.ToCommandVerdict));
 }
 
-/// <param name="Places">The affected paths, if any.</param>
-public sealed record ReviewBlocker(Blocker By, ImmutableArray<string> Places)
+/// <param name="Paths">The affected paths, if any.</param>
+public sealed record ReviewBlocker(Blocker Cause, ImmutableArray<string> Paths)
 {
-    public ReviewBlocker(BlockerRule rule, string reason, string remediation, ImmutableArray<string> places)
-        : this(new Blocker(rule, reason, remediation), places) { }
+    public ReviewBlocker(BlockerRule rule, string reason, string remediation, ImmutableArray<string> paths)
+        : this(new Blocker(rule, reason, remediation), paths) { }
 }
 
 /// <summary>The effect of a pull request on one cluster.</summary>
@@ -103,8 +103,8 @@ public sealed record ClusterReview(
     /// <summary>The drift that already exists, independently of the pull request.</summary>
     public ImmutableArray<DriftFact> Drift { get; init; } = [];
 
-    /// <summary>The skipped resources in <see cref="PlanForecast.LeftOut"/> that the pull request is responsible for.</summary>
-    public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
+    /// <summary>The skipped resources in <see cref="PlanForecast.Skipped"/> that the pull request is responsible for.</summary>
+    public ImmutableArray<SkippedResource> Skipped { get; init; } = [];
 
     /// <summary>The location of the manifest for which the plan was computed, or null if there is no manifest.</summary>
     public SourceLocation? Location { get; init; }
@@ -117,7 +117,7 @@ public sealed record ClusterReview(
         this switch
         {
             { Change: DocumentChange.Removed } => ReviewVerdict.LetsGo,
-            { LeftOut.IsEmpty: false } or { IsForbidden: true } => ReviewVerdict.Refused,
+            { Skipped.IsEmpty: false } or { IsForbidden: true } => ReviewVerdict.Refused,
             { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown } => ReviewVerdict.Unknown,
             { Plan: null } => ReviewVerdict.Unplanned,
             { NeedsApproval: true } => ReviewVerdict.NeedsApproval,
@@ -145,36 +145,36 @@ public enum DocumentChange
     Removed,
 }
 
-/// <param name="Was">The former value. Null if the field is new.</param>
-/// <param name="Becomes">The new value. Null if the field is removed.</param>
-public readonly record struct FieldChange(string Path, string? Was, string? Becomes)
+/// <param name="OldValue">The former value. Null if the field is new.</param>
+/// <param name="NewValue">The new value. Null if the field is removed.</param>
+public readonly record struct FieldChange(string Path, string? OldValue, string? NewValue)
 {
     /// <summary>
     /// The selected resource that contains the field, such as <c>PrometheusRule monitoring/main</c>. Null if the field belongs to the
     /// cluster's own manifest.
     /// </summary>
-    public string? Part
+    public string? Resource
     {
         get
         {
-            var isOwn = Path.StartsWith("spec", StringComparison.Ordinal) || Path.StartsWith("metadata", StringComparison.Ordinal);
-            return !isOwn && Path.IndexOf(" spec", StringComparison.Ordinal) is > 0 and var end ? Path[..end] : null;
+            var isClusterField = Path.StartsWith("spec", StringComparison.Ordinal) || Path.StartsWith("metadata", StringComparison.Ordinal);
+            return !isClusterField && Path.IndexOf(" spec", StringComparison.Ordinal) is > 0 and var end ? Path[..end] : null;
         }
     }
 
-    public static ImmutableArray<FieldChange> Between(
-        ImmutableSortedDictionary<string, string> was,
-        ImmutableSortedDictionary<string, string> becomes
+    public static ImmutableArray<FieldChange> Compare(
+        ImmutableSortedDictionary<string, string> before,
+        ImmutableSortedDictionary<string, string> after
     ) =>
         [
-            .. was
-                .Keys.Union(becomes.Keys, StringComparer.Ordinal)
+            .. before
+                .Keys.Union(after.Keys, StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal)
-                .Select(path => new FieldChange(path, was.GetValueOrDefault(path), becomes.GetValueOrDefault(path)))
+                .Select(path => new FieldChange(path, before.GetValueOrDefault(path), after.GetValueOrDefault(path)))
                 .Where(field =>
-                    field.Was != field.Becomes
-                    && !IsEmptyParent(field.Path, field.Was, becomes)
-                    && !IsEmptyParent(field.Path, field.Becomes, was)
+                    field.OldValue != field.NewValue
+                    && !IsEmptyParent(field.Path, field.OldValue, after)
+                    && !IsEmptyParent(field.Path, field.NewValue, before)
                 ),
         ];
 

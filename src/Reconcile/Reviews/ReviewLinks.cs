@@ -12,9 +12,9 @@ public sealed record ReviewLinks(Func<SourceLocation, string?> File, string? Pag
     public static readonly ReviewLinks None = new(_ => null);
 
     /// <summary>Renders a file, line and column. The text is a link if a URL is available.</summary>
-    internal string To(SourceLocation location)
+    internal string RenderLink(SourceLocation location)
     {
-        var words = $"{MarkdownText.Escape(location.Path, 300)}:{location.Line}:{location.Column}";
-        return File(location) is { } address ? $"[{words}]({address})" : words;
+        var label = $"{MarkdownText.Escape(location.Path, 300)}:{location.Line}:{location.Column}";
+        return File(location) is { } address ? $"[{label}]({address})" : label;
     }
 }

@@ -18,22 +18,22 @@ public static class ReviewMarkdown
     public const string AsOf = "Live state as of ";
 
     /// <summary>The number of characters reserved for the note about omitted content.</summary>
-    private const int Reserve = 600;
+    private const int ReservedLength = 600;
 
-    /// <param name="longest">The maximum length. The least important content is omitted first, and a note reports the omission.</param>
-    public static string Write(Review review, int longest, ReviewLinks? links = null)
+    /// <param name="maxLength">The maximum length. The least important content is omitted first, and a note reports the omission.</param>
+    public static string Write(Review review, int maxLength, ReviewLinks? links = null)
     {
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
-        text.Append($"**{Escape(ReviewMessages.Verdict(review))}** (at {PlanText.ShortCommit(review.Head)})\n");
-        if (review.WithoutLiveState is { } why && review.Blocker is null)
+        text.Append($"**{Escape(ReviewMessages.DescribeVerdict(review))}** (at {PlanText.ShortenCommit(review.Head)})\n");
+        if (review.WithoutLiveState is { } reason && review.Blocker is null)
         {
-            text.Append($"\nLive state is not shown: {Escape(why)}.\n");
+            text.Append($"\nLive state is not shown: {Escape(reason)}.\n");
         }
 
-        foreach (var gap in review.NotChecked)
+        foreach (var skippedCheck in review.NotChecked)
         {
-            text.Append($"\nNot checked: {Escape(gap, 500)}.\n");
+            text.Append($"\nNot checked: {Escape(skippedCheck, 500)}.\n");
         }
 
         if (review.Blocker is { } blocker)
@@ -42,21 +42,21 @@ public static class ReviewMarkdown
         }
 
         // Limit the validation findings to half of the comment, so that the other half is available for the clusters.
-        WriteFindings(text, review, links, longest / 2);
+        WriteFindings(text, review, links, maxLength / 2);
         if (!review.Waves.IsEmpty)
         {
             text.Append("\n**Rollout waves**\n\n");
-            text.AppendWhileFits(longest / 2, review.Waves.Select(wave => $"- {Escape(wave, 1000)}\n"));
+            text.AppendWhileFits(maxLength / 2, review.Waves.Select(wave => $"- {Escape(wave, 1000)}\n"));
         }
 
         // The advisory preview gets at most a third of the remaining space.
-        text.Append(PreviewMarkdown.Write(review.Alerts, (longest - text.Length) / 3, links.File));
-        WriteClusters(text, review, longest, links);
-        if (review.AsOf is { } seen && review.Clusters.Any(cluster => cluster.Plan is not null))
+        text.Append(PreviewMarkdown.Write(review.Alerts, (maxLength - text.Length) / 3, links.File));
+        WriteClusters(text, review, maxLength, links);
+        if (review.AsOf is { } observedAt && review.Clusters.Any(cluster => cluster.Plan is not null))
         {
             text.Append(
                     CultureInfo.InvariantCulture,
-                    $"\n{AsOf}{seen.UtcDateTime:yyyy-MM-dd HH:mm} UTC. This comment is updated when the plan changes."
+                    $"\n{AsOf}{observedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC. This comment is updated when the plan changes."
                 )
                 .Append(links.Page is { } page ? $" [Current status of all clusters]({page})\n" : "\n");
         }
@@ -64,83 +64,86 @@ public static class ReviewMarkdown
         return text.ToString();
     }
 
-    private static void WriteClusters(StringBuilder text, Review review, int longest, ReviewLinks links)
+    private static void WriteClusters(StringBuilder text, Review review, int maxLength, ReviewLinks links)
     {
-        var byGravity = IdenticalChangeGroup
+        var groups = IdenticalChangeGroup
             .Group(review.Clusters.OrderByDescending(cluster => cluster.Verdict).ThenBy(cluster => cluster.Cluster))
             .ToArray();
-        if (byGravity.Length > 0)
+        if (groups.Length > 0)
         {
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");
         }
 
-        var rows = text.AppendWhileFits(longest - Reserve, byGravity.Select(alike => ClusterReviewMarkdown.Row(alike, links)));
-        var verdict = review.Verdict;
-        var details = text.AppendWhileFits(
-            longest - Reserve,
-            byGravity[..rows].Select(alike => ClusterReviewMarkdown.Details(alike, verdict))
+        var rowCount = text.AppendWhileFits(
+            maxLength - ReservedLength,
+            groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links))
         );
-        if (details == byGravity.Length)
+        var verdict = review.Verdict;
+        var detailCount = text.AppendWhileFits(
+            maxLength - ReservedLength,
+            groups[..rowCount].Select(group => ClusterReviewMarkdown.RenderDetails(group, verdict))
+        );
+        if (detailCount == groups.Length)
         {
             return;
         }
 
-        var all = review.Clusters.Length;
-        var withoutRow = Count(byGravity[rows..]);
-        var withoutDetails = Count(byGravity[details..]);
+        var total = review.Clusters.Length;
+        var withoutRow = CountClusters(groups[rowCount..]);
+        var withoutDetails = CountClusters(groups[detailCount..]);
         text.Append(
-            rows < byGravity.Length
-                ? $"\nA comment is limited to {longest} characters, so the table omits {withoutRow} of {all} changed clusters. "
-                    + $"Details are omitted for {withoutDetails} of the {all} clusters. "
-                : $"\nA comment is limited to {longest} characters, so details are omitted for {withoutDetails} of {all} clusters. "
+            rowCount < groups.Length
+                ? $"\nA comment is limited to {maxLength} characters, so the table omits {withoutRow} of {total} changed clusters. "
+                    + $"Details are omitted for {withoutDetails} of the {total} clusters. "
+                : $"\nA comment is limited to {maxLength} characters, so details are omitted for {withoutDetails} of {total} clusters. "
         );
         text.Append("Only the riskiest changes are shown. Run `gitops-operator plan --revision` to see all changes.\n");
     }
 
-    private static int Count(IdenticalChangeGroup[] alike) => alike.Sum(clusters => 1 + clusters.Others.Length);
+    private static int CountClusters(IdenticalChangeGroup[] groups) => groups.Sum(clusters => 1 + clusters.Others.Length);
 
     private static void WriteBlocker(StringBuilder text, ReviewBlocker blocker)
     {
-        text.Append($"\n{Escape(blocker.By.Reason)} [{blocker.By.Rule}].\n");
-        foreach (var place in blocker.Places.Take(MaxFindings))
+        text.Append($"\n{Escape(blocker.Cause.Reason)} [{blocker.Cause.Rule}].\n");
+        foreach (var path in blocker.Paths.Take(MaxFindings))
         {
-            text.Append($"- {Escape(place, 300)}\n");
+            text.Append($"- {Escape(path, 300)}\n");
         }
 
-        if (blocker.Places.Length > MaxFindings)
+        if (blocker.Paths.Length > MaxFindings)
         {
-            text.Append($"- and {blocker.Places.Length - MaxFindings} more\n");
+            text.Append($"- and {blocker.Paths.Length - MaxFindings} more\n");
         }
 
-        text.Append($"\nRemediation: {Escape(blocker.By.Remediation)}.\n");
+        text.Append($"\nRemediation: {Escape(blocker.Cause.Remediation)}.\n");
     }
 
-    private static void WriteFindings(StringBuilder text, Review review, ReviewLinks links, int longest)
+    private static void WriteFindings(StringBuilder text, Review review, ReviewLinks links, int maxLength)
     {
         if (review.Findings.Length > 0)
         {
             text.Append("\n**Findings**\n\n");
-            var gravest = review.Findings.OrderByDescending(finding => finding.Severity).Take(MaxFindings);
-            var written = text.AppendWhileFits(longest, gravest.Select(finding => LineOf(finding, links)));
-            if (review.Findings.Length > written)
+            var topFindings = review.Findings.OrderByDescending(finding => finding.Severity).Take(MaxFindings);
+            var writtenCount = text.AppendWhileFits(maxLength, topFindings.Select(finding => RenderFinding(finding, links)));
+            if (review.Findings.Length > writtenCount)
             {
-                text.Append($"- and {review.Findings.Length - written} more. Run `gitops-operator validate` to see all findings\n");
+                text.Append($"- and {review.Findings.Length - writtenCount} more. Run `gitops-operator validate` to see all findings\n");
             }
         }
 
         if (review.ErrorsBefore > 0)
         {
             text.Append(
-                $"\nThe target branch already has {ReviewMessages.Count(review.ErrorsBefore, "error")}. "
+                $"\nThe target branch already has {ReviewMessages.FormatCount(review.ErrorsBefore, "error")}. "
                     + "See the status branch for details.\n"
             );
         }
     }
 
-    private static string LineOf(Finding finding, ReviewLinks links)
+    private static string RenderFinding(Finding finding, ReviewLinks links)
     {
         var severity = finding.Severity == FindingSeverity.Error ? "**error**" : "warning";
         var field = finding.Field.Length > 0 ? $"{Escape(finding.Field, 200)}: " : "";
-        return $"- {severity} {links.To(finding.Location)} {field}{Escape(finding.Message, 500)} [{finding.Rule}]\n";
+        return $"- {severity} {links.RenderLink(finding.Location)} {field}{Escape(finding.Message, 500)} [{finding.Rule}]\n";
     }
 }

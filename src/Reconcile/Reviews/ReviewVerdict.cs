@@ -71,13 +71,13 @@ public enum MergeAdvice
 /// <summary>The consequences of each verdict.</summary>
 public static class ReviewVerdicts
 {
-    public static MergeAdvice ToAdvice(this ReviewVerdict verdict) => Consequences(verdict).Advice;
+    public static MergeAdvice ToAdvice(this ReviewVerdict verdict) => GetConsequences(verdict).Advice;
 
-    public static Verdict ToCommandVerdict(this ReviewVerdict verdict) => Consequences(verdict).ForCommand;
+    public static Verdict ToCommandVerdict(this ReviewVerdict verdict) => GetConsequences(verdict).ForCommand;
 
     public static bool AllowsMerge(this ReviewVerdict verdict) => verdict.ToAdvice() is MergeAdvice.Merge or MergeAdvice.MergeWithCare;
 
-    private static (MergeAdvice Advice, Verdict ForCommand) Consequences(ReviewVerdict verdict) =>
+    private static (MergeAdvice Advice, Verdict ForCommand) GetConsequences(ReviewVerdict verdict) =>
         verdict switch
         {
             ReviewVerdict.NothingToDo or ReviewVerdict.Suspended => (MergeAdvice.Merge, Verdict.Done),

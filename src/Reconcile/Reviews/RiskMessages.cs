@@ -12,12 +12,12 @@ internal static class RiskMessages
     public static string Describe(ClusterReview review)
     {
         // The operator runs the steps of a plan even if the plan ends early, so their risks apply under every verdict.
-        string[] words = [.. Label(review.Verdict) is { } label ? [label] : Array.Empty<string>(), .. ListStepRisks(review.Plan)];
-        return words.Length == 0 ? "none" : string.Join("; ", words);
+        string[] risks = [.. GetLabel(review.Verdict) is { } label ? [label] : Array.Empty<string>(), .. ListStepRisks(review.Plan)];
+        return risks.Length == 0 ? "none" : string.Join("; ", risks);
     }
 
     /// <summary>Returns null if the risks of the steps explain the verdict.</summary>
-    private static string? Label(ReviewVerdict verdict) =>
+    private static string? GetLabel(ReviewVerdict verdict) =>
         verdict switch
         {
             ReviewVerdict.Refused => "**refused**",
@@ -37,21 +37,21 @@ internal static class RiskMessages
             return [];
         }
 
-        var deleted = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
+        var subjects = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
         return
         [
-            .. deleted.Length > 0 ? [$"**deletes** the data for {Named(deleted)}"] : Array.Empty<string>(),
+            .. subjects.Length > 0 ? [$"**deletes** the data for {FormatNames(subjects)}"] : Array.Empty<string>(),
             .. plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data) ? ["**cannot be undone**"] : Array.Empty<string>(),
             .. plan
                 .Steps.Where(step => step.Risk == RiskClass.Outage)
                 .Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}")
                 .Distinct(),
-            .. Tolerance(plan),
+            .. DescribeTolerance(plan),
         ];
     }
 
     /// <summary>Describes the reduction in fault tolerance during and after the change.</summary>
-    private static IEnumerable<string> Tolerance(PlanForecast plan)
+    private static IEnumerable<string> DescribeTolerance(PlanForecast plan)
     {
         var figures = plan.MajorSteps.SelectMany(step => step.Figures.Where(figure => figure.Name == PlanReview.Tolerates)).ToArray();
         if (figures.Length == 0)
@@ -64,29 +64,30 @@ internal static class RiskMessages
         var lowest = figures.Min(figure => figure.After);
 
         // A restart reduces fault tolerance only temporarily, because each restarted member rejoins the cluster.
-        var ends = plan.Summary is { Restart: > 0, Add: 0, Remove: 0 } ? before : after;
-        if (lowest < Math.Min(before, ends))
+        var finalTolerance = plan.Summary is { Restart: > 0, Add: 0, Remove: 0 } ? before : after;
+        if (lowest < Math.Min(before, finalTolerance))
         {
-            var weak = plan.MajorSteps.Where(step =>
+            var riskySteps = plan.MajorSteps.Where(step =>
                 step.Figures.Any(figure => figure.Name == PlanReview.Tolerates && figure.After < before)
             );
-            yield return $"tolerates {Less(before, lowest)} "
+            yield return $"tolerates {DescribeReduction(before, lowest)} "
                 + (
-                    ApproximateDuration.Describe(weak) is { } time
+                    ApproximateDuration.Describe(riskySteps) is { } time
                         ? $"for {time}"
-                        : $"during {weak.Count()} of {ReviewMessages.Count(figures.Length, "step")}"
+                        : $"during {riskySteps.Count()} of {ReviewMessages.FormatCount(figures.Length, "step")}"
                 );
         }
 
-        if (ends < before)
+        if (finalTolerance < before)
         {
-            yield return $"tolerates {Less(before, ends)} afterwards";
+            yield return $"tolerates {DescribeReduction(before, finalTolerance)} afterwards";
         }
     }
 
-    private static string Less(int before, int now) => now == 0 ? "no failures" : ReviewMessages.Count(before - now, "fewer failure");
+    private static string DescribeReduction(int before, int after) =>
+        after == 0 ? "no failures" : ReviewMessages.FormatCount(before - after, "fewer failure");
 
-    private static string Named(string[] subjects) =>
+    private static string FormatNames(string[] subjects) =>
         MarkdownText.Escape(string.Join(", ", subjects.Take(MaxNamed)))
         + (subjects.Length > MaxNamed ? $" and {subjects.Length - MaxNamed} more" : "");
 }

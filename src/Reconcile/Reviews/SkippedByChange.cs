@@ -17,15 +17,15 @@ public static class SkippedByChange
         ImmutableArray<SkippedResource> after
     )
     {
-        var known = before.Select(WithoutLocation).ToHashSet();
-        return [.. after.Where(resource => !known.Contains(WithoutLocation(resource))).Union(FindEdited(changes, after))];
+        var skippedBefore = before.Select(WithoutLocation).ToHashSet();
+        return [.. after.Where(resource => !skippedBefore.Contains(WithoutLocation(resource))).Union(FindEdited(changes, after))];
     }
 
     /// <summary>Returns the resources that are edited by the change and are skipped by the operator.</summary>
     public static ImmutableArray<SkippedResource> FindEdited(ImmutableArray<FieldChange> changes, ImmutableArray<SkippedResource> skipped)
     {
-        var edited = changes.Where(field => field.Becomes is not null).Select(field => field.Part).OfType<string>().ToHashSet();
-        return [.. skipped.Where(resource => resource.Name is { } name && edited.Contains(name))];
+        var editedNames = changes.Where(field => field.NewValue is not null).Select(field => field.Resource).OfType<string>().ToHashSet();
+        return [.. skipped.Where(resource => resource.Name is { } name && editedNames.Contains(name))];
     }
 
     /// <summary>

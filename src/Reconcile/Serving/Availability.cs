@@ -9,7 +9,7 @@ public enum Availability
     /// <summary>
     /// The kubelet reports the process as ready, but the process does not respond to the operator. It may still be serving other clients.
     /// </summary>
-    Silent,
+    Unresponsive,
 
     /// <summary>The process responds to the operator and serves clients.</summary>
     Serving,

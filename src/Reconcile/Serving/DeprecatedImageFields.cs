@@ -9,12 +9,12 @@ public static class DeprecatedImageFields
 
     /// <summary>Returns the validation message for a deprecated image field, or null for any other field.</summary>
     /// <param name="path">The field's path, as shown in validation messages.</param>
-    public static string? Advise(string path)
+    public static string? FindWarning(string path)
     {
-        var end = path.LastIndexOf('.') + 1;
-        return Names.Contains(path[end..])
+        var nameStart = path.LastIndexOf('.') + 1;
+        return Names.Contains(path[nameStart..])
             ? "this field is ignored, so the pods may run a different image than you intended. "
-                + $"Set the full image reference in {path[..end]}image, such as "
+                + $"Set the full image reference in {path[..nameStart]}image, such as "
                 + "registry.example.com/name:v1.2.3"
             : null;
     }

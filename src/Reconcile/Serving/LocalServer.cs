@@ -19,7 +19,7 @@ public sealed record LocalServer(int Port)
     /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically), and the sidecar checks them
     /// every 5 s.
     /// </summary>
-    private static readonly TimeSpan LoadedWithin = TimeSpan.FromSeconds(150);
+    private static readonly TimeSpan MaxLoadTime = TimeSpan.FromSeconds(150);
 
     public string Address { get; } = string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
@@ -30,31 +30,31 @@ public sealed record LocalServer(int Port)
     /// The time when the files were written, according to the API server's clock. Null if no change is known.
     /// </param>
     public static bool HasLoaded(V1Pod pod, DateTime? writtenAt, DateTimeOffset now) =>
-        writtenAt is not { } at || pod.Metadata.CreationTimestamp > at || now - at >= LoadedWithin;
+        writtenAt is not { } writeTime || pod.Metadata.CreationTimestamp > writeTime || now - writeTime >= MaxLoadTime;
 
     public V1ExecAction CreateProbe(string path) =>
-        new() { Command = ["sh", "-c", Request($"http://{Address}{path}", curl: "", wget: "")] };
+        new() { Command = ["sh", "-c", BuildRequestCommand($"http://{Address}{path}", curl: "", wget: "")] };
 
     /// <param name="server">The server's container.</param>
-    /// <param name="reload">The URL path of the reload endpoint.</param>
+    /// <param name="reloadPath">The URL path of the reload endpoint.</param>
     /// <param name="files">The glob patterns of the files to watch.</param>
-    /// <param name="before">A command that generates the files before each check. Empty if the files are mounted directly.</param>
-    public V1Container Reloader(
+    /// <param name="prepareCommand">A command that generates the files before each check. Empty if the files are mounted directly.</param>
+    public V1Container RenderReloader(
         V1Container server,
-        string reload,
+        string reloadPath,
         IEnumerable<string> files,
         IEnumerable<V1VolumeMount> mounts,
-        string before = ""
+        string prepareCommand = ""
     )
     {
-        var request = Request($"http://{Address}{reload}", "-X POST ", "--post-data= ");
+        var request = BuildRequestCommand($"http://{Address}{reloadPath}", "-X POST ", "--post-data= ");
 
         // A shell that runs as PID 1 ignores signals unless it traps them.
         var script = $$"""
             trap 'exit 0' TERM
             loaded=
             while true; do
-              {{(before.Length == 0 ? "" : $"{before}; ")}}found=$(cat {{string.Join(' ', files)}} 2>/dev/null | cksum)
+              {{(prepareCommand.Length == 0 ? "" : $"{prepareCommand}; ")}}found=$(cat {{string.Join(' ', files)}} 2>/dev/null | cksum)
               if [ "$found" != "$loaded" ] && ( {{request}} ); then loaded=$found; fi
               sleep 5 & wait $!
             done
@@ -71,7 +71,7 @@ public sealed record LocalServer(int Port)
         };
     }
 
-    private static string Request(string url, string curl, string wget) =>
+    private static string BuildRequestCommand(string url, string curl, string wget) =>
         $"if [ -x \"$(command -v curl)\" ]; then exec curl --fail --silent --show-error {curl}{url}; "
         + $"elif [ -x \"$(command -v wget)\" ]; then exec wget -q -O /dev/null {wget}{url}; else exit 1; fi";
 }

@@ -12,7 +12,7 @@ public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> La
     /// <summary>Parses the part of a line that follows the metric name. Returns null if it is malformed or has no finite value.</summary>
     internal static MetricSeries? Parse(string text)
     {
-        var match = LabelsAndValue().Match(text);
+        var match = LabelsAndValueRegex().Match(text);
         if (
             !double.TryParse(match.Groups["number"].ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
             || !double.IsFinite(value)
@@ -24,15 +24,15 @@ public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> La
         var labels = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, escaped) in match.Groups["name"].Captures.Zip(match.Groups["value"].Captures))
         {
-            labels[name.Value] = Escape().Replace(escaped.Value, escape => escape.Value[1] == 'n' ? "\n" : escape.Value[1..]);
+            labels[name.Value] = EscapeRegex().Replace(escaped.Value, escape => escape.Value[1] == 'n' ? "\n" : escape.Value[1..]);
         }
 
         return new(labels, value);
     }
 
     [GeneratedRegex("""^\{(?>(?<name>\w+)="(?<value>(?>[^"\\]|\\.)*)",?)*\} (?<number>\S+)""", RegexOptions.CultureInvariant)]
-    private static partial Regex LabelsAndValue();
+    private static partial Regex LabelsAndValueRegex();
 
     [GeneratedRegex("""\\.""", RegexOptions.CultureInvariant)]
-    private static partial Regex Escape();
+    private static partial Regex EscapeRegex();
 }

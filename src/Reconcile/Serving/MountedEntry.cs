@@ -19,17 +19,17 @@ public sealed partial record MountedEntry(bool IsSecret, string Name, string Key
     /// Returns the path of the mounted file. The path is relative to the folder that contains the server's configuration file.
     /// </summary>
     /// <param name="role">The file's purpose: certificate, private key or CA. One entry can be mounted for several purposes.</param>
-    public string PathAs(string role) => $"{(IsSecret ? "secret" : "configmap")}/{Name}-{role}/{Key}";
+    public string GetPath(string role) => $"{(IsSecret ? "secret" : "configmap")}/{Name}-{role}/{Key}";
 
     /// <summary>Describes the entry for use in messages.</summary>
-    public string In(string @namespace) => $"{(IsSecret ? "Secret" : "ConfigMap")} {@namespace}/{Name}, key {Key}";
+    public string Describe(string @namespace) => $"{(IsSecret ? "Secret" : "ConfigMap")} {@namespace}/{Name}, key {Key}";
 
     /// <summary>
     /// Returns the Secret or ConfigMap entry that provides the server certificate at the given path. Returns null if the path does not
     /// identify an entry.
     /// </summary>
     public static MountedEntry? FindCertificateEntry(string path) =>
-        Mounted().Match(path) is { Success: true, Groups: var groups }
+        MountedPathRegex().Match(path) is { Success: true, Groups: var groups }
             ? new(groups["kind"].Value == "secret", groups["name"].Value, groups["key"].Value)
             : null;
 
@@ -39,5 +39,5 @@ public sealed partial record MountedEntry(bool IsSecret, string Name, string Key
             + @"|(?<kind>secret|configmap)s/(?<name>[^/]+))/(?<key>[^/]+)\z",
         RegexOptions.ExplicitCapture
     )]
-    private static partial Regex Mounted();
+    private static partial Regex MountedPathRegex();
 }

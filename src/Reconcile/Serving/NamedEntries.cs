@@ -7,27 +7,27 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// <param name="folder">The configuration's folder in the container.</param>
 public sealed class NamedEntries(string folder)
 {
-    private readonly ImmutableArray<NamedEntry>.Builder _all = ImmutableArray.CreateBuilder<NamedEntry>();
+    private readonly ImmutableArray<NamedEntry>.Builder _entries = ImmutableArray.CreateBuilder<NamedEntry>();
 
-    public ImmutableArray<NamedEntry> All => _all.ToImmutable();
+    public ImmutableArray<NamedEntry> All => _entries.ToImmutable();
 
     /// <summary>Registers the entry that a field references and returns its file path. Returns null if the field is not set.</summary>
     /// <param name="name">The section's name in validation messages.</param>
     /// <param name="field">The name of a field that selects either a Secret key or a ConfigMap key.</param>
-    /// <param name="below">A subfolder with a trailing slash, or an empty string for the configuration's folder.</param>
-    public string? PathOf(SpecNode section, string name, string field, string role, string below = "")
+    /// <param name="subfolder">A subfolder with a trailing slash, or an empty string for the configuration's folder.</param>
+    public string? RegisterFile(SpecNode section, string name, string field, string role, string subfolder = "")
     {
-        if (Entry(section[field]) is not { } entry)
+        if (ReadEntry(section[field]) is not { } entry)
         {
             return null;
         }
 
-        var path = below + entry.PathAs(role);
-        _all.Add(new(name, field, role, path, entry));
+        var path = subfolder + entry.GetPath(role);
+        _entries.Add(new(name, field, role, path, entry));
         return $"{folder}/{path}";
     }
 
-    private static MountedEntry? Entry(SpecNode field)
+    private static MountedEntry? ReadEntry(SpecNode field)
     {
         // The field is either a Secret key selector, or an object with secret and configMap selectors. If both are set, the Secret is used.
         var isConfigMap = field["configMap"].Exists && !field["secret"].Exists;

@@ -16,7 +16,7 @@ public static class PodContainers
     public static V1Container? FindMain(V1Pod pod) =>
         Find(pod, pod.GetAnnotation(DefaultContainer))
         ?? Find(pod, pod.GetLabel(ObjectLabels.Application))
-        ?? (pod.Spec.Containers is [var only] ? only : null);
+        ?? (pod.Spec.Containers is [var onlyContainer] ? onlyContainer : null);
 
     public static V1Container? Find(V1Pod pod, string? name) => pod.Spec.Containers.FirstOrDefault(container => container.Name == name);
 

@@ -15,7 +15,7 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
 {
     public string Path => $"{Folder}/{Name}";
 
-    public V1VolumeMount Mount(string volume) =>
+    public V1VolumeMount RenderMount(string volume) =>
         new()
         {
             Name = volume,
@@ -23,7 +23,7 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
             ReadOnlyProperty = true,
         };
 
-    public V1Volume Volume(string name) =>
+    public V1Volume RenderVolume(string name) =>
         new()
         {
             Name = name,
@@ -46,8 +46,8 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
                         },
                     },
                     .. Entries
-                        .GroupBy(named => (named.Entry.IsSecret, named.Entry.Name))
-                        .Select(group => Projection(group.Key.IsSecret, group.Key.Name, group)),
+                        .GroupBy(file => (file.Entry.IsSecret, file.Entry.Name))
+                        .Select(group => RenderProjection(group.Key.IsSecret, group.Key.Name, group)),
                 ],
             },
         };
@@ -56,16 +56,15 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
     /// Returns an error if a certificate does not match its private key. Returns null if every readable certificate matches its key.
     /// </summary>
     /// <param name="namespace">The pod's namespace.</param>
-    /// <param name="find">Returns the content of a Secret or ConfigMap entry, or null if the content is unknown.</param>
-    public string? FindError(string @namespace, Func<MountedEntry, string?> find)
+    /// <param name="findContent">Returns the content of a Secret or ConfigMap entry, or null if the content is unknown.</param>
+    public string? FindError(string @namespace, Func<MountedEntry, string?> findContent)
     {
-        foreach (var certificate in Entries.Where(named => named.Role == MountedEntry.Certificate))
+        foreach (var certificate in Entries.Where(file => file.Role == MountedEntry.Certificate))
         {
             if (
-                Entries.FirstOrDefault(named => named.Role == MountedEntry.PrivateKey && named.Section == certificate.Section)
-                    is not { } key
-                || find(certificate.Entry) is not { } shown
-                || find(key.Entry) is not { } secret
+                Entries.FirstOrDefault(file => file.Role == MountedEntry.PrivateKey && file.Section == certificate.Section) is not { } key
+                || findContent(certificate.Entry) is not { } certificatePem
+                || findContent(key.Entry) is not { } keyPem
             )
             {
                 continue;
@@ -73,21 +72,21 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
 
             try
             {
-                using var pair = X509Certificate2.CreateFromPem(shown, secret);
+                using var pair = X509Certificate2.CreateFromPem(certificatePem, keyPem);
             }
             catch (CryptographicException)
             {
-                return $"{certificate.Section}: the private key ({key.Entry.In(@namespace)}) is encrypted or does not match the "
-                    + $"certificate ({certificate.Entry.In(@namespace)})";
+                return $"{certificate.Section}: the private key ({key.Entry.Describe(@namespace)}) is encrypted or does not match the "
+                    + $"certificate ({certificate.Entry.Describe(@namespace)})";
             }
         }
 
         return null;
     }
 
-    private static V1VolumeProjection Projection(bool isSecret, string name, IEnumerable<NamedEntry> entries)
+    private static V1VolumeProjection RenderProjection(bool isSecret, string name, IEnumerable<NamedEntry> entries)
     {
-        List<V1KeyToPath> items = [.. entries.Select(named => new V1KeyToPath { Key = named.Entry.Key, Path = named.Path })];
+        List<V1KeyToPath> items = [.. entries.Select(file => new V1KeyToPath { Key = file.Entry.Key, Path = file.Path })];
         return isSecret
             ? new()
             {
@@ -103,6 +102,6 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
 /// <summary>An entry that a configuration references as a file.</summary>
 /// <param name="Section">The section of the manifest, such as <c>web.tlsConfig</c>.</param>
 /// <param name="Field">The field in the section.</param>
-/// <param name="Role">The file's role, as in <see cref="MountedEntry.PathAs"/>.</param>
+/// <param name="Role">The file's role, as in <see cref="MountedEntry.GetPath"/>.</param>
 /// <param name="Path">The path relative to the configuration's folder.</param>
 public sealed record NamedEntry(string Section, string Field, string Role, string Path, MountedEntry Entry);

@@ -6,17 +6,17 @@ namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>A command-line flag that the operator sets itself.</summary>
 /// <param name="Field">The <c>spec</c> field that controls the flag. Empty if no field controls the flag.</param>
-/// <param name="IsGiven">
+/// <param name="IsSet">
 /// Returns true if the operator sets the flag for a spec. The manifest may add the flag only if the result is false.
 /// </param>
-public sealed record ManagedFlag(string Field, Func<SpecNode, bool> IsGiven)
+public sealed record ManagedFlag(string Field, Func<SpecNode, bool> IsSet)
 {
-    public static ManagedFlag Always(string field = "") => new(field, _ => true);
+    public static ManagedFlag SetAlways(string field = "") => new(field, _ => true);
 
-    public static ManagedFlag IfTrue(string field) => new(field, spec => spec[field].Boolean == true);
+    public static ManagedFlag SetIfTrue(string field) => new(field, spec => spec[field].Boolean == true);
 
     /// <param name="path">The path of the field. The operator sets the flag if this field has a value.</param>
-    public static ManagedFlag IfSet(params string[] path) =>
+    public static ManagedFlag SetIfPresent(params string[] path) =>
         new(string.Join('.', path), spec => path.Aggregate(spec, (node, field) => node[field]).ScalarText is { Length: > 0 });
 }
 
@@ -26,13 +26,13 @@ public sealed record ManagedFlag(string Field, Func<SpecNode, bool> IsGiven)
 /// reports a warning if the argument might make the program exit.
 /// </summary>
 /// <param name="rule">The validation rule to report.</param>
-public sealed class ProgramArgumentValidator(ProgramFlags flags, IReadOnlyDictionary<string, ManagedFlag> own, Rule rule)
+public sealed class ProgramArgumentValidator(ProgramFlags flags, IReadOnlyDictionary<string, ManagedFlag> managedFlags, Rule rule)
 {
     /// <summary>
     /// True if the table of supported flags has been verified by running the program. An unverified table may be incomplete, so a flag that
     /// such a table does not allow causes a warning instead of an error.
     /// </summary>
-    public bool IsTableTried { get; init; }
+    public bool IsTableVerified { get; init; }
 
     /// <summary>Returns the reason why the program rejects a flag in its current mode, or null if the program accepts the flag.</summary>
     public Func<string, string?> FindModeError { get; init; } = _ => null;
@@ -46,45 +46,50 @@ public sealed class ProgramArgumentValidator(ProgramFlags flags, IReadOnlyDictio
     /// </param>
     public void Check(FindingList findings, YamlNode? arguments, string path, SpecNode spec, (int Major, int Minor)? release)
     {
-        var before = new HashSet<string>(StringComparer.Ordinal);
+        var seenFlags = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, item) in ((arguments as YamlSequence)?.Items ?? []).Index())
         {
-            if (item is not YamlMapping argument || argument["name"] is not YamlScalar { Text: var name } at)
+            if (item is not YamlMapping argument || argument["name"] is not YamlScalar { Text: var name } nameNode)
             {
                 continue;
             }
 
             var flag = name.Split('=')[0];
             var hasValue = flag != name || argument["value"] is YamlScalar { Text.Length: > 0 };
-            var isFirst = before.Add(flags.NameOf(flag));
+            var isFirst = seenFlags.Add(flags.GetFlagName(flag));
             var field = $"{path}[{index}].name";
-            if ((FindError(flag, spec) ?? FindDuplicateError(flag, isFirst)) is { } fault)
+            if ((FindError(flag, spec) ?? FindDuplicateError(flag, isFirst)) is { } error)
             {
-                findings.Error(at.Location, field, fault, rule);
+                findings.AddError(nameNode.Location, field, error, rule);
             }
-            else if (release is { } known && flags.Refusal(flag, hasValue, known) is { } refusal)
+            else if (release is { } knownRelease && flags.FindError(flag, hasValue, knownRelease) is { } refusal)
             {
-                Report(at, field, refusal);
+                ReportRefusal(nameNode, field, refusal);
             }
-            else if (release is null && flags.RefusalOfAll(flag, hasValue) is { } doubt)
+            else if (release is null && flags.FindErrorInAllReleases(flag, hasValue) is { } warning)
             {
-                findings.Warn(at.Location, field, doubt, rule);
+                findings.Warn(nameNode.Location, field, warning, rule);
             }
             else if (flag != name)
             {
-                findings.Warn(at.Location, field, $"{DisplayText.Quoted(name)} includes a value. Use separate name and value fields", rule);
+                findings.Warn(
+                    nameNode.Location,
+                    field,
+                    $"{DisplayText.Quote(name)} includes a value. Use separate name and value fields",
+                    rule
+                );
             }
         }
 
-        void Report(YamlScalar at, string field, string refusal)
+        void ReportRefusal(YamlScalar nameNode, string field, string refusal)
         {
-            if (IsTableTried)
+            if (IsTableVerified)
             {
-                findings.Error(at.Location, field, refusal, rule);
+                findings.AddError(nameNode.Location, field, refusal, rule);
             }
             else
             {
-                findings.Warn(at.Location, field, refusal, rule);
+                findings.Warn(nameNode.Location, field, refusal, rule);
             }
         }
     }
@@ -93,31 +98,31 @@ public sealed class ProgramArgumentValidator(ProgramFlags flags, IReadOnlyDictio
     {
         if (argument.StartsWith('-'))
         {
-            return $"{DisplayText.Quoted(argument)} must not start with a dash. Use {DisplayText.Quoted(argument.TrimStart('-'))}";
+            return $"{DisplayText.Quote(argument)} must not start with a dash. Use {DisplayText.Quote(argument.TrimStart('-'))}";
         }
 
-        var name = flags.NameOf(argument);
-        if (flags.TypeOf(name) == "end")
+        var name = flags.GetFlagName(argument);
+        if (flags.FindFlagType(name) == "end")
         {
             return $"--{argument} makes {flags.Program} exit instead of starting the server. Remove the flag";
         }
 
-        if (FindModeError(name) is { } fault)
+        if (FindModeError(name) is { } error)
         {
-            return $"--{argument} {fault}";
+            return $"--{argument} {error}";
         }
 
-        if (!own.TryGetValue(name, out var given) || !given.IsGiven(spec))
+        if (!managedFlags.TryGetValue(name, out var managedFlag) || !managedFlag.IsSet(spec))
         {
             return null;
         }
 
-        var instead = given.Field.Length == 0 ? "Remove the flag" : $"Set spec.{given.Field} instead";
-        return $"the operator already sets --{argument}, and {flags.Program} fails to start if a flag is repeated. {instead}";
+        var fix = managedFlag.Field.Length == 0 ? "Remove the flag" : $"Set spec.{managedFlag.Field} instead";
+        return $"the operator already sets --{argument}, and {flags.Program} fails to start if a flag is repeated. {fix}";
     }
 
     private string? FindDuplicateError(string argument, bool isFirst) =>
-        isFirst || flags.TypeOf(flags.NameOf(argument)) is null or "list"
+        isFirst || flags.FindFlagType(flags.GetFlagName(argument)) is null or "list"
             ? null
             : $"duplicate flag --{argument} prevents {flags.Program} from starting. Remove one of the entries";
 }

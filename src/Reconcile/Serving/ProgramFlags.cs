@@ -17,15 +17,15 @@ public sealed partial class ProgramFlags
 {
     private const string Negation = "no-";
 
-    private readonly FrozenDictionary<string, Flag> _known;
+    private readonly FrozenDictionary<string, Flag> _flags;
 
     /// <param name="program">The program's name in messages.</param>
-    /// <param name="assemblyOf">Any type from the assembly that embeds the table.</param>
-    public ProgramFlags(string program, Type assemblyOf, string resource)
+    /// <param name="assemblyType">Any type from the assembly that embeds the table.</param>
+    public ProgramFlags(string program, Type assemblyType, string resource)
     {
         Program = program;
-        _known = Read(assemblyOf, resource).ToFrozenDictionary(flag => flag.Name);
-        Newest = _known.Values.Max(flag => flag.Last);
+        _flags = ReadFlags(assemblyType, resource).ToFrozenDictionary(flag => flag.Name);
+        Newest = _flags.Values.Max(flag => flag.Last);
     }
 
     public string Program { get; }
@@ -33,49 +33,49 @@ public sealed partial class ProgramFlags
     /// <summary>The newest release in the table.</summary>
     public (int Major, int Minor) Newest { get; }
 
-    public IReadOnlyCollection<string> Names => _known.Keys;
+    public IReadOnlyCollection<string> Names => _flags.Keys;
 
     /// <summary>
     /// Returns the name of the flag that an argument sets. For example, <c>--no-NAME</c> sets the boolean flag <c>NAME</c> to false.
     /// </summary>
-    public string NameOf(string argument) =>
+    public string GetFlagName(string argument) =>
         argument.StartsWith(Negation, StringComparison.Ordinal)
-        && _known.GetValueOrDefault(argument[Negation.Length..]) is { Type: "boolean" or "agent", Name: var name }
+        && _flags.GetValueOrDefault(argument[Negation.Length..]) is { Type: "boolean" or "agent", Name: var name }
             ? name
             : argument;
 
     /// <summary>Returns the flag's type, or null if no release supports the flag.</summary>
-    public string? TypeOf(string name) => _known.GetValueOrDefault(name)?.Type;
+    public string? FindFlagType(string name) => _flags.GetValueOrDefault(name)?.Type;
 
-    public bool IsIn(string name, (int Major, int Minor) release) => _known[name].IsIn(release);
+    public bool IsSupportedIn(string name, (int Major, int Minor) release) => _flags[name].IsSupportedIn(release);
 
     /// <summary>
     /// Returns the reason why a release of the program rejects an argument. Returns null if the release accepts the argument, or if the
     /// table of flags cannot determine the result.
     /// </summary>
     /// <param name="argument">The argument without leading dashes.</param>
-    public string? Refusal(string argument, bool hasValue, (int Major, int Minor) release)
+    public string? FindError(string argument, bool hasValue, (int Major, int Minor) release)
     {
-        if (_known.GetValueOrDefault(NameOf(argument)) is not { } flag)
+        if (_flags.GetValueOrDefault(GetFlagName(argument)) is not { } flag)
         {
             return release.CompareTo(Newest) > 0
                 ? null
                 : $"{Program} {release.Major}.{release.Minor} does not support the flag --{argument} and would fail to start. "
-                    + Hint(argument, flag => flag.IsIn(release));
+                    + SuggestFlag(argument, flag => flag.IsSupportedIn(release));
         }
 
-        var missing = $"{Program} {release.Major}.{release.Minor} does not support the flag --{argument}";
+        var message = $"{Program} {release.Major}.{release.Minor} does not support the flag --{argument}";
         if (release.CompareTo(flag.First) < 0)
         {
-            return $"{missing}, which was added in {flag.First.Major}.{flag.First.Minor}. Remove the flag, or use a newer version";
+            return $"{message}, which was added in {flag.First.Major}.{flag.First.Minor}. Remove the flag, or use a newer version";
         }
 
         if (release.CompareTo(flag.Last) > 0 && flag.Last != Newest)
         {
-            return $"{missing}, which was removed after {flag.Last.Major}.{flag.Last.Minor}. Remove the flag";
+            return $"{message}, which was removed after {flag.Last.Major}.{flag.Last.Minor}. Remove the flag";
         }
 
-        return RefusedValue(argument, flag, hasValue);
+        return FindValueError(argument, flag, hasValue);
     }
 
     /// <summary>
@@ -83,18 +83,18 @@ public sealed partial class ProgramFlags
     /// program's release is unknown.
     /// </summary>
     /// <param name="argument">The argument without leading dashes.</param>
-    public string? RefusalOfAll(string argument, bool hasValue)
+    public string? FindErrorInAllReleases(string argument, bool hasValue)
     {
-        if (_known.GetValueOrDefault(NameOf(argument)) is { } flag)
+        if (_flags.GetValueOrDefault(GetFlagName(argument)) is { } flag)
         {
-            return RefusedValue(argument, flag, hasValue);
+            return FindValueError(argument, flag, hasValue);
         }
 
         return $"unknown flag --{argument}. {Program} {Newest.Major}.{Newest.Minor} and earlier would fail to start with this flag. "
-            + Hint(argument, flag => flag.Last == Newest);
+            + SuggestFlag(argument, flag => flag.Last == Newest);
     }
 
-    private string? RefusedValue(string argument, Flag flag, bool hasValue)
+    private string? FindValueError(string argument, Flag flag, bool hasValue)
     {
         var negation = argument == flag.Name ? $". To turn the option off, use {Negation}{flag.Name}" : "";
         return flag.Type switch
@@ -106,33 +106,33 @@ public sealed partial class ProgramFlags
         };
     }
 
-    private string Hint(string name, Func<Flag, bool> isCandidate) =>
-        NearestName.Find(name, [.. _known.Values.Where(isCandidate).Select(flag => flag.Name)]) is { } nearest
+    private string SuggestFlag(string name, Func<Flag, bool> isCandidate) =>
+        NearestName.Find(name, [.. _flags.Values.Where(isCandidate).Select(flag => flag.Name)]) is { } nearest
             ? $"Did you mean {nearest}?"
             : "Run the program with --help to list the supported flags";
 
-    private static IEnumerable<Flag> Read(Type assemblyOf, string resource)
+    private static IEnumerable<Flag> ReadFlags(Type assemblyType, string resource)
     {
-        using var stream = assemblyOf.Assembly.GetManifestResourceStream(resource)!;
+        using var stream = assemblyType.Assembly.GetManifestResourceStream(resource)!;
         using var reader = new StreamReader(stream);
         while (reader.ReadLine() is { } line)
         {
-            if (Line().Match(line) is { Success: true } match)
+            if (FlagLineRegex().Match(line) is { Success: true } match)
             {
-                yield return new(match.Groups[1].Value, match.Groups[2].Value, Release(match, 3), Release(match, 5));
+                yield return new(match.Groups[1].Value, match.Groups[2].Value, ParseRelease(match, 3), ParseRelease(match, 5));
             }
         }
 
-        static (int, int) Release(Match match, int group) => (Number(match.Groups[group]), Number(match.Groups[group + 1]));
+        static (int, int) ParseRelease(Match match, int group) => (ParseNumber(match.Groups[group]), ParseNumber(match.Groups[group + 1]));
 
-        static int Number(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
+        static int ParseNumber(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
     }
 
     private sealed record Flag(string Name, string Type, (int Major, int Minor) First, (int Major, int Minor) Last)
     {
-        public bool IsIn((int, int) release) => First.CompareTo(release) <= 0 && release.CompareTo(Last) <= 0;
+        public bool IsSupportedIn((int, int) release) => First.CompareTo(release) <= 0 && release.CompareTo(Last) <= 0;
     }
 
     [GeneratedRegex(@"\A([a-z0-9._-]+) ([a-z]+) ([0-9]+)\.([0-9]+)-([0-9]+)\.([0-9]+)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Line();
+    private static partial Regex FlagLineRegex();
 }

@@ -29,98 +29,101 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     /// How long a session that exceeds its memory quota may be idle. After this time, the session is canceled if another service account is
     /// waiting for memory.
     /// </summary>
-    public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// How long a session may exceed its memory quota, even if the session is active. After this time, the session is canceled if another
     /// service account is waiting for memory.
     /// </summary>
-    public static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan MaxOverQuotaTime = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly HashSet<Claim> _sharing = [];
-    private readonly List<Claim> _waiting = [];
+    private readonly HashSet<Reservation> _withinQuota = [];
+    private readonly List<Reservation> _waiting = [];
 
     /// <summary>For each service account, a sequence number that shows how recently the account was allowed to exceed its quota.</summary>
-    private readonly Dictionary<string, long> _lastTurns = [];
+    private readonly Dictionary<string, long> _lastGrants = [];
 
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Claim? _inTurn;
-    private long _turnBegunAt;
+    private Reservation? _overQuota;
+    private long _grantedAt;
     private long _lastReadAt;
-    private long _turns;
+    private long _grantCount;
 
     /// <summary>
     /// Waits until a session may hold the specified total number of bytes in memory. The caller must release the reservation even if the
     /// wait is canceled.
     /// </summary>
-    public async Task GrowAsync(Claim claim, long bytes, CancellationToken cancellationToken)
+    public async Task ReserveAsync(Reservation reservation, long bytes, CancellationToken cancellationToken)
     {
-        while (bytes > FreeBytes && !TryGrow(claim, bytes, out var changed))
+        while (bytes > FreeBytes && !TryReserve(reservation, bytes, out var retrySignal))
         {
-            await Task.WhenAny(changed, Task.Delay(RecheckInterval, time, cancellationToken));
+            await Task.WhenAny(retrySignal, Task.Delay(RecheckInterval, time, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
-    public void Release(Claim claim)
+    public void Release(Reservation reservation)
     {
         lock (_gate)
         {
-            var wasSharing = _sharing.Remove(claim);
-            var wasWaiting = _waiting.Remove(claim);
-            var hadTurn = _inTurn == claim;
-            if (hadTurn)
+            var wasWithinQuota = _withinQuota.Remove(reservation);
+            var wasWaiting = _waiting.Remove(reservation);
+            var wasOverQuota = _overQuota == reservation;
+            if (wasOverQuota)
             {
-                _inTurn = null;
+                _overQuota = null;
             }
 
-            if (wasSharing || wasWaiting || hadTurn)
+            if (wasWithinQuota || wasWaiting || wasOverQuota)
             {
                 WakeWaiting();
             }
         }
     }
 
-    /// <param name="changed">A task that completes when a retry may succeed.</param>
-    private bool TryGrow(Claim claim, long bytes, out Task changed)
+    /// <param name="retrySignal">A task that completes when a retry may succeed.</param>
+    private bool TryReserve(Reservation reservation, long bytes, out Task retrySignal)
     {
         lock (_gate)
         {
-            changed = _changed.Task;
-            if (_inTurn == claim || TryTakeShare(claim, bytes) || TryTakeTurn(claim))
+            retrySignal = _changed.Task;
+            if (_overQuota == reservation || TryReserveInQuota(reservation, bytes) || TryExceedQuota(reservation))
             {
-                _lastReadAt = _inTurn == claim ? time.GetTimestamp() : _lastReadAt;
-                StopWaiting(claim);
+                _lastReadAt = _overQuota == reservation ? time.GetTimestamp() : _lastReadAt;
+                StopWaiting(reservation);
                 return true;
             }
 
-            if (_inTurn is { } other && other.Account != claim.Account && IsTurnOver())
+            if (_overQuota is { } holder && holder.Account != reservation.Account && HasGrantExpired())
             {
                 // Cancel asynchronously, because the cancellation callbacks must not run inside the lock.
-                _ = other.Session.CancelAsync();
+                _ = holder.Session.CancelAsync();
             }
 
             return false;
         }
     }
 
-    private bool IsTurnOver() => time.GetElapsedTime(_lastReadAt) >= LongestPause || time.GetElapsedTime(_turnBegunAt) >= LongestTurn;
+    private bool HasGrantExpired() =>
+        time.GetElapsedTime(_lastReadAt) >= MaxIdleTime || time.GetElapsedTime(_grantedAt) >= MaxOverQuotaTime;
 
-    private bool TryTakeShare(Claim claim, long bytes)
+    private bool TryReserveInQuota(Reservation reservation, long bytes)
     {
-        var ofOthers = _sharing.Where(other => other != claim && other.Account == claim.Account).Sum(other => other.Bytes);
-        var ofAll = _sharing.Where(other => other != claim).Sum(other => other.Bytes);
-        var isAllTaken = ofOthers + bytes > GuaranteedBytes && ofAll + bytes > AllSharesBytes;
-        if (bytes > MaxUsualBytes || ofOthers + bytes > ShareBytes || isAllTaken)
+        var accountBytes = _withinQuota
+            .Where(other => other != reservation && other.Account == reservation.Account)
+            .Sum(other => other.Bytes);
+        var totalBytes = _withinQuota.Where(other => other != reservation).Sum(other => other.Bytes);
+        var isExhausted = accountBytes + bytes > GuaranteedBytes && totalBytes + bytes > AllSharesBytes;
+        if (bytes > MaxUsualBytes || accountBytes + bytes > ShareBytes || isExhausted)
         {
             return false;
         }
 
-        claim.Bytes = bytes;
-        _sharing.Add(claim);
+        reservation.Bytes = bytes;
+        _withinQuota.Add(reservation);
         return true;
     }
 
@@ -128,28 +131,28 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     /// Queues the session for permission to exceed its memory quota. Returns true if the permission is granted. Only one session at a time
     /// can have this permission. Among the waiting service accounts, the least recently served account is next.
     /// </summary>
-    private bool TryTakeTurn(Claim claim)
+    private bool TryExceedQuota(Reservation reservation)
     {
-        if (!_waiting.Contains(claim))
+        if (!_waiting.Contains(reservation))
         {
-            _waiting.Add(claim);
+            _waiting.Add(reservation);
         }
 
-        if (_inTurn is not null || _waiting.MinBy(one => _lastTurns.GetValueOrDefault(one.Account)) != claim)
+        if (_overQuota is not null || _waiting.MinBy(waiter => _lastGrants.GetValueOrDefault(waiter.Account)) != reservation)
         {
             return false;
         }
 
-        _sharing.Remove(claim);
-        _inTurn = claim;
-        _turnBegunAt = time.GetTimestamp();
-        _lastTurns[claim.Account] = ++_turns;
+        _withinQuota.Remove(reservation);
+        _overQuota = reservation;
+        _grantedAt = time.GetTimestamp();
+        _lastGrants[reservation.Account] = ++_grantCount;
         return true;
     }
 
-    private void StopWaiting(Claim claim)
+    private void StopWaiting(Reservation reservation)
     {
-        if (_waiting.Remove(claim))
+        if (_waiting.Remove(reservation))
         {
             WakeWaiting();
         }
@@ -165,7 +168,7 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     /// <param name="session">
     /// The token source that cancels the session. Dispose of the token source only after releasing the reservation.
     /// </param>
-    public sealed class Claim(string account, CancellationTokenSource session)
+    public sealed class Reservation(string account, CancellationTokenSource session)
     {
         public string Account => account;
 

@@ -29,77 +29,77 @@ public sealed class ScrapedValues
         _series.Where(series => series.Name == name).Select(series => MetricSeries.Parse(series.Text)).OfType<MetricSeries>();
 
     /// <summary>Parses the Prometheus text format and keeps only the requested metrics.</summary>
-    /// <param name="longest">The number of bytes after which reading stops.</param>
+    /// <param name="maxBytes">The number of bytes after which reading stops.</param>
     /// <exception cref="IOException">The requested metrics have too many series.</exception>
     public static async Task<ScrapedValues> ReadAsync(
         Stream text,
         IReadOnlyCollection<string> names,
-        long longest,
+        long maxBytes,
         CancellationToken cancellationToken
     )
     {
         var metrics = new ScrapedValues();
         var buffer = new byte[4 * MaxLineLength];
-        var filled = 0;
+        var bufferedBytes = 0;
         var isTooLong = false;
-        for (long all = 0; all < longest; )
+        for (long totalBytes = 0; totalBytes < maxBytes; )
         {
-            var read = await text.ReadAsync(buffer.AsMemory(filled), cancellationToken);
-            if (read == 0)
+            var bytesRead = await text.ReadAsync(buffer.AsMemory(bufferedBytes), cancellationToken);
+            if (bytesRead == 0)
             {
-                metrics.Take(isTooLong ? [] : buffer.AsSpan(0, filled), names);
+                metrics.ParseLine(isTooLong ? [] : buffer.AsSpan(0, bufferedBytes), names);
                 break;
             }
 
-            all += read;
-            filled += read;
+            totalBytes += bytesRead;
+            bufferedBytes += bytesRead;
             var start = 0;
-            while (buffer.AsSpan(start, filled - start).IndexOf((byte)'\n') is >= 0 and var length)
+            while (buffer.AsSpan(start, bufferedBytes - start).IndexOf((byte)'\n') is >= 0 and var length)
             {
-                metrics.Take(isTooLong ? [] : buffer.AsSpan(start, length), names);
+                metrics.ParseLine(isTooLong ? [] : buffer.AsSpan(start, length), names);
                 isTooLong = false;
                 start += length + 1;
             }
 
-            if (filled - start >= MaxLineLength)
+            if (bufferedBytes - start >= MaxLineLength)
             {
                 isTooLong = true;
-                start = filled;
+                start = bufferedBytes;
             }
 
-            buffer.AsSpan(start, filled - start).CopyTo(buffer);
-            filled -= start;
+            buffer.AsSpan(start, bufferedBytes - start).CopyTo(buffer);
+            bufferedBytes -= start;
         }
 
         return metrics;
     }
 
-    private void Take(ReadOnlySpan<byte> line, IReadOnlyCollection<string> names)
+    private void ParseLine(ReadOnlySpan<byte> line, IReadOnlyCollection<string> names)
     {
-        var end = line.IndexOfAny((byte)' ', (byte)'{');
-        if (end <= 0 || line[0] == (byte)'#')
+        var nameEnd = line.IndexOfAny((byte)' ', (byte)'{');
+        if (nameEnd <= 0 || line[0] == (byte)'#')
         {
             return;
         }
 
         foreach (var name in names)
         {
-            if (!Ascii.Equals(line[..end], name))
+            if (!Ascii.Equals(line[..nameEnd], name))
             {
                 continue;
             }
 
-            if (line[end] == (byte)'{')
+            if (line[nameEnd] == (byte)'{')
             {
                 _seriesBytes += line.Length;
                 _series.Add(
                     _seriesBytes <= MaxSeriesBytes
-                        ? (name, Encoding.UTF8.GetString(line[end..]))
+                        ? (name, Encoding.UTF8.GetString(line[nameEnd..]))
                         : throw new IOException($"{name} has too many series")
                 );
             }
             else if (
-                double.TryParse(line[(end + 1)..].TrimEnd((byte)'\r'), NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
+                double.TryParse(line[(nameEnd + 1)..].TrimEnd((byte)'\r'), NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
             )
             {
                 _values.TryAdd(name, value);

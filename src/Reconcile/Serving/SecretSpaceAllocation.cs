@@ -20,19 +20,23 @@ public static class SecretSpaceAllocation
     /// other resources out of the Secret.
     /// </summary>
     /// <returns>An empty list if even removing all resources would not save enough space.</returns>
-    public static IReadOnlyList<Contribution> ChooseToHoldBack(IReadOnlyCollection<Contribution> all, long excess)
+    public static IReadOnlyList<Contribution> ChooseToHoldBack(IReadOnlyCollection<Contribution> resources, long excess)
     {
-        if (all.Sum(one => one.Bytes) < excess)
+        if (resources.Sum(resource => resource.Bytes) < excess)
         {
             return [];
         }
 
-        var grown = all.Where(one => one.HasGrown).ToList();
+        var grownResources = resources.Where(resource => resource.HasGrown).ToList();
         var candidates =
-            grown.Count > 0 ? grown.Select(one => (one, Saved: one.Bytes - one.ActiveBytes)) : all.Select(one => (one, Saved: one.Bytes));
-        var chosen = new List<Contribution>();
+            grownResources.Count > 0
+                ? grownResources.Select(resource => (resource, Saved: resource.Bytes - resource.ActiveBytes))
+                : resources.Select(resource => (resource, Saved: resource.Bytes));
+        var heldResources = new List<Contribution>();
         foreach (
-            var (one, saved) in candidates.OrderByDescending(entry => entry.Saved).ThenBy(entry => entry.one.Name, StringComparer.Ordinal)
+            var (resource, savedBytes) in candidates
+                .OrderByDescending(entry => entry.Saved)
+                .ThenBy(entry => entry.resource.Name, StringComparer.Ordinal)
         )
         {
             if (excess <= 0)
@@ -40,10 +44,10 @@ public static class SecretSpaceAllocation
                 break;
             }
 
-            chosen.Add(one);
-            excess -= saved;
+            heldResources.Add(resource);
+            excess -= savedBytes;
         }
 
-        return chosen;
+        return heldResources;
     }
 }

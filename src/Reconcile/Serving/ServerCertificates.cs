@@ -7,9 +7,9 @@ namespace GitOpsOperator.Reconcile.Serving;
 public delegate Task<string?> ReadEntry(string @namespace, MountedEntry entry, CancellationToken cancellationToken);
 
 /// <summary>Tracks the current and the previous TLS certificate of each server. The operator accepts either certificate.</summary>
-public sealed class ServerCertificates(ReadEntry read)
+public sealed class ServerCertificates(ReadEntry readEntry)
 {
-    private readonly ConcurrentDictionary<(string Namespace, MountedEntry Entry), ServerTrust> _known = [];
+    private readonly ConcurrentDictionary<(string Namespace, MountedEntry Entry), ServerTrust> _trustByEntry = [];
 
     public static ServerCertificates FromReferences(ReferencedObjects referenced) =>
         new(
@@ -27,10 +27,14 @@ public sealed class ServerCertificates(ReadEntry read)
         }
 
         // A pod keeps its mounted files after the Secret is deleted, so continue to trust the previously read certificates.
-        var known = _known.GetValueOrDefault((@namespace, entry), ServerTrust.None);
-        var trust = await read(@namespace, entry, cancellationToken) is { } pem
-            ? _known.AddOrUpdate((@namespace, entry), _ => known.With(pem), (_, current) => current.With(pem))
-            : known;
-        return address with { Trust = trust, UnreadCertificate = trust == ServerTrust.None ? entry.In(@namespace) : null };
+        var previous = _trustByEntry.GetValueOrDefault((@namespace, entry), ServerTrust.None);
+        var trust = await readEntry(@namespace, entry, cancellationToken) is { } pem
+            ? _trustByEntry.AddOrUpdate(
+                (@namespace, entry),
+                _ => previous.WithCertificate(pem),
+                (_, current) => current.WithCertificate(pem)
+            )
+            : previous;
+        return address with { Trust = trust, UnreadCertificate = trust == ServerTrust.None ? entry.Describe(@namespace) : null };
     }
 }

@@ -70,26 +70,26 @@ public sealed class ServerClient : IDisposable
     }
 
     /// <summary>Runs a series of requests with the default timeout. Returns null if a request fails.</summary>
-    /// <param name="ask">Sends the requests and extracts the result from the responses.</param>
+    /// <param name="query">Sends the requests and extracts the result from the responses.</param>
     public Task<T?> QueryAsync<T>(
         ServerAddress server,
-        Func<ServerSession, CancellationToken, Task<T?>> ask,
+        Func<ServerSession, CancellationToken, Task<T?>> query,
         CancellationToken cancellationToken
     )
-        where T : class => QueryAsync(server, _deadline, ask, cancellationToken);
+        where T : class => QueryAsync(server, _deadline, query, cancellationToken);
 
     /// <summary>Runs a series of requests with the specified timeout. Returns null if a request fails.</summary>
     public async Task<T?> QueryAsync<T>(
         ServerAddress server,
         TimeSpan deadline,
-        Func<ServerSession, CancellationToken, Task<T?>> ask,
+        Func<ServerSession, CancellationToken, Task<T?>> query,
         CancellationToken cancellationToken
     )
         where T : class
     {
         try
         {
-            return await QueryStatusAsync(server, deadline, ask, cancellationToken);
+            return await QueryStatusAsync(server, deadline, query, cancellationToken);
         }
         catch (AccessDeniedException)
         {
@@ -104,32 +104,32 @@ public sealed class ServerClient : IDisposable
     public async Task<T?> QueryStatusAsync<T>(
         ServerAddress server,
         TimeSpan? deadline,
-        Func<ServerSession, CancellationToken, Task<T?>> ask,
+        Func<ServerSession, CancellationToken, Task<T?>> query,
         CancellationToken cancellationToken
     )
         where T : class
     {
-        var root = Expect(server);
-        using var limit = new CancellationTokenSource(deadline ?? _deadline, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var root = RegisterServer(server);
+        using var timeout = new CancellationTokenSource(deadline ?? _deadline, _time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
 
         // If teams do not have their own service accounts, assign memory quotas by namespace.
-        var claim = new ResponseMemoryLimiter.Claim(Impersonation.Account ?? server.Pod?.Namespace ?? "", either);
+        var reservation = new ResponseMemoryLimiter.Reservation(Impersonation.Account ?? server.Pod?.Namespace ?? "", linkedSource);
         try
         {
-            return await ask(new(_http, root, _memory, claim), either.Token);
+            return await query(new(_http, root, _memory, reservation), linkedSource.Token);
         }
-        catch (HttpRequestException e) when (e.StatusCode is { } status && AccessDeniedException.IsDenial(status))
+        catch (HttpRequestException exception) when (exception.StatusCode is { } status && AccessDeniedException.IsDenial(status))
         {
             throw new AccessDeniedException(root, status);
         }
-        catch (Exception e) when (IsUnresponsiveError(e, cancellationToken))
+        catch (Exception exception) when (IsUnresponsiveError(exception, cancellationToken))
         {
             return null;
         }
         finally
         {
-            _memory.Release(claim);
+            _memory.Release(reservation);
         }
     }
 
@@ -137,24 +137,24 @@ public sealed class ServerClient : IDisposable
     /// <exception cref="ServerCallException">The server is unresponsive or returns an unexpected status code.</exception>
     public async Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        var root = Expect(server);
-        using var limit = new CancellationTokenSource(ReloadDeadline, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var root = RegisterServer(server);
+        using var timeout = new CancellationTokenSource(ReloadDeadline, _time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(root, "-/reload"));
-            using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
-            var said = SecretMask.Shorten(await ReadBeginningAsync(answer, either.Token), MaxErrorLength);
-            return answer.StatusCode switch
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, linkedSource.Token);
+            var message = SecretMask.Shorten(await ReadBodyPrefixAsync(response, linkedSource.Token), MaxErrorLength);
+            return response.StatusCode switch
             {
                 HttpStatusCode.OK => null,
-                HttpStatusCode.InternalServerError => said,
-                _ => throw new ServerCallException($"{root}-/reload returned HTTP {(int)answer.StatusCode}: {said}"),
+                HttpStatusCode.InternalServerError => message,
+                _ => throw new ServerCallException($"{root}-/reload returned HTTP {(int)response.StatusCode}: {message}"),
             };
         }
-        catch (Exception e) when (IsUnresponsiveError(e, cancellationToken))
+        catch (Exception exception) when (IsUnresponsiveError(exception, cancellationToken))
         {
-            throw new ServerCallException($"{root}-/reload: {e.Message}");
+            throw new ServerCallException($"{root}-/reload: {exception.Message}");
         }
     }
 
@@ -164,15 +164,15 @@ public sealed class ServerClient : IDisposable
     /// Reads only the start of a response body. If a server rejects a configuration with an oversized error message, the message is
     /// truncated and the rejection is still detected.
     /// </summary>
-    private static async Task<string> ReadBeginningAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    private static async Task<string> ReadBodyPrefixAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
-        await using var body = await answer.Content.ReadAsStreamAsync(cancellationToken);
-        var beginning = new byte[MaxReloadResponseLength];
-        var length = await body.ReadAtLeastAsync(beginning, beginning.Length, throwOnEndOfStream: false, cancellationToken);
-        return Encoding.UTF8.GetString(beginning, 0, length).Trim();
+        await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
+        var buffer = new byte[MaxReloadResponseLength];
+        var length = await body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
+        return Encoding.UTF8.GetString(buffer, 0, length).Trim();
     }
 
-    private Uri Expect(ServerAddress server)
+    private Uri RegisterServer(ServerAddress server)
     {
         if (server.CertificateFile is not null)
         {
@@ -181,21 +181,21 @@ public sealed class ServerClient : IDisposable
 
         if (server.Pod is { } pod)
         {
-            _connections?.Add(server.Root.IdnHost, pod);
+            _connections?.AddHost(server.Root.IdnHost, pod);
         }
 
         return server.Root;
     }
 
-    private bool IsTrusted(object connection, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
-        shown is not null
+    private bool IsTrusted(object connection, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
+        certificate is not null
         && connection is SslStream { TargetHostName: var host }
         && _trusted.TryGetValue(host, out var trust)
-        && trust.Accepts(shown);
+        && trust.Accepts(certificate);
 
-    private static bool IsUnresponsiveError(Exception e, CancellationToken cancellationToken) =>
-        e is HttpRequestException or IOException or JsonException or KeyNotFoundException or InvalidOperationException
-        || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested);
+    private static bool IsUnresponsiveError(Exception exception, CancellationToken cancellationToken) =>
+        exception is HttpRequestException or IOException or JsonException or KeyNotFoundException or InvalidOperationException
+        || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 }
 
 /// <summary>Thrown when a request to a server process fails.</summary>

@@ -21,46 +21,46 @@ public sealed class ServerSession
     private readonly HttpClient _http;
     private readonly Uri _root;
     private readonly ResponseMemoryLimiter _memory;
-    private readonly ResponseMemoryLimiter.Claim _claim;
+    private readonly ResponseMemoryLimiter.Reservation _reservation;
     private long _bytes;
 
-    internal ServerSession(HttpClient http, Uri root, ResponseMemoryLimiter memory, ResponseMemoryLimiter.Claim claim)
+    internal ServerSession(HttpClient http, Uri root, ResponseMemoryLimiter memory, ResponseMemoryLimiter.Reservation reservation)
     {
         _http = http;
         _root = root;
         _memory = memory;
-        _claim = claim;
+        _reservation = reservation;
     }
 
     /// <exception cref="HttpRequestException">The server denies access, so the response says nothing about its state.</exception>
     public async Task<bool> IsOkAsync(string path, CancellationToken cancellationToken)
     {
-        using var answer = await GetAsync(path, cancellationToken);
-        if (AccessDeniedException.IsDenial(answer.StatusCode))
+        using var response = await GetAsync(path, cancellationToken);
+        if (AccessDeniedException.IsDenial(response.StatusCode))
         {
-            answer.EnsureSuccessStatusCode();
+            response.EnsureSuccessStatusCode();
         }
 
-        return answer.StatusCode == HttpStatusCode.OK;
+        return response.StatusCode == HttpStatusCode.OK;
     }
 
     /// <exception cref="IOException">The session's responses exceed the size limit.</exception>
     public async Task<JsonElement> GetJsonAsync(string path, CancellationToken cancellationToken)
     {
-        using var answer = await GetAsync(path, cancellationToken);
-        answer.EnsureSuccessStatusCode();
-        await using var stream = await answer.Content.ReadAsStreamAsync(cancellationToken);
+        using var response = await GetAsync(path, cancellationToken);
+        response.EnsureSuccessStatusCode();
+        await using var stream = await response.Content.ReadAsStreamAsync(cancellationToken);
         using var text = new MemoryStream();
         var buffer = new byte[64 * 1024];
         while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var length)
         {
-            await CountAsync(length, cancellationToken);
+            await ReserveBytesAsync(length, cancellationToken);
             text.Write(buffer, 0, length);
         }
 
         // Count the parser's memory too. JSON such as [0,0,0] needs several times its own length after parsing.
         var json = text.GetBuffer().AsMemory(0, (int)text.Length);
-        await CountAsync(Math.Max(0, (CountTokens(json.Span) * BytesPerToken) - json.Length), cancellationToken);
+        await ReserveBytesAsync(Math.Max(0, (CountTokens(json.Span) * BytesPerToken) - json.Length), cancellationToken);
         using var document = JsonDocument.Parse(json);
         return document.RootElement.Clone();
     }
@@ -75,22 +75,22 @@ public sealed class ServerSession
     }
 
     /// <summary>Reads the specified metrics from the server.</summary>
-    public async Task<ScrapedValues> MetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
+    public async Task<ScrapedValues> ReadMetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
-        using var answer = await GetAsync("metrics", cancellationToken);
-        answer.EnsureSuccessStatusCode();
-        await using var text = await answer.Content.ReadAsStreamAsync(cancellationToken);
+        using var response = await GetAsync("metrics", cancellationToken);
+        response.EnsureSuccessStatusCode();
+        await using var text = await response.Content.ReadAsStreamAsync(cancellationToken);
         return await ScrapedValues.ReadAsync(text, names, MaxBytes, cancellationToken);
     }
 
     private Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken) =>
         _http.GetAsync(new Uri(_root, path), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
 
-    private Task CountAsync(long more, CancellationToken cancellationToken)
+    private Task ReserveBytesAsync(long addedBytes, CancellationToken cancellationToken)
     {
-        _bytes += more;
+        _bytes += addedBytes;
         return _bytes <= MaxBytes
-            ? _memory.GrowAsync(_claim, _bytes, cancellationToken)
+            ? _memory.ReserveAsync(_reservation, _bytes, cancellationToken)
             : throw new IOException($"{_root} returned more than {MaxBytes >> 20} MiB");
     }
 

@@ -10,8 +10,8 @@ namespace GitOpsOperator.Reconcile.Serving;
 public static class ServerTls
 {
     /// <param name="name">The section's name in validation messages, such as <c>web.tlsConfig</c>.</param>
-    /// <param name="below">The subfolder to pass to <see cref="NamedEntries.PathOf"/>.</param>
-    public static ConfigMapping Render(SpecNode tls, string name, NamedEntries entries, string below = "")
+    /// <param name="subfolder">The subfolder to pass to <see cref="NamedEntries.RegisterFile"/>.</param>
+    public static ConfigMapping Render(SpecNode tls, string name, NamedEntries entries, string subfolder = "")
     {
         var rendered = new ConfigMapping();
         AddFile("cert_file", "certFile", "cert", MountedEntry.Certificate);
@@ -27,7 +27,7 @@ public static class ServerTls
 
         void AddFile(string key, string pathField, string entryField, string role)
         {
-            if ((tls[pathField].NonEmptyText ?? entries.PathOf(tls, name, entryField, role, below)) is { } path)
+            if ((tls[pathField].NonEmptyText ?? entries.RegisterFile(tls, name, entryField, role, subfolder)) is { } path)
             {
                 rendered.Add(key, path);
             }

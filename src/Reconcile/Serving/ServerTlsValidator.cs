@@ -24,8 +24,8 @@ public sealed class ServerTlsValidator(YamlMapping tls, string path, FindingList
 
     private static readonly string[] Versions = ["TLS10", "TLS11", "TLS12", "TLS13"];
     private static readonly string[] Curves = ["CurveP256", "CurveP384", "CurveP521", "X25519"];
-    private static readonly string[] Optional = ["NoClientCert", "RequestClientCert", "VerifyClientCertIfGiven"];
-    private static readonly string[] Required = ["RequireClientCert", "RequireAnyClientCert", "RequireAndVerifyClientCert"];
+    private static readonly string[] OptionalAuthTypes = ["NoClientCert", "RequestClientCert", "VerifyClientCertIfGiven"];
+    private static readonly string[] RequiredAuthTypes = ["RequireClientCert", "RequireAnyClientCert", "RequireAndVerifyClientCert"];
 
     /// <summary>The cipher suites that Go supports (https://pkg.go.dev/crypto/tls#CipherSuites).</summary>
     private static readonly string[] Ciphers =
@@ -61,7 +61,7 @@ public sealed class ServerTlsValidator(YamlMapping tls, string path, FindingList
             new ServerTlsValidator(tls, WebPath, spec.Findings, program).Check();
             if (spec.Mapping["listenLocal"] is YamlScalar { Type: ScalarType.Boolean, Text: not "false" })
             {
-                spec.Error(
+                spec.AddError(
                     "listenLocal",
                     "cannot be combined with web.tlsConfig, because probes and other clients inside the pod use plain HTTP. "
                         + "Remove one of the two fields",
@@ -73,65 +73,65 @@ public sealed class ServerTlsValidator(YamlMapping tls, string path, FindingList
 
     public void Check()
     {
-        CheckPair();
-        CheckOnce("cert", "certFile", "the certificate");
-        CheckOnce("keySecret", "keyFile", "the private key");
-        CheckOnce("client_ca", "clientCAFile", "the client CA");
-        CheckClients();
+        CheckKeyPair();
+        CheckExclusive("cert", "certFile", "the certificate");
+        CheckExclusive("keySecret", "keyFile", "the private key");
+        CheckExclusive("client_ca", "clientCAFile", "the client CA");
+        CheckClientAuth();
         CheckVersions();
         CheckList("curvePreferences", Curves);
         CheckList("cipherSuites", program.HasOlderCiphers ? [.. Ciphers, .. OlderCiphers] : Ciphers);
     }
 
-    private void CheckPair()
+    private void CheckKeyPair()
     {
-        var hasCertificate = IsGiven("cert") || IsGiven("certFile");
-        var hasKey = IsGiven("keySecret") || IsGiven("keyFile");
-        if (!hasCertificate && IsGiven("keySecret"))
+        var hasCertificate = IsSet("cert") || IsSet("certFile");
+        var hasKey = IsSet("keySecret") || IsSet("keyFile");
+        if (!hasCertificate && IsSet("keySecret"))
         {
-            Error("keySecret", "a private key is set without a certificate. Set cert: {secret: {name: …, key: …}}");
+            AddError("keySecret", "a private key is set without a certificate. Set cert: {secret: {name: …, key: …}}");
         }
         else if (!hasCertificate)
         {
-            Error("cert", "missing TLS certificate. Set cert or certFile");
+            AddError("cert", "missing TLS certificate. Set cert or certFile");
         }
-        else if (!hasKey && IsGiven("cert"))
+        else if (!hasKey && IsSet("cert"))
         {
-            Error("cert", "a certificate is set without a private key. Set keySecret: {name: …, key: …}");
+            AddError("cert", "a certificate is set without a private key. Set keySecret: {name: …, key: …}");
         }
         else if (!hasKey)
         {
-            Error("keyFile", "missing private key for the certificate. Set keySecret or keyFile");
+            AddError("keyFile", "missing private key for the certificate. Set keySecret or keyFile");
         }
     }
 
-    private void CheckOnce(string entry, string file, string what)
+    private void CheckExclusive(string entry, string file, string description)
     {
-        if (IsGiven(entry) && IsGiven(file))
+        if (IsSet(entry) && IsSet(file))
         {
-            Error(file, $"cannot be combined with {entry}, because both fields specify {what}. Remove one of the two fields");
+            AddError(file, $"cannot be combined with {entry}, because both fields specify {description}. Remove one of the two fields");
         }
     }
 
-    private void CheckClients()
+    private void CheckClientAuth()
     {
-        var type = Text("clientAuthType") ?? "";
-        if (program.IsProbed && Required.Contains(type))
+        var type = GetText("clientAuthType") ?? "";
+        if (program.IsProbed && RequiredAuthTypes.Contains(type))
         {
-            Error(
+            AddError(
                 "clientAuthType",
                 $"{type} rejects the kubelet's probes, which have no client certificate, so the pods would never become ready. "
                     + "Use VerifyClientCertIfGiven. To block clients without a certificate, add a sidecar proxy or a NetworkPolicy"
             );
         }
-        else if (type.Length > 0 && !Optional.Contains(type) && !Required.Contains(type))
+        else if (type.Length > 0 && !OptionalAuthTypes.Contains(type) && !RequiredAuthTypes.Contains(type))
         {
-            var allowed = program.IsProbed ? Optional : [.. Optional, .. Required];
-            Error("clientAuthType", $"invalid value {DisplayText.Quoted(type)}. Use one of {string.Join(", ", allowed)}");
+            var allowed = program.IsProbed ? OptionalAuthTypes : [.. OptionalAuthTypes, .. RequiredAuthTypes];
+            AddError("clientAuthType", $"invalid value {DisplayText.Quote(type)}. Use one of {string.Join(", ", allowed)}");
         }
-        else if (type is "" or "NoClientCert" && (IsGiven("client_ca") || IsGiven("clientCAFile")))
+        else if (type is "" or "NoClientCert" && (IsSet("client_ca") || IsSet("clientCAFile")))
         {
-            Error(
+            AddError(
                 "clientAuthType",
                 $"a client CA is set but client authentication is disabled, so {program.Name} would fail to start. Use "
                     + (program.IsProbed ? "VerifyClientCertIfGiven" : "RequireAndVerifyClientCert")
@@ -143,22 +143,25 @@ public sealed class ServerTlsValidator(YamlMapping tls, string path, FindingList
     {
         foreach (var field in (string[])["minVersion", "maxVersion"])
         {
-            if (Text(field) is { Length: > 0 } given && !Versions.Contains(given))
+            if (GetText(field) is { Length: > 0 } version && !Versions.Contains(version))
             {
-                Error(field, $"invalid TLS version {DisplayText.Quoted(given)}. Use one of {string.Join(", ", Versions)}");
+                AddError(field, $"invalid TLS version {DisplayText.Quote(version)}. Use one of {string.Join(", ", Versions)}");
                 return;
             }
         }
 
-        var least = Array.IndexOf(Versions, Text("minVersion") ?? "");
-        var most = Array.IndexOf(Versions, Text("maxVersion") ?? "");
-        if (program.IsProbed && most is 0 or 1)
+        var minIndex = Array.IndexOf(Versions, GetText("minVersion") ?? "");
+        var maxIndex = Array.IndexOf(Versions, GetText("maxVersion") ?? "");
+        if (program.IsProbed && maxIndex is 0 or 1)
         {
-            Error("maxVersion", "the kubelet's probes require TLS 1.2 or later, so the pods would never become ready. Use TLS12 or TLS13");
+            AddError(
+                "maxVersion",
+                "the kubelet's probes require TLS 1.2 or later, so the pods would never become ready. Use TLS12 or TLS13"
+            );
         }
-        else if (most >= 0 && least > most)
+        else if (maxIndex >= 0 && minIndex > maxIndex)
         {
-            Error("maxVersion", "is lower than minVersion, so no client could connect. Raise or remove maxVersion");
+            AddError("maxVersion", "is lower than minVersion, so no client could connect. Raise or remove maxVersion");
         }
     }
 
@@ -168,21 +171,21 @@ public sealed class ServerTlsValidator(YamlMapping tls, string path, FindingList
         {
             if (item is YamlScalar { Text: var text } && !allowed.Contains(text))
             {
-                findings.Error(
+                findings.AddError(
                     item.Location,
                     $"{path}.{field}[{index}]",
-                    $"this version of {program.Name} does not support {DisplayText.Quoted(text)}. Use one of {string.Join(", ", allowed)}",
+                    $"this version of {program.Name} does not support {DisplayText.Quote(text)}. Use one of {string.Join(", ", allowed)}",
                     program.Rule
                 );
             }
         }
     }
 
-    private string? Text(string field) => (tls[field] as YamlScalar)?.Text;
+    private string? GetText(string field) => (tls[field] as YamlScalar)?.Text;
 
-    private bool IsGiven(string field) =>
+    private bool IsSet(string field) =>
         tls[field] is YamlMapping { Entries.Count: > 0 } or YamlScalar { Type: ScalarType.Text, Text.Length: > 0 };
 
-    private void Error(string field, string message) =>
-        findings.Error((tls[field] ?? tls).Location, $"{path}.{field}", message, program.Rule);
+    private void AddError(string field, string message) =>
+        findings.AddError((tls[field] ?? tls).Location, $"{path}.{field}", message, program.Rule);
 }

@@ -21,25 +21,25 @@ public sealed class ServerTrust
     /// The number of certificates that are accepted for one server. The previous certificate is still accepted because the kubelet takes a
     /// minute or two to update a mounted Secret.
     /// </summary>
-    private const int Remembered = 2;
+    private const int MaxCertificates = 2;
 
     /// <summary>The SHA-256 hashes of the certificates, newest first.</summary>
     private readonly ImmutableArray<string> _hashes;
 
     private ServerTrust(ImmutableArray<string> hashes) => _hashes = hashes;
 
-    public bool Accepts(X509Certificate shown) =>
-        this == Any || _hashes.Contains(shown.GetCertHashString(HashAlgorithmName.SHA256), StringComparer.Ordinal);
+    public bool Accepts(X509Certificate certificate) =>
+        this == Any || _hashes.Contains(certificate.GetCertHashString(HashAlgorithmName.SHA256), StringComparer.Ordinal);
 
     /// <summary>Adds a renewed certificate. Returns the same instance if the text contains no new certificate.</summary>
     /// <param name="pem">The PEM text. The server's certificate must come first, as Prometheus requires.</param>
-    public ServerTrust With(string pem)
+    public ServerTrust WithCertificate(string pem)
     {
         try
         {
             using var certificate = X509Certificate2.CreateFromPem(pem);
             var hash = certificate.GetCertHashString(HashAlgorithmName.SHA256);
-            return _hashes.Contains(hash) ? this : new([hash, .. _hashes.Take(Remembered - 1)]);
+            return _hashes.Contains(hash) ? this : new([hash, .. _hashes.Take(MaxCertificates - 1)]);
         }
         catch (CryptographicException)
         {

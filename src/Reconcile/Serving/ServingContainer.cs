@@ -23,27 +23,27 @@ public sealed partial record ServingContainer(string Name, int Port)
     /// separate Secret.
     /// </summary>
     public bool CanBeQueried(V1Pod pod) =>
-        ArgumentsOf(pod)
+        GetArguments(pod)
             .LastOrDefault(argument => argument.StartsWith(ListenFlag, StringComparison.Ordinal))
             ?.StartsWith(ListenFlag + LocalServer.Host, StringComparison.Ordinal) != true
-        && (pod.GetAnnotation(WebConfiguration.Annotation) is not null || Container(pod)?.ReadinessProbe?.HttpGet?.Scheme != "HTTPS");
+        && (pod.GetAnnotation(WebConfiguration.Annotation) is not null || FindContainer(pod)?.ReadinessProbe?.HttpGet?.Scheme != "HTTPS");
 
     /// <summary>Returns the arguments of the server process.</summary>
-    public IList<string> ArgumentsOf(V1Pod pod) => Container(pod)?.Args ?? [];
+    public IList<string> GetArguments(V1Pod pod) => FindContainer(pod)?.Args ?? [];
 
     /// <summary>Returns the server's address, or null if the pod has no IP address or the server cannot be queried.</summary>
-    public ServerAddress? AddressOf(V1Pod pod)
+    public ServerAddress? FindAddress(V1Pod pod)
     {
         if (pod.Status?.PodIP is not { Length: > 0 } address || !CanBeQueried(pod))
         {
             return null;
         }
 
-        var prefix = ArgumentsOf(pod)
+        var prefix = GetArguments(pod)
             .LastOrDefault(argument => argument.StartsWith(PrefixFlag, StringComparison.Ordinal))
             ?[PrefixFlag.Length..];
         var path = (prefix ?? "").Trim('/');
-        var certificate = CertificateLine().Match(pod.GetAnnotation(WebConfiguration.Annotation) ?? "");
+        var certificate = CertificateLineRegex().Match(pod.GetAnnotation(WebConfiguration.Annotation) ?? "");
         return new(
             new UriBuilder(
                 certificate.Success ? Uri.UriSchemeHttps : Uri.UriSchemeHttp,
@@ -59,8 +59,8 @@ public sealed partial record ServingContainer(string Name, int Port)
         };
     }
 
-    private V1Container? Container(V1Pod pod) => pod.Spec?.Containers?.FirstOrDefault(container => container.Name == Name);
+    private V1Container? FindContainer(V1Pod pod) => pod.Spec?.Containers?.FirstOrDefault(container => container.Name == Name);
 
     [GeneratedRegex("^  cert_file: \"?(?<file>[^\"\n]+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
-    private static partial Regex CertificateLine();
+    private static partial Regex CertificateLineRegex();
 }

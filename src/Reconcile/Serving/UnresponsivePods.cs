@@ -8,26 +8,26 @@ public sealed class UnresponsivePods(TimeProvider time)
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
     /// <summary>If a pod has not been checked for this long, the pod is assumed to be deleted.</summary>
-    private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Retention = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<string, (long Since, long Asked)> _silent = [];
+    private readonly ConcurrentDictionary<string, (long Since, long Requested)> _unresponsive = [];
 
     /// <summary>Records whether a pod responded. Returns true if the pod has been unresponsive for the entire grace period.</summary>
-    public bool IsOutOfReach(string podUid, bool isSilent)
+    public bool RecordAndCheckUnreachable(string podUid, bool isUnresponsive)
     {
         var now = time.GetTimestamp();
-        if (!isSilent)
+        if (!isUnresponsive)
         {
-            _silent.TryRemove(podUid, out _);
+            _unresponsive.TryRemove(podUid, out _);
             return false;
         }
 
-        foreach (var (gone, _) in _silent.Where(entry => time.GetElapsedTime(entry.Value.Asked, now) > Forgotten))
+        foreach (var (expiredUid, _) in _unresponsive.Where(entry => time.GetElapsedTime(entry.Value.Requested, now) > Retention))
         {
-            _silent.TryRemove(gone, out _);
+            _unresponsive.TryRemove(expiredUid, out _);
         }
 
-        var (since, _) = _silent.AddOrUpdate(podUid, _ => (now, now), (_, known) => (known.Since, now));
+        var (since, _) = _unresponsive.AddOrUpdate(podUid, _ => (now, now), (_, previous) => (previous.Since, now));
         return time.GetElapsedTime(since, now) >= Grace;
     }
 }

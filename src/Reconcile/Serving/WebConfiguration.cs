@@ -38,7 +38,7 @@ public static class WebConfiguration
 
         if (!http.IsBlank)
         {
-            text.Add("http_server_config", Http(http));
+            text.Add("http_server_config", RenderHttpConfig(http));
         }
 
         return new(Annotation, folder, FileName, ConfigWriter.Write(text), entries.All);
@@ -46,17 +46,17 @@ public static class WebConfiguration
 
     public static bool IsEncrypted(SpecNode spec) => !spec["web"]["tlsConfig"].IsBlank;
 
-    private static ConfigMapping Http(SpecNode http)
+    private static ConfigMapping RenderHttpConfig(SpecNode http)
     {
         var rendered = new ConfigMapping();
         rendered.Copy("http2", http["http2"]);
-        var given = http["headers"];
+        var headerSpec = http["headers"];
         var headers = new ConfigMapping();
-        headers.CopyNonEmpty("Content-Security-Policy", given["contentSecurityPolicy"]);
-        headers.CopyNonEmpty("Strict-Transport-Security", given["strictTransportSecurity"]);
-        AddLower("X-Content-Type-Options", "xContentTypeOptions");
-        AddLower("X-Frame-Options", "xFrameOptions");
-        headers.CopyNonEmpty("X-XSS-Protection", given["xXSSProtection"]);
+        headers.CopyNonEmpty("Content-Security-Policy", headerSpec["contentSecurityPolicy"]);
+        headers.CopyNonEmpty("Strict-Transport-Security", headerSpec["strictTransportSecurity"]);
+        AddLowercaseHeader("X-Content-Type-Options", "xContentTypeOptions");
+        AddLowercaseHeader("X-Frame-Options", "xFrameOptions");
+        headers.CopyNonEmpty("X-XSS-Protection", headerSpec["xXSSProtection"]);
         if (headers.Count > 0)
         {
             rendered.Add("headers", headers);
@@ -64,11 +64,11 @@ public static class WebConfiguration
 
         return rendered;
 
-        void AddLower(string header, string field)
+        void AddLowercaseHeader(string header, string field)
         {
-            if (given[field].NonEmptyText is { } value)
+            if (headerSpec[field].NonEmptyText is { } value)
             {
-                headers.Add(header, CopiedFields.Lower(value));
+                headers.Add(header, CopiedFields.ToLower(value));
             }
         }
     }

@@ -13,17 +13,18 @@ public static partial class ApplyPatch
     /// Characters above U+FFFF, such as emoji in alerts, are therefore written unescaped.
     /// </summary>
     public static V1Patch Create(object desired) =>
-        new(Escape().Replace(KubernetesJson.Serialize(desired), Unescape), V1Patch.PatchType.ApplyPatch);
+        new(EscapeRegex().Replace(KubernetesJson.Serialize(desired), Unescape), V1Patch.PatchType.ApplyPatch);
 
     private static string Unescape(Match escape) =>
-        escape.Groups["high"].Success ? $"{Unit(escape.Groups["high"])}{Unit(escape.Groups["low"])}" : escape.Value;
+        escape.Groups["high"].Success ? $"{ParseCodeUnit(escape.Groups["high"])}{ParseCodeUnit(escape.Groups["low"])}" : escape.Value;
 
-    private static char Unit(Group digits) => (char)ushort.Parse(digits.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+    private static char ParseCodeUnit(Group digits) =>
+        (char)ushort.Parse(digits.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     /// <summary>
     /// Matches an escaped surrogate pair. Also matches an escaped backslash, so that the text after the backslash is not mistaken for a
     /// surrogate pair.
     /// </summary>
     [GeneratedRegex(@"\\\\|\\u(?<high>D[89AB][0-9A-F]{2})\\u(?<low>D[C-F][0-9A-F]{2})", RegexOptions.IgnoreCase)]
-    private static partial Regex Escape();
+    private static partial Regex EscapeRegex();
 }

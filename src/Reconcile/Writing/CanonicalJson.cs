@@ -7,33 +7,33 @@ namespace GitOpsOperator.Reconcile.Writing;
 /// <summary>Writes JSON with sorted keys, so that equal objects produce identical text.</summary>
 public static class CanonicalJson
 {
-    /// <param name="skip">A key to leave out at every level.</param>
-    public static string Serialize(JsonElement element, string? skip = null) => Encoding.UTF8.GetString(BytesOf(element, skip));
+    /// <param name="skippedKey">A key to leave out at every level.</param>
+    public static string Serialize(JsonElement element, string? skippedKey = null) => Encoding.UTF8.GetString(ToBytes(element, skippedKey));
 
     /// <inheritdoc cref="Serialize"/>
-    public static ReadOnlySpan<byte> BytesOf(JsonElement element, string? skip = null)
+    public static ReadOnlySpan<byte> ToBytes(JsonElement element, string? skippedKey = null)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
         {
-            Write(writer, element, skip);
+            Write(writer, element, skippedKey);
         }
 
         return buffer.WrittenSpan;
     }
 
-    private static void Write(Utf8JsonWriter writer, JsonElement element, string? skip)
+    private static void Write(Utf8JsonWriter writer, JsonElement element, string? skippedKey)
     {
         switch (element.ValueKind)
         {
             case JsonValueKind.Object:
                 writer.WriteStartObject();
-                foreach (var (name, value) in Sorted(element))
+                foreach (var (name, value) in SortProperties(element))
                 {
-                    if (name != skip)
+                    if (name != skippedKey)
                     {
                         writer.WritePropertyName(name);
-                        Write(writer, value, skip);
+                        Write(writer, value, skippedKey);
                     }
                 }
 
@@ -43,7 +43,7 @@ public static class CanonicalJson
                 writer.WriteStartArray();
                 foreach (var item in element.EnumerateArray())
                 {
-                    Write(writer, item, skip);
+                    Write(writer, item, skippedKey);
                 }
 
                 writer.WriteEndArray();
@@ -57,16 +57,16 @@ public static class CanonicalJson
     /// <summary>
     /// Returns the properties sorted by name. Reads each name only once, because <c>JsonProperty.Name</c> allocates a string on every call.
     /// </summary>
-    private static (string Name, JsonElement Value)[] Sorted(JsonElement element)
+    private static (string Name, JsonElement Value)[] SortProperties(JsonElement element)
     {
         var fields = new (string Name, JsonElement Value)[element.GetPropertyCount()];
-        var next = 0;
+        var index = 0;
         foreach (var property in element.EnumerateObject())
         {
-            fields[next++] = (property.Name, property.Value);
+            fields[index++] = (property.Name, property.Value);
         }
 
-        Array.Sort(fields, static (one, other) => string.CompareOrdinal(one.Name, other.Name));
+        Array.Sort(fields, static (first, second) => string.CompareOrdinal(first.Name, second.Name));
         return fields;
     }
 }

@@ -19,7 +19,7 @@ public static class Leadership
     /// An implementation that always reports this replica as the leader. Used by a single operator that runs without leader election. If
     /// two operators run by mistake, the only protection is the compare-and-swap on each cluster's record ConfigMap.
     /// </summary>
-    public static ILeadership Unconditional { get; } = new Always();
+    public static ILeadership Unconditional { get; } = new AlwaysLeader();
 
     /// <exception cref="LeadershipLostException">This replica is not the leader, or its leadership is uncertain.</exception>
     public static void EnsureLeader(this ILeadership leadership)
@@ -30,7 +30,7 @@ public static class Leadership
         }
     }
 
-    private sealed class Always : ILeadership
+    private sealed class AlwaysLeader : ILeadership
     {
         public bool IsLeader => true;
     }

@@ -9,15 +9,18 @@ namespace GitOpsOperator.Reconcile.Writing;
 /// <summary>
 /// Thrown when the API server rejects a request. The message includes the server's reason, which the client library's exception omits.
 /// </summary>
-public sealed class KubernetesCallException(string what, HttpOperationException inner)
-    : Exception($"Kubernetes refused to {what}: {(int)inner.Response.StatusCode} {OneLine(ReasonIn(inner.Response.Content))}", inner)
+public sealed class KubernetesCallException(string operation, HttpOperationException inner)
+    : Exception(
+        $"Kubernetes refused to {operation}: {(int)inner.Response.StatusCode} {ToSingleLine(ExtractReason(inner.Response.Content))}",
+        inner
+    )
 {
     public HttpStatusCode StatusCode { get; } = inner.Response.StatusCode;
 
     /// <summary>Collapses a response to one line. Webhooks may return multiline lists, and proxies may return HTML pages.</summary>
-    private static string OneLine(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+    private static string ToSingleLine(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
-    private static string ReasonIn(string? body)
+    private static string ExtractReason(string? body)
     {
         try
         {

@@ -14,18 +14,18 @@ public sealed partial class OwnedObjects
     /// drift until the next revert records them.
     /// </summary>
     /// <param name="stored">The API server's response to the write.</param>
-    /// <param name="patched">The paths that a patch wrote, or null if the whole object was written.</param>
+    /// <param name="patchedPaths">The paths that a patch wrote, or null if the whole object was written.</param>
     /// <returns>The annotated object, or null if the annotation was already correct or the object has been deleted.</returns>
     private async Task<T?> RecordAdmissionAsync<T>(
         WritableKind<T> kind,
         T written,
         T stored,
-        IReadOnlySet<string>? patched,
+        IReadOnlySet<string>? patchedPaths,
         CancellationToken cancellationToken
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var changes = AdmissionChanges.Find(written, stored, patched).Annotation;
+        var changes = AdmissionChanges.Find(written, stored, patchedPaths).Annotation;
         if (changes == AdmissionChanges.Read(stored).Annotation)
         {
             return null;
@@ -43,7 +43,7 @@ public sealed partial class OwnedObjects
         Task<T?> AnnotateAsync(string? value)
         {
             var annotations = new Dictionary<string, string?> { [ObjectLabels.AdmissionChangesAnnotation] = value };
-            return PatchOursAsync(
+            return PatchOwnedAsync(
                 kind,
                 ObjectKey.From(written),
                 stored.GetLabel(ObjectLabels.Owner),

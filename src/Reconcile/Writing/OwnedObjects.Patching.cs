@@ -18,7 +18,7 @@ public sealed partial class OwnedObjects
         CancellationToken cancellationToken,
         V1Patch.PatchType type = V1Patch.PatchType.MergePatch
     )
-        where T : class, IKubernetesObject<V1ObjectMeta> => PatchOursAsync(kind, key, owner.Label, mergePatch, type, cancellationToken);
+        where T : class, IKubernetesObject<V1ObjectMeta> => PatchOwnedAsync(kind, key, owner.Label, mergePatch, type, cancellationToken);
 
     /// <summary>
     /// Adds <see cref="PruneProtection"/> to a pod whose StatefulSet is about to be deleted. Argo CD prunes only objects without an owner,
@@ -28,8 +28,8 @@ public sealed partial class OwnedObjects
     public async Task ProtectPodAsync(ObjectKey key, OwnerId owner, CancellationToken cancellationToken)
     {
         if (
-            Kinds.Pods.Copy.Objects.TryGetValue(key, out var pod)
-            && Ownership.IsOurs(pod.Metadata, owner)
+            Kinds.Pods.Cache.Objects.TryGetValue(key, out var pod)
+            && Ownership.IsOwned(pod.Metadata, owner)
             && PruneProtection.FindMissing(pod.Metadata.Annotations) is { Count: > 0 } annotations
         )
         {
@@ -38,7 +38,7 @@ public sealed partial class OwnedObjects
     }
 
     /// <returns>The patched object, or null if the object does not exist.</returns>
-    private async Task<T?> PatchOursAsync<T>(
+    private async Task<T?> PatchOwnedAsync<T>(
         WritableKind<T> kind,
         ObjectKey key,
         string? ownerLabel,
@@ -54,13 +54,13 @@ public sealed partial class OwnedObjects
                 $"patch {kind.Kind}/{key}",
                 kind,
                 key,
-                () => FindOursAsync(kind, key, ownerLabel, cancellationToken),
+                () => FindOwnedAsync(kind, key, ownerLabel, cancellationToken),
                 patch,
                 type,
                 cancellationToken
             );
         }
-        catch (KubernetesCallException gone) when (gone.StatusCode == HttpStatusCode.NotFound)
+        catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.NotFound)
         {
             // The object was deleted between the read and the patch. Treat it like an object that did not exist.
             return null;
@@ -70,7 +70,7 @@ public sealed partial class OwnedObjects
     /// <summary>Patches an object and waits for the watch cache to catch up. Has no effect if the object does not exist.</summary>
     /// <returns>The patched object, or null if the object does not exist.</returns>
     private async Task<T?> PatchNewestAsync<T>(
-        string what,
+        string operation,
         WritableKind<T> kind,
         ObjectKey key,
         Func<Task<T?>> find,
@@ -80,21 +80,24 @@ public sealed partial class OwnedObjects
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var patched = await OverNewestAsync(async () =>
+        var patched = await RetryOnConflictAsync(async () =>
             await find() is { } existing
-                ? await ChangeAsync(what, () => kind.PatchAsync(key, new V1Patch(OnlyOver(existing, patch), type), null, cancellationToken))
+                ? await SendWriteAsync(
+                    operation,
+                    () => kind.PatchAsync(key, new V1Patch(WithResourceVersion(existing, patch), type), null, cancellationToken)
+                )
                 : null
         );
         if (patched is not null)
         {
-            await _watches.SeeAsync(kind.Copy, key, patched, cancellationToken);
+            await _watches.WaitForWriteAsync(kind.Cache, key, patched, cancellationToken);
         }
 
         return patched;
     }
 
     /// <summary>Adds the object's resource version to a patch, so that a concurrent update causes a conflict.</summary>
-    private static string OnlyOver<T>(T existing, object patch)
+    private static string WithResourceVersion<T>(T existing, object patch)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var node = JsonNode.Parse(KubernetesJson.Serialize(patch))!;

@@ -29,49 +29,49 @@ public sealed partial class OwnedObjects
         var isContentChanged = differences.Any(fact => fact.Path == ContentPath);
         return rendered switch
         {
-            V1Service service => WholeAsync(Kinds.Services, service),
-            V1PodDisruptionBudget budget => WholeAsync(Kinds.DisruptionBudgets, budget),
-            V1NetworkPolicy policy => WholeAsync(Kinds.NetworkPolicies, policy),
-            V1ConfigMap configMap => WholeAsync(Kinds.ConfigMaps, configMap),
-            V1Secret secret => WholeAsync(Kinds.Secrets, secret),
-            V1StatefulSet statefulSet => WholeAsync(Kinds.StatefulSets, statefulSet),
-            V1DaemonSet daemonSet => WholeAsync(Kinds.DaemonSets, daemonSet),
+            V1Service service => RevertObjectAsync(Kinds.Services, service),
+            V1PodDisruptionBudget budget => RevertObjectAsync(Kinds.DisruptionBudgets, budget),
+            V1NetworkPolicy policy => RevertObjectAsync(Kinds.NetworkPolicies, policy),
+            V1ConfigMap configMap => RevertObjectAsync(Kinds.ConfigMaps, configMap),
+            V1Secret secret => RevertObjectAsync(Kinds.Secrets, secret),
+            V1StatefulSet statefulSet => RevertObjectAsync(Kinds.StatefulSets, statefulSet),
+            V1DaemonSet daemonSet => RevertObjectAsync(Kinds.DaemonSets, daemonSet),
 
             // Pods are created by their StatefulSet or DaemonSet controller, so revert only their labels.
-            V1Pod pod => FieldsAsync(Kinds.Pods, pod, new { metadata = new { labels = pod.Metadata.Labels } }, paths: null),
+            V1Pod pod => RevertFieldsAsync(Kinds.Pods, pod, new { metadata = new { labels = pod.Metadata.Labels } }, paths: null),
             _ => throw new NotSupportedException($"Cannot revert objects of kind {rendered.Kind}"),
         };
 
-        async Task FieldsAsync<T>(WritableKind<T> kind, T whole, object patch, IReadOnlySet<string>? paths)
+        async Task RevertFieldsAsync<T>(WritableKind<T> kind, T desired, object patch, IReadOnlySet<string>? paths)
             where T : class, IKubernetesObject<V1ObjectMeta>
         {
-            var key = ObjectKey.From(whole);
-            if (await PatchOursAsync(kind, key, owner.Label, patch, V1Patch.PatchType.MergePatch, cancellationToken) is { } stored)
+            var key = ObjectKey.From(desired);
+            if (await PatchOwnedAsync(kind, key, owner.Label, patch, V1Patch.PatchType.MergePatch, cancellationToken) is { } stored)
             {
-                await RecordAdmissionAsync(kind, whole, stored, paths, cancellationToken);
+                await RecordAdmissionAsync(kind, desired, stored, paths, cancellationToken);
             }
         }
 
-        async Task WholeAsync<T>(WritableKind<T> kind, T whole)
+        async Task RevertObjectAsync<T>(WritableKind<T> kind, T desired)
             where T : class, IKubernetesObject<V1ObjectMeta>
         {
-            var key = ObjectKey.From(whole);
-            if (await FindOursAsync(kind, key, owner.Label, cancellationToken) is { } live)
+            var key = ObjectKey.From(desired);
+            if (await FindOwnedAsync(kind, key, owner.Label, cancellationToken) is { } live)
             {
-                var alone = differences
+                var patchPaths = differences
                     .Where(fact => fact is { Reverts: true, RevertsByPatch: true })
                     .Select(fact => fact.Path)
                     .ToHashSet();
-                if (alone.Count > 0)
+                if (patchPaths.Count > 0)
                 {
-                    await FieldsAsync(kind, whole, RevertPatch.Create(whole, live, alone), alone);
+                    await RevertFieldsAsync(kind, desired, RevertPatch.Create(desired, live, patchPaths), patchPaths);
                     return;
                 }
 
-                whole = differences.Any(fact => fact.IsOlderRendering) ? LastApplied.Revert(whole, live) : whole;
-                if (ApplyPreparation.PatchOf(whole, live) is { } patch)
+                desired = differences.Any(fact => fact.IsOlderRendering) ? LastApplied.Revert(desired, live) : desired;
+                if (ApplyPreparation.BuildPatch(desired, live) is { } patch)
                 {
-                    await ChangeAsync(
+                    await SendWriteAsync(
                         $"patch {kind.Kind}/{key}",
                         () => kind.PatchAsync(key, new V1Patch(patch.ToJsonString(), V1Patch.PatchType.JsonPatch), null, cancellationToken)
                     );
@@ -80,10 +80,10 @@ public sealed partial class OwnedObjects
 
             if (isContentChanged)
             {
-                await RemoveAddedKeysAsync(kind, whole, owner, cancellationToken);
+                await RemoveAddedKeysAsync(kind, desired, owner, cancellationToken);
             }
 
-            await ApplyAsync(kind, whole, cancellationToken);
+            await ApplyAsync(kind, desired, cancellationToken);
         }
     }
 
@@ -95,15 +95,15 @@ public sealed partial class OwnedObjects
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var key = ObjectKey.From(rendered);
-        var live = await FindOursAsync(kind, key, owner.Label, cancellationToken);
-        var added = KeysOf(live).Except(KeysOf(rendered)).ToDictionary(name => name, _ => (string?)null);
-        if (added.Count > 0)
+        var live = await FindOwnedAsync(kind, key, owner.Label, cancellationToken);
+        var addedKeys = ListDataKeys(live).Except(ListDataKeys(rendered)).ToDictionary(name => name, _ => (string?)null);
+        if (addedKeys.Count > 0)
         {
-            await PatchAsync(kind, key, owner, new { data = added }, cancellationToken);
+            await PatchAsync(kind, key, owner, new { data = addedKeys }, cancellationToken);
         }
     }
 
-    private static IEnumerable<string> KeysOf<T>(T? item) =>
+    private static IEnumerable<string> ListDataKeys<T>(T? item) =>
         item switch
         {
             V1ConfigMap { Data: { } data } => data.Keys,

@@ -12,11 +12,11 @@ public sealed partial class OwnedObjects
     /// Has no effect if the workload does not exist.
     /// </summary>
     /// <param name="uid">The UID of the other operator's StatefulSet or DaemonSet.</param>
-    public async Task TakePodsAsync<T>(
+    public async Task AdoptPodsAsync<T>(
         WritableKind<T> kind,
         ObjectKey set,
         string uid,
-        Func<T, V1LabelSelector> selectorOf,
+        Func<T, V1LabelSelector> getSelector,
         IReadOnlyDictionary<string, string> labels,
         CancellationToken cancellationToken
     )
@@ -27,22 +27,22 @@ public sealed partial class OwnedObjects
             return;
         }
 
-        var selector = string.Join(',', selectorOf(existing).MatchLabels.Select(label => $"{label.Key}={label.Value}"));
-        await LabelAsync();
+        var selector = string.Join(',', getSelector(existing).MatchLabels.Select(label => $"{label.Key}={label.Value}"));
+        await LabelPodsAsync();
         var options = new V1DeleteOptions
         {
             PropagationPolicy = "Orphan",
             Preconditions = new V1Preconditions { Uid = uid },
         };
-        await EndAsync($"delete {kind.Kind}/{set}", () => kind.DeleteAsync(set, options, cancellationToken));
+        await SendDeletionAsync($"delete {kind.Kind}/{set}", () => kind.DeleteAsync(set, options, cancellationToken));
 
         // Label the pods again, because the workload's controller may have created more pods before the workload was deleted.
-        await LabelAsync();
-        await _watches.SeeGoneAsync(kind.Copy, set, uid, cancellationToken);
+        await LabelPodsAsync();
+        await _watches.WaitForDeletionAsync(kind.Cache, set, uid, cancellationToken);
 
-        async Task LabelAsync()
+        async Task LabelPodsAsync()
         {
-            var pods = await CallAsync(
+            var pods = await CallApiAsync(
                 $"list the pods for {kind.Kind}/{set}",
                 () => client.CoreV1.ListNamespacedPodAsync(set.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
             );
@@ -50,8 +50,8 @@ public sealed partial class OwnedObjects
             {
                 var key = ObjectKey.From(pod);
                 var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, labels } }, V1Patch.PatchType.MergePatch);
-                var labelled = await ChangeAsync($"label Pod/{key}", () => Kinds.Pods.PatchAsync(key, patch, null, cancellationToken));
-                await _watches.SeeAsync(Kinds.Pods.Copy, key, labelled, cancellationToken);
+                var labeledPod = await SendWriteAsync($"label Pod/{key}", () => Kinds.Pods.PatchAsync(key, patch, null, cancellationToken));
+                await _watches.WaitForWriteAsync(Kinds.Pods.Cache, key, labeledPod, cancellationToken);
             }
         }
     }

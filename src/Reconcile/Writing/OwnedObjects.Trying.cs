@@ -14,17 +14,17 @@ public sealed partial class OwnedObjects
     /// <exception cref="KubernetesCallException">
     /// The API server would reject the replacement, so the current StatefulSet must be kept.
     /// </exception>
-    public async Task TryAsync(V1StatefulSet next, CancellationToken cancellationToken)
+    public async Task DryRunReplacementAsync(V1StatefulSet replacement, CancellationToken cancellationToken)
     {
-        var key = ObjectKey.From(next);
-        next.Metadata.Name += "-next";
+        var key = ObjectKey.From(replacement);
+        replacement.Metadata.Name += "-next";
         try
         {
-            await ChangeAsync(
+            await SendWriteAsync(
                 $"replace StatefulSet/{key}",
                 () =>
                     client.AppsV1.CreateNamespacedStatefulSetAsync(
-                        next,
+                        replacement,
                         key.Namespace,
                         dryRun: "All",
                         fieldManager: ObjectLabels.FieldManager,
@@ -32,7 +32,7 @@ public sealed partial class OwnedObjects
                     )
             );
         }
-        catch (KubernetesCallException full) when (full.Message.Contains("exceeded quota", StringComparison.Ordinal))
+        catch (KubernetesCallException exception) when (exception.Message.Contains("exceeded quota", StringComparison.Ordinal))
         {
             // Ignore quota errors. The current StatefulSet still counts against the quota, but the operator deletes it before creating the
             // replacement.

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
 /// Writes objects to Kubernetes. Each method reads the object first and changes the object only if this operator owns it. The only
-/// exception is a StatefulSet or DaemonSet that another operator no longer manages (see <see cref="TakePodsAsync{T}"/>). After a write, the
+/// exception is a StatefulSet or DaemonSet that another operator no longer manages (see <see cref="AdoptPodsAsync{T}"/>). After a write, the
 /// method waits for the watch cache to catch up, so that the next observation includes the result.
 /// </summary>
 public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view, ILeadership leadership, TimeProvider time)
@@ -32,27 +32,27 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var key = ObjectKey.From(desired);
-        var applied = await OverNewestAsync(ReadAndApplyAsync);
-        var annotated = await RecordAdmissionAsync(kind, desired, applied, patched: null, cancellationToken);
+        var applied = await RetryOnConflictAsync(ReadAndApplyAsync);
+        var annotated = await RecordAdmissionAsync(kind, desired, applied, patchedPaths: null, cancellationToken);
         if (
             annotated is not null
             && AdmissionChanges.Find(desired, annotated).Annotation != AdmissionChanges.Find(desired, applied).Annotation
         )
         {
             // A webhook that is not idempotent has changed its own result, for example by adding a second registry prefix to an image.
-            applied = await OverNewestAsync(ReadAndApplyAsync);
+            applied = await RetryOnConflictAsync(ReadAndApplyAsync);
         }
 
-        await _watches.SeeAsync(kind.Copy, key, applied, cancellationToken);
+        await _watches.WaitForWriteAsync(kind.Cache, key, applied, cancellationToken);
 
         async Task<T> ReadAndApplyAsync()
         {
-            var existing = await FindOursAsync(kind, key, desired.GetLabel(ObjectLabels.Owner), cancellationToken);
+            var existing = await FindOwnedAsync(kind, key, desired.GetLabel(ObjectLabels.Owner), cancellationToken);
             desired.Metadata.ResourceVersion = existing?.Metadata.ResourceVersion;
-            var sent = existing is null ? desired : AdmissionChanges.KeepImmutable(desired, existing);
-            return await ChangeAsync(
+            var payload = existing is null ? desired : AdmissionChanges.KeepImmutable(desired, existing);
+            return await SendWriteAsync(
                 $"apply {kind.Kind}/{key}",
-                () => kind.PatchAsync(key, ApplyPatch.Create(sent), existing is not null, cancellationToken)
+                () => kind.PatchAsync(key, ApplyPatch.Create(payload), existing is not null, cancellationToken)
             );
         }
     }
@@ -61,25 +61,25 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// <param name="uid">
     /// The UID of the object to delete. Pass null for a stateless object, which is safe to delete even if it has been recreated.
     /// </param>
-    /// <param name="leaveDependents">Whether to orphan the object's dependents instead of deleting them.</param>
+    /// <param name="orphanDependents">Whether to orphan the object's dependents instead of deleting them.</param>
     public async Task DeleteAsync<T>(
         WritableKind<T> kind,
         ObjectKey key,
         OwnerId owner,
         string? uid,
         CancellationToken cancellationToken,
-        bool leaveDependents = false,
-        bool byForce = false
+        bool orphanDependents = false,
+        bool force = false
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        if (await FindOursAsync(kind, key, owner.Label, cancellationToken) is not { } existing)
+        if (await FindOwnedAsync(kind, key, owner.Label, cancellationToken) is not { } existing)
         {
             if (uid is not null)
             {
                 // The object is already deleted, but the planner used a watch cache that still contains the object. Wait for the cache to
                 // catch up.
-                await _watches.SeeGoneAsync(kind.Copy, key, uid, cancellationToken, byForce: true);
+                await _watches.WaitForDeletionAsync(kind.Cache, key, uid, cancellationToken, force: true);
             }
 
             return;
@@ -87,17 +87,17 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
         var options = new V1DeleteOptions
         {
-            PropagationPolicy = PropagationOf<T>(leaveDependents),
+            PropagationPolicy = GetPropagationPolicy<T>(orphanDependents),
             Preconditions = new V1Preconditions { Uid = uid ?? existing.Metadata.Uid },
-            GracePeriodSeconds = byForce ? 0 : null,
+            GracePeriodSeconds = force ? 0 : null,
         };
-        await EndAsync($"delete {kind.Kind}/{key}", () => kind.DeleteAsync(key, options, cancellationToken));
-        await _watches.SeeGoneAsync(kind.Copy, key, options.Preconditions.Uid, cancellationToken, byForce);
+        await SendDeletionAsync($"delete {kind.Kind}/{key}", () => kind.DeleteAsync(key, options, cancellationToken));
+        await _watches.WaitForDeletionAsync(kind.Cache, key, options.Preconditions.Uid, cancellationToken, force);
     }
 
-    private static string PropagationOf<T>(bool leaveDependents)
+    private static string GetPropagationPolicy<T>(bool orphanDependents)
     {
-        if (leaveDependents)
+        if (orphanDependents)
         {
             return "Orphan";
         }
@@ -115,9 +115,9 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// <exception cref="KubernetesCallException">
     /// The storage class does not allow expansion, or a quota forbids it (see <see cref="RefusedWrite"/>).
     /// </exception>
-    public Task GrowClaimAsync(ObjectKey key, string uid, Quantity size, CancellationToken cancellationToken) =>
+    public Task ExpandClaimAsync(ObjectKey key, string uid, Quantity size, CancellationToken cancellationToken) =>
         PatchNewestAsync(
-            $"{RefusedWrite.EnlargeClaim}{key}",
+            $"{RefusedWrite.ExpandClaimPrefix}{key}",
             Kinds.Claims,
             key,
             async () => await FindAsync(Kinds.Claims, key, cancellationToken) is { } claim && claim.Metadata.Uid == uid ? claim : null,
@@ -132,7 +132,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// <exception cref="KubernetesCallException">The disruption budget currently forbids the eviction (status 429).</exception>
     public async Task EvictAsync(ObjectKey key, OwnerId owner, string uid, CancellationToken cancellationToken)
     {
-        if (await FindOursAsync(Kinds.Pods, key, owner.Label, cancellationToken) is null)
+        if (await FindOwnedAsync(Kinds.Pods, key, owner.Label, cancellationToken) is null)
         {
             return;
         }
@@ -142,18 +142,18 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             Metadata = new V1ObjectMeta { Name = key.Name, NamespaceProperty = key.Namespace },
             DeleteOptions = new V1DeleteOptions { Preconditions = new V1Preconditions { Uid = uid } },
         };
-        await EndAsync(
+        await SendDeletionAsync(
             $"evict Pod/{key}",
             () => client.CoreV1.CreateNamespacedPodEvictionAsync(eviction, key.Name, key.Namespace, cancellationToken: cancellationToken)
         );
-        await _watches.SeeGoneAsync(Kinds.Pods.Copy, key, uid, cancellationToken);
+        await _watches.WaitForDeletionAsync(Kinds.Pods.Cache, key, uid, cancellationToken);
     }
 
     /// <summary>Waits until the watch cache contains a ConfigMap that was written outside this class.</summary>
-    public Task AwaitAsync(V1ConfigMap written, CancellationToken cancellationToken) =>
-        _watches.SeeAsync(Kinds.ConfigMaps.Copy, ObjectKey.From(written), written, cancellationToken);
+    public Task WaitForCacheAsync(V1ConfigMap configMap, CancellationToken cancellationToken) =>
+        _watches.WaitForWriteAsync(Kinds.ConfigMaps.Cache, ObjectKey.From(configMap), configMap, cancellationToken);
 
-    private static async Task<T?> FindOursAsync<T>(
+    private static async Task<T?> FindOwnedAsync<T>(
         WritableKind<T> kind,
         ObjectKey key,
         string? ownerLabel,
@@ -162,7 +162,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var existing = await FindAsync(kind, key, cancellationToken);
-        return existing is null || Ownership.IsOurs(existing.Metadata, ownerLabel)
+        return existing is null || Ownership.IsOwned(existing.Metadata, ownerLabel)
             ? existing
             : throw new ForeignObjectException(kind.Kind, key);
     }
@@ -172,7 +172,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// </summary>
     public static Task<T?> FindAsync<T>(WritableKind<T> kind, ObjectKey key, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        CallAsync(
+        CallApiAsync(
             $"read {kind.Kind}/{key}",
             async () =>
             {
@@ -180,7 +180,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
                 {
                     return await kind.ReadAsync(key, cancellationToken);
                 }
-                catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+                catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
                 {
                     return null;
                 }
@@ -191,7 +191,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// Runs a read and a write, and retries both after a conflict. Kubelets and controllers can update an object's status at any time.
     /// Without the retry, such an update could leave a partial change that looks like drift.
     /// </summary>
-    private static async Task<T> OverNewestAsync<T>(Func<Task<T>> readAndWrite)
+    private static async Task<T> RetryOnConflictAsync<T>(Func<Task<T>> readAndWrite)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -210,23 +210,23 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// Sends a write request to the API server. Checks leadership immediately before sending, because the process may have been suspended
     /// after it read the object.
     /// </summary>
-    private Task<T> ChangeAsync<T>(string what, Func<Task<T>> call)
+    private Task<T> SendWriteAsync<T>(string operation, Func<Task<T>> call)
     {
         leadership.EnsureLeader();
-        return CallAsync(what, call);
+        return CallApiAsync(operation, call);
     }
 
     /// <summary>Sends a deletion or eviction. Succeeds if the object no longer exists.</summary>
-    private async Task EndAsync(string what, Func<Task> call) =>
-        await ChangeAsync<object?>(
-            what,
+    private async Task SendDeletionAsync(string operation, Func<Task> call) =>
+        await SendWriteAsync<object?>(
+            operation,
             async () =>
             {
                 try
                 {
                     await call();
                 }
-                catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+                catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
                 {
                     // The object is already deleted.
                 }
@@ -235,15 +235,15 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             }
         );
 
-    private static async Task<T> CallAsync<T>(string what, Func<Task<T>> call)
+    private static async Task<T> CallApiAsync<T>(string operation, Func<Task<T>> call)
     {
         try
         {
             return await call();
         }
-        catch (HttpOperationException e)
+        catch (HttpOperationException exception)
         {
-            throw new KubernetesCallException(what, e);
+            throw new KubernetesCallException(operation, exception);
         }
     }
 }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Reconcile.Writing;
 /// <summary>A problem with a new pod. Exactly one property is set.</summary>
 public sealed record PodCheck(Blocker? Rejection, string? Warning)
 {
-    public static PodCheck NotChecked(string reason) => new(null, $"the new pod was not checked by the API server: {reason}");
+    public static PodCheck CreateUnchecked(string reason) => new(null, $"the new pod was not checked by the API server: {reason}");
 
     public static string[] ListWarnings(PodCheck? check) => check?.Warning is { } warning ? [warning] : [];
 }
@@ -35,16 +35,16 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
     /// <param name="current">The StatefulSet before the change, or null for a new cluster.</param>
     public async Task<PodCheck?> CheckAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(Deadline, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(Deadline, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await ValidateAsync(next, current, either.Token) ?? FindMissingVolume(next);
+            return await ValidateAsync(next, current, linkedSource.Token) ?? FindMissingVolume(next);
         }
         catch (Exception error)
             when (error is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            return PodCheck.NotChecked("the API server or an admission webhook did not respond");
+            return PodCheck.CreateUnchecked("the API server or an admission webhook did not respond");
         }
     }
 
@@ -59,13 +59,15 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         var isCausedByChange =
             IsIndependentOfAccount(error)
             || (
-                RefusedWrite.By(error, next.Namespace()) is not null
+                RefusedWrite.FindBlocker(error, next.Namespace()) is not null
                 && current?.Spec is not null
                 && await SubmitAsync(current, cancellationToken) is null
             );
         const string Fix =
             "Correct the manifest, or provide the object or exemption that the message names. The operator retries automatically";
-        return isCausedByChange ? new(new(ReconcileBlockers.WriteRefused, error.Message, Fix), null) : PodCheck.NotChecked(error.Message);
+        return isCausedByChange
+            ? new(new(ReconcileBlockers.WriteRefused, error.Message, Fix), null)
+            : PodCheck.CreateUnchecked(error.Message);
     }
 
     /// <summary>
@@ -74,7 +76,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
     /// </summary>
     private PodCheck? FindMissingVolume(V1StatefulSet set)
     {
-        var missing = set
+        var missingObjects = set
             .Spec.Template.Spec.Volumes?.Select(volume =>
                 volume switch
                 {
@@ -86,7 +88,9 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
             )
             .OfType<string>()
             .ToArray();
-        return missing is [_, ..] ? new(null, $"the new pod cannot start until these objects exist: {string.Join(", ", missing)}") : null;
+        return missingObjects is [_, ..]
+            ? new(null, $"the new pod cannot start until these objects exist: {string.Join(", ", missingObjects)}")
+            : null;
 
         bool IsMissing<T>(CachedKind<T> objects, string? name)
             where T : class, IKubernetesObject<V1ObjectMeta> =>
@@ -106,12 +110,12 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
 
         var pod = CreatePod(set);
         var key = KubernetesJson.Serialize(pod);
-        if (!_results.TryGetValue(key, out var known))
+        if (!_results.TryGetValue(key, out var cached))
         {
-            _results[key] = known = (await SendAsync(pod, cancellationToken), time.GetTimestamp());
+            _results[key] = cached = (await SendAsync(pod, cancellationToken), time.GetTimestamp());
         }
 
-        return known.Error;
+        return cached.Error;
     }
 
     private async Task<KubernetesCallException?> SendAsync(V1Pod pod, CancellationToken cancellationToken)

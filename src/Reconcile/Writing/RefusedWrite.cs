@@ -19,8 +19,8 @@ public static class RefusedWrite
         "Follow the instructions from the admission policy or webhook, or commit a manifest that passes its checks. "
         + "The operator retries automatically";
 
-    /// <summary>The prefix that identifies a request from <see cref="OwnedObjects.GrowClaimAsync"/> in an error message.</summary>
-    internal const string EnlargeClaim = "expand PersistentVolumeClaim/";
+    /// <summary>The prefix that identifies a request from <see cref="OwnedObjects.ExpandClaimAsync"/> in an error message.</summary>
+    internal const string ExpandClaimPrefix = "expand PersistentVolumeClaim/";
 
     private const string VolumeExpansionFix =
         "Revert to the previous volume size, or set allowVolumeExpansion: true on the StorageClass if it supports expansion. "
@@ -29,59 +29,61 @@ public static class RefusedWrite
     private const string CorrectTheField = "Correct the rejected field in the manifest. The operator retries automatically";
 
     /// <summary>Returns the blocker for a rejected write, or null if the error does not need a user's intervention.</summary>
-    /// <param name="space">The cluster's namespace.</param>
-    public static Blocker? By(KubernetesCallException refused, string space) =>
-        refused.StatusCode switch
+    /// <param name="namespaceName">The cluster's namespace.</param>
+    public static Blocker? FindBlocker(KubernetesCallException error, string namespaceName) =>
+        error.StatusCode switch
         {
-            HttpStatusCode.NotFound when refused.Message.Contains("namespaces \"", StringComparison.Ordinal) => MissingNamespace(space),
+            HttpStatusCode.NotFound when error.Message.Contains("namespaces \"", StringComparison.Ordinal) => CreateMissingNamespaceBlocker(
+                namespaceName
+            ),
             HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized => new(
                 ReconcileBlockers.WriteForbidden,
-                refused.Message,
-                ChooseRemediation(refused, otherwise: GrantPermissionFix)
+                error.Message,
+                ChooseRemediation(error, fallback: GrantPermissionFix)
             ),
             HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity => new(
                 ReconcileBlockers.WriteRefused,
-                refused.Message,
-                ChooseRemediation(refused, otherwise: CorrectTheField)
+                error.Message,
+                ChooseRemediation(error, fallback: CorrectTheField)
             ),
             // Server-side apply returns this error if two entries in a list have the same key.
             HttpStatusCode.InternalServerError
-                when refused.Message.Contains("failed to create typed patch object", StringComparison.Ordinal) => new(
+                when error.Message.Contains("failed to create typed patch object", StringComparison.Ordinal) => new(
                 ReconcileBlockers.WriteRefused,
-                refused.Message,
+                error.Message,
                 CorrectTheField
             ),
             _ => null,
         };
 
-    private static string ChooseRemediation(KubernetesCallException refused, string otherwise)
+    private static string ChooseRemediation(KubernetesCallException error, string fallback)
     {
-        if (IsDeniedByAdmission(refused))
+        if (IsDeniedByAdmission(error))
         {
             return FollowPolicyFix;
         }
 
-        return IsVolumeExpansionError(refused) ? VolumeExpansionFix : otherwise;
+        return IsVolumeExpansionError(error) ? VolumeExpansionFix : fallback;
     }
 
-    public static Blocker MissingNamespace(string space) =>
+    public static Blocker CreateMissingNamespaceBlocker(string namespaceName) =>
         new(
             ReconcileBlockers.NamespaceMissing,
-            $"namespace {space} does not exist",
-            $"Create the namespace (kubectl create namespace {space}), or change metadata.namespace. "
+            $"namespace {namespaceName} does not exist",
+            $"Create the namespace (kubectl create namespace {namespaceName}), or change metadata.namespace. "
                 + "The operator then creates the cluster automatically"
         );
 
     /// <summary>Recognizes the API server's messages for policies ("denied request: …") and for webhooks ("denied the request").</summary>
-    internal static bool IsDeniedByAdmission(KubernetesCallException refused) =>
-        refused.Message.Contains(" denied request: ", StringComparison.Ordinal)
-        || refused.Message.Contains(" denied the request", StringComparison.Ordinal);
+    internal static bool IsDeniedByAdmission(KubernetesCallException error) =>
+        error.Message.Contains(" denied request: ", StringComparison.Ordinal)
+        || error.Message.Contains(" denied the request", StringComparison.Ordinal);
 
     /// <summary>
     /// Returns whether a PVC expansion failed for a reason other than a missing permission. The API server reports a missing permission as
     /// <c>User "…" cannot patch resource</c>.
     /// </summary>
-    private static bool IsVolumeExpansionError(KubernetesCallException refused) =>
-        refused.Message.Contains(EnlargeClaim, StringComparison.Ordinal)
-        && !refused.Message.Contains(" cannot patch resource ", StringComparison.Ordinal);
+    private static bool IsVolumeExpansionError(KubernetesCallException error) =>
+        error.Message.Contains(ExpandClaimPrefix, StringComparison.Ordinal)
+        && !error.Message.Contains(" cannot patch resource ", StringComparison.Ordinal);
 }

@@ -10,7 +10,7 @@ public static class TransientWriteError
     /// an object that now has another owner, and to lost leadership. It also applies to status 429, which the API server returns for a
     /// throttled request or for an eviction that a disruption budget denies.
     /// </summary>
-    public static bool IsNotYet(Exception error) =>
+    public static bool IsRetryable(Exception error) =>
         error
             is LeadershipLostException
                 or ForeignObjectException

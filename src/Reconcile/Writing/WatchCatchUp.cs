@@ -17,36 +17,42 @@ public sealed class WatchCatchUp(TimeProvider time)
     /// </summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
 
-    public Task SeeAsync<T>(CachedKind<T> copy, ObjectKey key, T written, CancellationToken cancellationToken)
+    public Task WaitForWriteAsync<T>(CachedKind<T> cache, ObjectKey key, T written, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         WaitAsync(
-            copy,
+            cache,
             key,
             item => item is not null && ObjectVersion.IsAtLeast(item.Metadata.ResourceVersion, written.Metadata.ResourceVersion),
             cancellationToken
         );
 
     /// <summary>Waits until the cache shows that an object is deleted, replaced or terminating.</summary>
-    /// <param name="byForce">
+    /// <param name="force">
     /// Whether to keep waiting while the object is terminating. Use this option if the object was already terminating before the write.
     /// </param>
-    public Task SeeGoneAsync<T>(CachedKind<T> copy, ObjectKey key, string uid, CancellationToken cancellationToken, bool byForce = false)
+    public Task WaitForDeletionAsync<T>(
+        CachedKind<T> cache,
+        ObjectKey key,
+        string uid,
+        CancellationToken cancellationToken,
+        bool force = false
+    )
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         WaitAsync(
-            copy,
+            cache,
             key,
-            item => item is null || item.Metadata.Uid != uid || (!byForce && item.Metadata.DeletionTimestamp is not null),
+            item => item is null || item.Metadata.Uid != uid || (!force && item.Metadata.DeletionTimestamp is not null),
             cancellationToken
         );
 
-    private async Task WaitAsync<T>(CachedKind<T> copy, ObjectKey key, Func<T?, bool> condition, CancellationToken cancellationToken)
+    private async Task WaitAsync<T>(CachedKind<T> cache, ObjectKey key, Func<T?, bool> condition, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        using var lag = new CancellationTokenSource(MaxLag, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lag.Token);
+        using var timeout = new CancellationTokenSource(MaxLag, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            await copy.WaitAsync(key, condition, either.Token);
+            await cache.WaitAsync(key, condition, linkedSource.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -8,14 +8,14 @@ namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>The API calls that write objects of one kind, and the watch cache that reflects the results.</summary>
 /// <remarks>The client's methods for custom objects also work for built-in API groups, including the core group.</remarks>
-public sealed class WritableKind<T>(IKubernetes client, CachedKind<T> copy)
+public sealed class WritableKind<T>(IKubernetes client, CachedKind<T> cache)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
     private static readonly KubernetesEntityAttribute Entity = typeof(T).GetCustomAttribute<KubernetesEntityAttribute>()!;
 
     public string Kind => Entity.Kind;
 
-    public CachedKind<T> Copy => copy;
+    public CachedKind<T> Cache => cache;
 
     public Task<T> ReadAsync(ObjectKey key, CancellationToken cancellationToken) =>
         client.CustomObjects.GetNamespacedCustomObjectAsync<T>(

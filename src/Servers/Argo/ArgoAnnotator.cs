@@ -29,11 +29,11 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
     private readonly ChangeSignal _changes = new();
 
     /// <summary>The timestamp of the last failed patch, for each object UID.</summary>
-    private readonly Dictionary<string, long> _failed = [];
+    private readonly Dictionary<string, long> _failureTimes = [];
 
     /// <summary>Queues a check of a cluster's objects. The patches impersonate the caller's account. This method is thread-safe.</summary>
     /// <param name="claimUids">The PVCs of the cluster's replicas. A PVC does not have the operator's labels.</param>
-    public void Offer(ClusterKey cluster, ImmutableArray<string> claimUids)
+    public void EnqueueCluster(ClusterKey cluster, ImmutableArray<string> claimUids)
     {
         _pending[cluster] = (Impersonation.Account, claimUids);
         _changes.Notify();
@@ -43,7 +43,7 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
     {
         while (true)
         {
-            var seen = _changes.Count;
+            var changeCount = _changes.Count;
             foreach (var cluster in _pending.Keys)
             {
                 if (_pending.TryRemove(cluster, out var check))
@@ -52,38 +52,38 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
                 }
             }
 
-            await _changes.WaitAsync(seen, cancellationToken);
+            await _changes.WaitAsync(changeCount, cancellationToken);
         }
     }
 
     /// <summary>Annotates the objects of one cluster. The objects that hold data come first.</summary>
     public async Task AnnotateAsync(ClusterKey cluster, ImmutableArray<string> claimUids, CancellationToken cancellationToken)
     {
-        foreach (var (uid, _) in _failed.Where(failure => services.Time.GetElapsedTime(failure.Value) >= RetryDelay).ToList())
+        foreach (var (uid, _) in _failureTimes.Where(failure => services.Time.GetElapsedTime(failure.Value) >= RetryDelay).ToList())
         {
-            _failed.Remove(uid);
+            _failureTimes.Remove(uid);
         }
 
         await PatchAllAsync(_kinds.Claims, claim => claimUids.Contains(claim.Uid));
-        await PatchAllAsync(_kinds.StatefulSets, IsOfCluster);
-        await PatchAllAsync(_kinds.Secrets, IsOfCluster);
-        await PatchAllAsync(_kinds.ConfigMaps, IsOfCluster);
-        await PatchAllAsync(_kinds.DisruptionBudgets, IsOfCluster);
+        await PatchAllAsync(_kinds.StatefulSets, BelongsToCluster);
+        await PatchAllAsync(_kinds.Secrets, BelongsToCluster);
+        await PatchAllAsync(_kinds.ConfigMaps, BelongsToCluster);
+        await PatchAllAsync(_kinds.DisruptionBudgets, BelongsToCluster);
         if (view.DaemonSets is not null)
         {
-            await PatchAllAsync(_kinds.DaemonSets, IsOfCluster);
+            await PatchAllAsync(_kinds.DaemonSets, BelongsToCluster);
         }
 
-        bool IsOfCluster(V1ObjectMeta metadata) =>
+        bool BelongsToCluster(V1ObjectMeta metadata) =>
             metadata.Labels is { } labels
             && labels.Contains(new(ObjectLabels.Cluster, cluster.Name))
             && labels.Contains(new(ObjectLabels.Application, application))
-            && Ownership.IsOurs(metadata, services.Owner);
+            && Ownership.IsOwned(metadata, services.Owner);
 
         async Task PatchAllAsync<T>(WritableKind<T> kind, Predicate<V1ObjectMeta> isSelected)
             where T : class, IKubernetesObject<V1ObjectMeta>
         {
-            foreach (var (_, item) in kind.Copy.Objects.Beginning(cluster.Namespace, ""))
+            foreach (var (_, item) in kind.Cache.Objects.ListByPrefix(cluster.Namespace, ""))
             {
                 if (isSelected(item.Metadata) && NeedsPatch(item) && MayWrite(cluster))
                 {
@@ -96,7 +96,7 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
     private bool NeedsPatch(IMetadata<V1ObjectMeta> item) =>
         item.Metadata.DeletionTimestamp is null
         && PruneProtection.FindMissing(item.Metadata.Annotations).Count > 0
-        && !_failed.ContainsKey(item.Metadata.Uid);
+        && !_failureTimes.ContainsKey(item.Metadata.Uid);
 
     private bool MayWrite(ClusterKey cluster) =>
         services.Leadership.IsLeader && services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null;
@@ -116,21 +116,21 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
                 cancellationToken
             );
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
             // The object has changed. The change triggers a reconcile pass, which queues the cluster again.
         }
-        catch (Exception e)
-            when (e is HttpOperationException or HttpRequestException or IOException
-                || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception)
+            when (exception is HttpOperationException or HttpRequestException or IOException
+                || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            _failed[item.Metadata.Uid] = services.Time.GetTimestamp();
+            _failureTimes[item.Metadata.Uid] = services.Time.GetTimestamp();
             LogNotAnnotated(
                 cluster,
                 kind.Kind,
                 item.Metadata.Name,
-                (e as HttpOperationException)?.Response.Content ?? e.Message,
+                (exception as HttpOperationException)?.Response.Content ?? exception.Message,
                 RetryDelay
             );
         }

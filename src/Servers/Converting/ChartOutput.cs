@@ -17,7 +17,7 @@ public sealed class ChartOutput
         (_kinds, _objects) = (kinds, objects);
 
     /// <summary>Adds the rendered spec to a manifest that awaits one. Other manifests are returned unchanged.</summary>
-    public DesiredState Complete(ClusterDocument manifest)
+    public DesiredState AddRenderedSpec(ClusterDocument manifest)
     {
         if (!manifest.AwaitsSpec)
         {

@@ -20,14 +20,14 @@ internal static partial class HelmOutput
     }
 
     /// <summary>Returns whether the text has both a server and the label that the chart puts on its objects.</summary>
-    public static bool IsStack(string text) => ServerKind().IsMatch(text) && ChartLabel().IsMatch(text);
+    public static bool IsStack(string text) => ServerKindRegex().IsMatch(text) && ChartLabelRegex().IsMatch(text);
 
     /// <summary>
     /// Returns the names of the charts from the release's own chart down to kube-prometheus-stack, according to Helm's source comments.
     /// The result has more than one entry if kube-prometheus-stack is a dependency of another chart.
     /// </summary>
     public static ImmutableArray<string> FindChartPath(string text) =>
-        ServerSource().Match(text) is { Success: true } match ? [.. match.Groups[1].Value.Split("/charts/")] : [];
+        ServerSourceRegex().Match(text) is { Success: true } match ? [.. match.Groups[1].Value.Split("/charts/")] : [];
 
     /// <exception cref="CommandException">An object that the conversion needs is not valid YAML.</exception>
     public static ImmutableArray<ReleaseObject> Parse(string path, string text) =>
@@ -55,9 +55,9 @@ internal static partial class HelmOutput
         ];
 
         // Helm accepts duplicate keys. They matter only in the servers, because no other object is copied.
-        if (document.Findings.HasErrors && (!document.IsWhole || objects.Any(item => item.IsServer)))
+        if (document.Findings.HasErrors && (!document.IsComplete || objects.Any(item => item.IsServer)))
         {
-            var errors = document.Findings.Take(null, 10).Where(finding => finding.Severity == FindingSeverity.Error);
+            var errors = document.Findings.ListFindings(null, 10).Where(finding => finding.Severity == FindingSeverity.Error);
             throw new CommandException(string.Join('\n', errors));
         }
 
@@ -90,7 +90,7 @@ internal static partial class HelmOutput
             "false" or "False" or "FALSE" or "n" or "N" or "no" or "No" or "NO" or "off" or "Off" or "OFF" => false,
             _ when scalar.Type == ScalarType.Null => null,
             var text when scalar.Type == ScalarType.Integer => JsonNode.Parse(
-                CoreSchema.IntegerOf(Octal().IsMatch(text) ? $"0o{text}" : text).ToString(CultureInfo.InvariantCulture)
+                CoreSchema.ParseInteger(OctalRegex().IsMatch(text) ? $"0o{text}" : text).ToString(CultureInfo.InvariantCulture)
             ),
             var text
                 when scalar.Type == ScalarType.Number
@@ -100,14 +100,14 @@ internal static partial class HelmOutput
         };
 
     [GeneratedRegex(@"\A0[0-7]+\z")]
-    private static partial Regex Octal();
+    private static partial Regex OctalRegex();
 
     [GeneratedRegex(@"\bkind: *""?(?:Prometheus|PrometheusAgent|Alertmanager|ThanosRuler)\b")]
-    private static partial Regex ServerKind();
+    private static partial Regex ServerKindRegex();
 
     [GeneratedRegex(@"[ {]chart: *\S")]
-    private static partial Regex ChartLabel();
+    private static partial Regex ChartLabelRegex();
 
     [GeneratedRegex(@"^# Source: (\S+)/templates/(?:prometheus/prometheus|alertmanager/alertmanager)\.yaml", RegexOptions.Multiline)]
-    private static partial Regex ServerSource();
+    private static partial Regex ServerSourceRegex();
 }

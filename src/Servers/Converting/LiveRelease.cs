@@ -26,7 +26,7 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
     ];
 
     /// <summary>Lists the release's objects, and every server in the cluster, because other servers may need prometheus-operator.</summary>
-    public async Task<ImmutableArray<ReleaseObject>> ListAsync(CancellationToken cancellationToken)
+    public async Task<ImmutableArray<ReleaseObject>> ListObjectsAsync(CancellationToken cancellationToken)
     {
         var objects = ImmutableArray.CreateBuilder<ReleaseObject>();
         foreach (var (group, version, plural, kind) in Resources)
@@ -43,14 +43,14 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
                 var items = new SpecNode(list)["items"].Items;
                 objects.AddRange(items.Select(item => new ReleaseObject($"{group}/{version}", kind, item["metadata"], item["spec"])));
             }
-            catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
             {
                 // The CRD is not installed, so the cluster has no such objects.
             }
-            catch (HttpOperationException e)
+            catch (HttpOperationException exception)
             {
                 throw new CommandException(
-                    $"{new KubernetesCallException($"list {plural} in all namespaces", e).Message}. "
+                    $"{new KubernetesCallException($"list {plural} in all namespaces", exception).Message}. "
                         + "Use an account that has this permission, or convert the output of helm get manifest"
                 );
             }
@@ -80,7 +80,7 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
             using var record = await JsonDocument.ParseAsync(json, cancellationToken: cancellationToken);
             return new SpecNode(record.RootElement)["manifest"].Text;
         }
-        catch (Exception e) when (e is HttpOperationException or FormatException or InvalidDataException or JsonException)
+        catch (Exception exception) when (exception is HttpOperationException or FormatException or InvalidDataException or JsonException)
         {
             return null;
         }

@@ -60,7 +60,7 @@ internal static class MigrationWarnings
 
     private static IEnumerable<string> FindOperatorWarnings(StackRelease release)
     {
-        foreach (var server in release.Remaining)
+        foreach (var server in release.RemainingServers)
         {
             var reason = server.Kind == ReleaseObject.ThanosRuler ? "is not supported" : "is not one of the chart's servers";
             yield return $"{server} {reason}, so prometheus-operator keeps running to manage it. The chart's servers are only paused";
@@ -97,7 +97,7 @@ internal static class MigrationWarnings
             yield return "later upgrades of the chart will not change the servers. To keep those upgrades, use --follow-chart";
         }
 
-        if (release.Servers[0].Label("helm.toolkit.fluxcd.io/name") is { } flux)
+        if (release.Servers[0].GetLabel("helm.toolkit.fluxcd.io/name") is { } flux)
         {
             yield return $"Flux manages this release and would revert helm upgrade. Add {stackValues} to the HelmRelease {flux} instead";
         }

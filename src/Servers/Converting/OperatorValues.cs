@@ -18,7 +18,7 @@ internal sealed class OperatorValues(StackRelease release)
             : [];
 
     /// <param name="repository">The repository to configure, or null to keep the installed operator's repositories.</param>
-    public string Write(TargetRepository? repository, SelfMonitoring monitoring)
+    public string RenderYaml(TargetRepository? repository, SelfMonitoring monitoring)
     {
         var config = new JsonObject();
         foreach (var server in release.Servers)
@@ -35,10 +35,10 @@ internal sealed class OperatorValues(StackRelease release)
 
         if (repository is not null)
         {
-            config["repositories"] = new JsonArray(Describe(repository));
+            config["repositories"] = new JsonArray(RenderRepository(repository));
         }
 
-        return YamlOutput.Write(
+        return YamlOutput.Serialize(
             "Values for the GitOps Operator chart. With objectsFromCluster, the servers keep the monitors, rules and\n"
                 + "AlertmanagerConfigs that are in Kubernetes instead of Git.",
             new() { ["config"] = config, ["monitoring"] = monitoring.CreateValues() }
@@ -51,7 +51,7 @@ internal sealed class OperatorValues(StackRelease release)
             .. PodPrivileges.FindInAnnotations(server.Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
         ];
 
-    private JsonObject Describe(TargetRepository repository)
+    private JsonObject RenderRepository(TargetRepository repository)
     {
         var entry = new JsonObject
         {
@@ -60,7 +60,11 @@ internal sealed class OperatorValues(StackRelease release)
             ["ref"] = repository.Ref,
             ["path"] = repository.Folder,
         };
-        foreach (var (setting, names) in new[] { ("namespaces", Namespaces), ("privileges", Privileges) }.Where(one => !one.Item2.IsEmpty))
+        foreach (
+            var (setting, names) in new[] { ("namespaces", Namespaces), ("privileges", Privileges) }.Where(allowList =>
+                !allowList.Item2.IsEmpty
+            )
+        )
         {
             var allow = entry["allow"] ??= new JsonObject();
             allow[setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);

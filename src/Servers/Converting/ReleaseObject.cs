@@ -19,7 +19,7 @@ internal sealed record ReleaseObject(string ApiVersion, string Kind, SpecNode Me
     public string Namespace => Metadata["namespace"].NonEmptyText ?? "default";
 
     /// <summary>The name of the Helm release. Argo CD overwrites the standard instance label, so the chart's own label is used.</summary>
-    public string? Release => Label("release");
+    public string? Release => GetLabel("release");
 
     /// <summary>The namespace of the Helm release. Helm adds this annotation when it applies an object, so its output lacks it.</summary>
     public string? ReleaseNamespace => Metadata["annotations"]["meta.helm.sh/release-namespace"].Text;
@@ -36,7 +36,7 @@ internal sealed record ReleaseObject(string ApiVersion, string Kind, SpecNode Me
     public static bool IsNeeded(string kind) =>
         kind is Prometheus or PrometheusAgent or Alertmanager or ThanosRuler or Deployment or NetworkPolicy or CiliumNetworkPolicy;
 
-    public string? Label(string key) => Metadata["labels"][key].NonEmptyText;
+    public string? GetLabel(string key) => Metadata["labels"][key].NonEmptyText;
 
     public override string ToString() => $"{Kind} {Namespace}/{Name}";
 }

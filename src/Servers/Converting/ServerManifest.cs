@@ -29,11 +29,11 @@ internal static class ServerManifest
     ];
 
 #pragma warning disable CA1308 // File names are lowercase.
-    public static string FileName(ReleaseObject server) => $"{server.Kind.ToLowerInvariant()}-{server.Name}.yaml";
+    public static string GetFileName(ReleaseObject server) => $"{server.Kind.ToLowerInvariant()}-{server.Name}.yaml";
 #pragma warning restore CA1308
 
     /// <param name="approval">The approval digest to add, or null.</param>
-    public static string Write(StackRelease release, ReleaseObject server, string? approval)
+    public static string RenderYaml(StackRelease release, ReleaseObject server, string? approval)
     {
         var metadata = new JsonObject { ["name"] = server.Name, ["namespace"] = server.Namespace };
         var labels = CopyPairs(server.Metadata["labels"], ReleaseLabels);
@@ -49,9 +49,9 @@ internal static class ServerManifest
         }
 
         // The chart removes prometheus-operator's ServiceMonitor together with its Deployment. Both have the same name.
-        if (server.Kind != ReleaseObject.Alertmanager && release is { RemovesOperator: true, Operator: { } removed })
+        if (server.Kind != ReleaseObject.Alertmanager && release is { RemovesOperator: true, Operator: { } deployment })
         {
-            annotations[TakeoverComparison.RemoveJobsAnnotation] = $"serviceMonitor/{removed.Namespace}/{removed.Name}/0";
+            annotations[TakeoverComparison.RemoveJobsAnnotation] = $"serviceMonitor/{deployment.Namespace}/{deployment.Name}/0";
         }
 
         foreach (var (field, pairs) in new[] { ("labels", labels), ("annotations", annotations) }.Where(entry => entry.Item2.Count > 0))
@@ -70,7 +70,7 @@ internal static class ServerManifest
             manifest["spec"] = CopySpec(release, server);
         }
 
-        return YamlOutput.Write(
+        return YamlOutput.Serialize(
             "GitOps Operator reads this manifest from Git. Do not apply it with kubectl, Flux or Argo CD, because it would overwrite\n"
                 + "the paused object that belongs to the Helm release.",
             manifest
@@ -90,11 +90,11 @@ internal static class ServerManifest
         return spec;
     }
 
-    private static JsonObject CopyPairs(SpecNode pairs, string[] excluded) =>
+    private static JsonObject CopyPairs(SpecNode pairs, string[] excludedKeys) =>
         new(
             pairs
                 .Fields.Where(pair =>
-                    !excluded.Contains(pair.Key) && !ToolPrefixes.Any(prefix => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
+                    !excludedKeys.Contains(pair.Key) && !ToolPrefixes.Any(prefix => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
                 )
                 .Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)(pair.Value.ScalarText ?? "")))
         );

@@ -31,25 +31,31 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
             return null;
         }
 
-        var parsed = request.Parsed;
-        release = release with { FollowsChart = parsed.GetValue(_options.FollowChart) };
-        var folder = parsed.GetRequiredValue(_options.Manifests);
-        var repository = parsed.GetValue(_options.Repository) is { } url ? TargetRepository.Locate(url, folder) : null;
+        var parseResult = request.Parsed;
+        release = release with { FollowsChart = parseResult.GetValue(_options.FollowChart) };
+        var folder = parseResult.GetRequiredValue(_options.Manifests);
+        var repository = parseResult.GetValue(_options.Repository) is { } url ? TargetRepository.Locate(url, folder) : null;
         var manifests = new List<ConvertedServer>();
         foreach (var server in release.Servers)
         {
-            var path = Path.Combine(folder, ServerManifest.FileName(server));
+            var path = Path.Combine(folder, ServerManifest.GetFileName(server));
             manifests.Add(await ConvertServerAsync(request, release, server, path, cancellationToken));
         }
 
-        var operatorNamespace = parsed.GetRequiredValue(_options.OperatorNamespace);
-        var valuesFolder = parsed.GetRequiredValue(_options.ValuesDirectory);
+        var operatorNamespace = parseResult.GetRequiredValue(_options.OperatorNamespace);
+        var valuesFolder = parseResult.GetRequiredValue(_options.ValuesDirectory);
         var settings = new OperatorValues(release);
         var monitoring = new SelfMonitoring(release, operatorNamespace);
-        var stackValues = new OutputFile(Path.Combine(valuesFolder, "stack-values.yaml"), StackValues.Write(release, operatorNamespace));
-        var operatorValues = new OutputFile(Path.Combine(valuesFolder, "operator-values.yaml"), settings.Write(repository, monitoring));
+        var stackValues = new OutputFile(
+            Path.Combine(valuesFolder, "stack-values.yaml"),
+            StackValues.RenderYaml(release, operatorNamespace)
+        );
+        var operatorValues = new OutputFile(
+            Path.Combine(valuesFolder, "operator-values.yaml"),
+            settings.RenderYaml(repository, monitoring)
+        );
         OutputFile[] files = [.. manifests.Select(manifest => manifest.File), stackValues, operatorValues];
-        await OutputFiles.WriteAsync(files, parsed.GetValue(_options.Force), cancellationToken);
+        await OutputFiles.WriteAsync(files, parseResult.GetValue(_options.Force), cancellationToken);
 
         var findings = manifests.SelectMany(manifest => manifest.State.Findings).ToList();
         var hasErrors = findings.Exists(finding => finding.Severity == FindingSeverity.Error);
@@ -96,7 +102,7 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
 
         using var connection = request.Connect();
         var live = new LiveRelease(connection.Client, name);
-        var release = StackRelease.Find(await live.ListAsync(cancellationToken), name, isLive: true);
+        var release = StackRelease.Find(await live.ListObjectsAsync(cancellationToken), name, isLive: true);
         return await live.ReadManifestAsync(cancellationToken) is { } manifest
             ? release with
             {
@@ -142,11 +148,11 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
 
         ConvertedServer Render(string? approval)
         {
-            var text = ServerManifest.Write(release, server, approval);
+            var text = ServerManifest.RenderYaml(release, server, approval);
             var state = new DocumentReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]);
             if (state.Documents is [{ AwaitsSpec: true } manifest])
             {
-                state = new ChartOutput(kinds, [server]).Complete(manifest);
+                state = new ChartOutput(kinds, [server]).AddRenderedSpec(manifest);
             }
 
             return new(new(path, text), state);

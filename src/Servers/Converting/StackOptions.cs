@@ -9,11 +9,11 @@ internal sealed class StackOptions
 
     public StackOptions()
     {
-        Require(Release, text => ReleaseName.Parse(text) is not null, "Use NAMESPACE/NAME, such as monitoring/kps");
-        Require(OperatorNamespace, ReleaseName.IsValid, "Use lowercase letters, digits and hyphens");
-        Require(Repository, text => text.Length > 0, "Use the URL of a Git repository");
-        Require(Manifests, text => text.Length > 0, "Use the path of a folder");
-        Require(ValuesDirectory, text => text.Length > 0, "Use the path of a folder");
+        AddValidator(Release, text => ReleaseName.Parse(text) is not null, "Use NAMESPACE/NAME, such as monitoring/kps");
+        AddValidator(OperatorNamespace, ReleaseName.IsValid, "Use lowercase letters, digits and hyphens");
+        AddValidator(Repository, text => text.Length > 0, "Use the URL of a Git repository");
+        AddValidator(Manifests, text => text.Length > 0, "Use the path of a folder");
+        AddValidator(ValuesDirectory, text => text.Length > 0, "Use the path of a folder");
     }
 
     public Option<string> Release { get; } =
@@ -56,7 +56,7 @@ internal sealed class StackOptions
     public IEnumerable<Option> All =>
         [Release, FollowChart, Repository, Manifests, ValuesDirectory, OperatorNamespace, DiscardSilences, Force];
 
-    private static void Require(Option<string> option, Func<string, bool> isValid, string fix) =>
+    private static void AddValidator(Option<string> option, Func<string, bool> isValid, string fix) =>
         option.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: var text }] && !isValid(text))

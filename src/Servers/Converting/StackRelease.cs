@@ -6,12 +6,12 @@ namespace GitOpsOperator.Servers.Converting;
 
 /// <summary>The parts of one kube-prometheus-stack release that a migration depends on.</summary>
 /// <param name="Servers">The release's Prometheus or PrometheusAgent, and its Alertmanager.</param>
-/// <param name="Remaining">The servers that are not migrated and still need prometheus-operator.</param>
+/// <param name="RemainingServers">The servers that are not migrated and still need prometheus-operator.</param>
 /// <param name="Objects">All objects of the release that were read.</param>
 internal sealed partial record StackRelease(
     ReleaseName Name,
     ImmutableArray<ReleaseObject> Servers,
-    ImmutableArray<ReleaseObject> Remaining,
+    ImmutableArray<ReleaseObject> RemainingServers,
     ImmutableArray<ReleaseObject> Objects
 )
 {
@@ -43,7 +43,7 @@ internal sealed partial record StackRelease(
     /// <summary>True if the servers take their specs from the chart's objects instead of Git.</summary>
     public bool FollowsChart { get; init; }
 
-    public bool RemovesOperator => Operator is not null && Remaining.IsEmpty && !FollowsChart;
+    public bool RemovesOperator => Operator is not null && RemainingServers.IsEmpty && !FollowsChart;
 
     /// <summary>Returns the sidecar's image if the chart passes it to prometheus-operator as a flag, instead of in the spec.</summary>
     public string? FindDefaultThanosImage(ReleaseObject server) =>
@@ -51,13 +51,13 @@ internal sealed partial record StackRelease(
             ? FindFlag("thanos-default-base-image")
             : null;
 
-    /// <param name="wanted">The release that the user named, or null if the input must contain exactly one release.</param>
+    /// <param name="requestedName">The release that the user named, or null if the input must contain exactly one release.</param>
     /// <exception cref="CommandException">The objects do not contain a release that can be migrated.</exception>
-    public static StackRelease Find(ImmutableArray<ReleaseObject> objects, ReleaseName? wanted, bool isLive)
+    public static StackRelease Find(ImmutableArray<ReleaseObject> objects, ReleaseName? requestedName, bool isLive)
     {
         var candidates = objects.Where(item => item is { IsServer: true, Release: not null } && MatchChart(item).Success).ToList();
-        ReleaseName[] known = [.. candidates.Select(item => NameOf(item, objects)).Distinct()];
-        var name = wanted ?? ChooseOnly(known);
+        ReleaseName[] releases = [.. candidates.Select(item => GetReleaseName(item, objects)).Distinct()];
+        var name = requestedName ?? GetSingleRelease(releases);
         ImmutableArray<ReleaseObject> servers =
         [
             .. candidates
@@ -66,10 +66,14 @@ internal sealed partial record StackRelease(
         ];
         if (servers.IsEmpty)
         {
-            var others = known.Where(other => other != name).ToList();
+            var otherReleases = releases.Where(other => other != name).ToList();
             throw new CommandException(
                 $"cannot find a Prometheus or Alertmanager of the release {name}. "
-                    + (others.Count > 0 ? $"Set --release to one of these releases: {string.Join(", ", others)}" : ManualSteps)
+                    + (
+                        otherReleases.Count > 0
+                            ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}"
+                            : ManualSteps
+                    )
             );
         }
 
@@ -94,8 +98,8 @@ internal sealed partial record StackRelease(
     /// <summary>Returns the value of a prometheus-operator flag, or null if the flag is not set.</summary>
     public string? FindFlag(string flag) =>
         Operator is not null
-        && Arguments(Operator).LastOrDefault(text => text.StartsWith($"--{flag}=", StringComparison.Ordinal)) is { } found
-            ? found[(flag.Length + 3)..]
+        && ListArguments(Operator).LastOrDefault(text => text.StartsWith($"--{flag}=", StringComparison.Ordinal)) is { } argument
+            ? argument[(flag.Length + 3)..]
             : null;
 
     /// <summary>Returns the chart's NetworkPolicy for a server, or null if the policy is disabled.</summary>
@@ -104,7 +108,7 @@ internal sealed partial record StackRelease(
             item.Kind == ReleaseObject.NetworkPolicy && item.Name.EndsWith($"-{server.Section}", StringComparison.Ordinal)
         );
 
-    private static ReleaseName NameOf(ReleaseObject server, ImmutableArray<ReleaseObject> objects)
+    private static ReleaseName GetReleaseName(ReleaseObject server, ImmutableArray<ReleaseObject> objects)
     {
         // The chart can move Alertmanager to another namespace than the rest of the release.
         var anchor = objects.FirstOrDefault(item =>
@@ -113,12 +117,12 @@ internal sealed partial record StackRelease(
         return new(server.ReleaseNamespace ?? (anchor ?? server).Namespace, server.Release!);
     }
 
-    private static ReleaseName ChooseOnly(ReleaseName[] known) =>
-        known switch
+    private static ReleaseName GetSingleRelease(ReleaseName[] releases) =>
+        releases switch
         {
-            [var only] => only,
+            [var release] => release,
             [] => throw new CommandException($"no Prometheus or Alertmanager has the labels of {UpstreamChart}. {ManualSteps}"),
-            _ => throw new CommandException($"the input has several releases. Set --release to one of them: {string.Join(", ", known)}"),
+            _ => throw new CommandException($"the input has several releases. Set --release to one of them: {string.Join(", ", releases)}"),
         };
 
     private static void ThrowIfUnusable(ReleaseName name, ImmutableArray<ReleaseObject> servers)
@@ -131,15 +135,15 @@ internal sealed partial record StackRelease(
             );
         }
 
-        if (servers.FirstOrDefault(server => !ReleaseName.IsValid(server.Name)) is { } invalid)
+        if (servers.FirstOrDefault(server => !ReleaseName.IsValid(server.Name)) is { } invalidServer)
         {
-            throw new CommandException($"{invalid}: invalid metadata.name. Use lowercase letters, digits, hyphens and dots");
+            throw new CommandException($"{invalidServer}: invalid metadata.name. Use lowercase letters, digits, hyphens and dots");
         }
 
-        if (servers.GroupBy(server => server.Section).FirstOrDefault(same => same.Count() > 1) is { } several)
+        if (servers.GroupBy(server => server.Section).FirstOrDefault(group => group.Count() > 1) is { } duplicates)
         {
             throw new CommandException(
-                $"cannot convert {string.Join(" and ", several)}, because the chart's values can pause only one of them. {ManualSteps}"
+                $"cannot convert {string.Join(" and ", duplicates)}, because the chart's values can pause only one of them. {ManualSteps}"
             );
         }
     }
@@ -147,15 +151,15 @@ internal sealed partial record StackRelease(
     private static bool IsOperator(ReleaseObject item) =>
         item.Kind == ReleaseObject.Deployment
         && (
-            item.Label("app.kubernetes.io/component") == "prometheus-operator"
-            || Arguments(item).Any(text => text.StartsWith("--prometheus-config-reloader=", StringComparison.Ordinal))
+            item.GetLabel("app.kubernetes.io/component") == "prometheus-operator"
+            || ListArguments(item).Any(text => text.StartsWith("--prometheus-config-reloader=", StringComparison.Ordinal))
         );
 
-    private static IEnumerable<string> Arguments(ReleaseObject deployment) =>
+    private static IEnumerable<string> ListArguments(ReleaseObject deployment) =>
         deployment.Spec["template"]["spec"]["containers"].Items.SelectMany(container => container["args"].Texts);
 
-    private static Match MatchChart(ReleaseObject item) => ChartLabel().Match(item.Label("chart") ?? "");
+    private static Match MatchChart(ReleaseObject item) => ChartLabelRegex().Match(item.GetLabel("chart") ?? "");
 
     [GeneratedRegex(@"\A(?<name>\w[-\w.]*?)-(?<version>v?[0-9]+\.[0-9]+\.[0-9]+[-\w.]*)\z")]
-    private static partial Regex ChartLabel();
+    private static partial Regex ChartLabelRegex();
 }

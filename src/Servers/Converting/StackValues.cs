@@ -14,7 +14,7 @@ internal static class StackValues
     private const int PrometheusPort = 9090;
     private const int AlertmanagerPort = 9093;
 
-    public static string Write(StackRelease release, string operatorNamespace)
+    public static string RenderYaml(StackRelease release, string operatorNamespace)
     {
         var values = new JsonObject();
         foreach (var server in release.Servers)
@@ -32,7 +32,7 @@ internal static class StackValues
             };
             if (release.FindNetworkPolicy(server) is { } policy)
             {
-                section["networkPolicy"] = AllowOperator(server, policy, operatorNamespace);
+                section["networkPolicy"] = RenderOperatorIngress(server, policy, operatorNamespace);
             }
 
             values[server.Section] = section;
@@ -43,7 +43,7 @@ internal static class StackValues
             values["prometheusOperator"] = new JsonObject { ["enabled"] = false };
         }
 
-        return YamlOutput.Write(
+        return YamlOutput.Serialize(
             "Values for kube-prometheus-stack that hand its servers over to GitOps Operator. Keep them in every later upgrade.\n"
                 + "Do not set prometheus.enabled or alertmanager.enabled to false, because the servers still need the chart's Services,\n"
                 + "ServiceAccounts, roles and Secrets.",
@@ -52,25 +52,25 @@ internal static class StackValues
     }
 
     /// <summary>Lets the operator query and reload a server. Helm replaces lists, so the values repeat the existing rules.</summary>
-    private static JsonObject AllowOperator(ReleaseObject server, ReleaseObject policy, string operatorNamespace)
+    private static JsonObject RenderOperatorIngress(ReleaseObject server, ReleaseObject policy, string operatorNamespace)
     {
         var isAlertmanager = server.Kind == ReleaseObject.Alertmanager;
         var peer = new JsonObject
         {
-            ["namespaceSelector"] = Select("kubernetes.io/metadata.name", operatorNamespace),
-            ["podSelector"] = Select("app.kubernetes.io/name", "gitops-operator"),
+            ["namespaceSelector"] = CreateSelector("kubernetes.io/metadata.name", operatorNamespace),
+            ["podSelector"] = CreateSelector("app.kubernetes.io/name", "gitops-operator"),
         };
         var port = new JsonObject { ["port"] = isAlertmanager ? AlertmanagerPort : PrometheusPort, ["protocol"] = "TCP" };
         var rule = new JsonObject { ["from"] = new JsonArray(peer), ["ports"] = new JsonArray(port) };
-        var existing = policy.Spec["ingress"].Items.Where(item => item.Exists).Select(item => JsonNode.Parse(item.ToString()));
+        var existingRules = policy.Spec["ingress"].Items.Where(item => item.Exists).Select(item => JsonNode.Parse(item.ToString()));
         return new()
         {
             [isAlertmanager ? "additionalIngress" : "ingress"] = new JsonArray([
-                .. existing.Where(item => !JsonNode.DeepEquals(item, rule)),
+                .. existingRules.Where(item => !JsonNode.DeepEquals(item, rule)),
                 rule,
             ]),
         };
     }
 
-    private static JsonObject Select(string label, string value) => new() { ["matchLabels"] = new JsonObject { [label] = value } };
+    private static JsonObject CreateSelector(string label, string value) => new() { ["matchLabels"] = new JsonObject { [label] = value } };
 }

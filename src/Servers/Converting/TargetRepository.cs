@@ -13,7 +13,7 @@ internal sealed record TargetRepository(string Url, string Ref, string Folder)
     /// <exception cref="CommandException">The URL contains credentials, or the folder is not on a branch of a Git checkout.</exception>
     public static TargetRepository Locate(string url, string manifests)
     {
-        if (Uri.TryCreate(url, UriKind.Absolute, out var parsed) && parsed is { Scheme: "http" or "https", UserInfo.Length: > 0 })
+        if (Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", UserInfo.Length: > 0 })
         {
             throw new CommandException("--repository: the URL contains credentials. Remove them, and set tokenFile (see docs/install.md)");
         }
@@ -29,15 +29,15 @@ internal sealed record TargetRepository(string Url, string Ref, string Folder)
                 );
         }
 
-        var relative = Path.GetRelativePath(root, folder).Replace(Path.DirectorySeparatorChar, '/');
-        return new(url, ReadBranch(root), relative == "." ? "" : relative);
+        var relativePath = Path.GetRelativePath(root, folder).Replace(Path.DirectorySeparatorChar, '/');
+        return new(url, ReadBranch(root), relativePath == "." ? "" : relativePath);
     }
 
     private static string ReadBranch(string root)
     {
         // In a worktree or a submodule, .git is a file that points to the real directory.
-        var git = Path.Combine(root, ".git");
-        var directory = File.Exists(git) ? Path.Combine(root, ReadValue(git, LinkedCheckout) ?? "") : git;
+        var gitPath = Path.Combine(root, ".git");
+        var directory = File.Exists(gitPath) ? Path.Combine(root, ReadValue(gitPath, LinkedCheckout) ?? "") : gitPath;
         return ReadValue(Path.Combine(directory, "HEAD"), SymbolicRef)
             ?? throw new CommandException($"{root} is not on a branch. Check out the branch that the operator should track");
     }

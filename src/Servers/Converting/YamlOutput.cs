@@ -9,7 +9,7 @@ namespace GitOpsOperator.Servers.Converting;
 /// <summary>Writes JSON as YAML that has the same meaning in YAML 1.1, which Helm reads, and in YAML 1.2.</summary>
 internal static class YamlOutput
 {
-    public static string Write(string comment, JsonObject root)
+    public static string Serialize(string comment, JsonObject root)
     {
         using var text = new StringWriter { NewLine = "\n" };
         foreach (var line in comment.Split('\n'))
@@ -65,7 +65,7 @@ internal static class YamlOutput
             text is [var first, ..]
             && char.IsAsciiLetter(first)
             && !text.Any(char.IsControl)
-            && CoreSchema.TypeOf(text) == ScalarType.Text
+            && CoreSchema.ResolveType(text) == ScalarType.Text
             && !CoreSchema.IsAmbiguous(text);
         var style = isPlain ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted;
         return new(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: true);

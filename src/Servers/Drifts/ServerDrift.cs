@@ -33,11 +33,11 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     /// <param name="startedAt">Pods with manual edits from before this time are not restarted.</param>
     public ImmutableArray<DriftFact> Detect(DateTimeOffset startedAt = default)
     {
-        if (context is not { FilePlan.Desired: not null, Live: { Confirmed: not null, Foreign.IsEmpty: true, OtherOperator: null } })
+        if (context is not { FilePlan.Desired: not null, Live: { Confirmed: not null, ForeignObjects.IsEmpty: true, OtherOperator: null } })
         {
-            var isOwned = context.Live is { Foreign.IsEmpty: true, OtherOperator: null };
+            var isOwned = context.Live is { ForeignObjects.IsEmpty: true, OtherOperator: null };
             var reason = isOwned ? "the operator has no working configuration to compare with" : "some objects have another owner";
-            return [DriftFact.NotChecked(DriftFact.AllTargets, "", reason)];
+            return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
         }
 
         return
@@ -46,15 +46,15 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             .. CompareService(),
             .. ListShards().Where(IsExpected).SelectMany(shard => CompareShard(shard, startedAt)),
             .. context
-                .Pods.Running.Where(context.Desired.IsLeaving)
+                .Pods.RunningShards.Where(context.Desired.IsLeaving)
                 .SelectMany(shard => CompareShard(shard, startedAt))
                 .Where(fact => fact.IsAddition),
             .. context.Pods.Active.SelectMany(CompareBudget),
             .. ListFiles().SelectMany(CompareFiles),
-            .. from shard in context.Pods.Running
+            .. from shard in context.Pods.RunningShards
             from replica in shard.Replicas
             from fact in replica.Server is null or { IsAssumed: true }
-                ? [SkipProcess(shard, replica, "cannot query the replica")]
+                ? [CreateNotCheckedFact(shard, replica, "cannot query the replica")]
                 : CompareProcess(shard, replica)
             select fact,
         ];
@@ -63,8 +63,8 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     /// <summary>Lists the Secrets and ConfigMaps that the pods mount.</summary>
     protected virtual IEnumerable<MountedFiles> ListFiles() =>
         from shard in ListShards()
-        let isRequired = shard.Set is not null || (IsExpected(shard) && (context.Pods.IsReached || !shard.Replicas.IsEmpty))
-        select new MountedFiles(V1Secret.KubeKind, context.Names.Configuration(shard.Index), shard.ConfigurationDigest, isRequired);
+        let isRequired = shard.Set is not null || (IsExpected(shard) && (context.Pods.IsRolledOut || !shard.Replicas.IsEmpty))
+        select new MountedFiles(V1Secret.KubeKind, context.Names.GetSecretName(shard.Index), shard.ConfigurationDigest, isRequired);
 
     /// <summary>Returns the identifiers of the published configuration and of the configuration that a replica runs instead.</summary>
     protected abstract (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica);
@@ -77,7 +77,10 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     {
         if (IsRollingOut || !replica.Server!.Ready)
         {
-            return [SkipProcess(shard, replica, IsRollingOut ? "a new configuration is being loaded" : "the replica is not ready")];
+            return
+            [
+                CreateNotCheckedFact(shard, replica, IsRollingOut ? "a new configuration is being loaded" : "the replica is not ready"),
+            ];
         }
 
         if (context.Processes.RunsPublished(shard, replica))
@@ -87,44 +90,49 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
 
         if (context.Live.Rejected is not null)
         {
-            return [SkipProcess(shard, replica, "a rejected configuration is being rolled back")];
+            return [CreateNotCheckedFact(shard, replica, "a rejected configuration is being rolled back")];
         }
 
         var (published, loaded) = DescribeUnloaded(shard, replica);
         return
         [
-            ProcessFact($"{context.Replica(shard, replica)}.configuration", published, loaded, "reloaded with the published configuration"),
+            CreateProcessFact(
+                $"{context.GetPodName(shard, replica)}.configuration",
+                published,
+                loaded,
+                "reloaded with the published configuration"
+            ),
         ];
     }
 
-    protected DriftFact ProcessFact(string path, string? desired, string actual, string action) =>
+    protected DriftFact CreateProcessFact(string path, string? desired, string actual, string action) =>
         new(ProcessTarget, path, DriftClass.Domain, desired, actual, null, Reverts: false, action);
 
-    private DriftFact SkipProcess(ShardLive shard, ReplicaLive replica, string reason) =>
-        DriftFact.NotChecked(ProcessTarget, context.Replica(shard, replica), reason);
+    private DriftFact CreateNotCheckedFact(ShardLive shard, ReplicaLive replica, string reason) =>
+        DriftFact.CreateNotChecked(ProcessTarget, context.GetPodName(shard, replica), reason);
 
     /// <summary>Returns a drift entry for a change in Git that has not been rolled out to the servers yet.</summary>
     private IEnumerable<DriftFact> FindDesiredChange()
     {
         var target = $"{context.Desired.Kind}/{context.Desired.Cluster.Name}";
-        var confirmed = context.Live.Confirmed!.Digest;
+        var confirmedDigest = context.Live.Confirmed!.Digest;
         var desired = context.FilePlan.Desired!.Digest;
-        if (confirmed != desired)
+        if (confirmedDigest != desired)
         {
-            return [Intent("configuration", desired, confirmed)];
+            return [CreateIntentFact("configuration", desired, confirmedDigest)];
         }
 
-        return context.Pods.IsReached ? [] : [Intent("spec", context.Pods.DesiredHash, context.Live.Reached)];
+        return context.Pods.IsRolledOut ? [] : [CreateIntentFact("spec", context.Pods.DesiredHash, context.Live.ReachedHash)];
 
-        DriftFact Intent(string path, string wanted, string? actual) =>
-            new(target, path, DriftClass.Intent, wanted, actual, null, Reverts: false, "applied according to the plan");
+        DriftFact CreateIntentFact(string path, string desiredValue, string? actual) =>
+            new(target, path, DriftClass.Intent, desiredValue, actual, null, Reverts: false, "applied according to the plan");
     }
 
     /// <summary>In <c>report</c> mode, the shared Service keeps the form that an earlier release or another cluster rendered.</summary>
     private ImmutableArray<DriftFact> CompareService()
     {
-        var isKept = context.Pods.IsReached && context.Desired.RepositoryMode == DriftMode.Report;
-        return context.Live.ServiceIsOthers
+        var isKept = context.Pods.IsRolledOut && context.Desired.RepositoryMode == DriftMode.Report;
+        return context.Live.IsServiceUpstream
             ? []
             : ObjectDrift.DetectDrift(rendering.GoverningService, view.Services, "reapplied", _ => isKept);
     }
@@ -132,7 +140,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     /// <summary>Lists the desired shards, followed by the removed shards that still have objects.</summary>
     private IEnumerable<ShardLive> ListShards() =>
         context
-            .Pods.ActiveShards.Select(index => context.Live.Shard(index) ?? new(index))
+            .Pods.ActiveShards.Select(index => context.Live.FindShard(index) ?? new(index))
             .Concat(context.Live.Shards.Where(shard => shard.Index >= context.Desired.Shards));
 
     /// <summary>Returns true if a shard should have a workload now. A shard that the plan has yet to create is not drift.</summary>
@@ -143,16 +151,16 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         var pods = context.Pods;
 
         // During a rollout, the plan controls the replica count, so a count that differs from the manifest is not drift.
-        var planned = !pods.IsReached || pods.IsSecondReplicaDue ? shard.Set?.Replicas : null;
-        var set = rendering.StatefulSet(shard.Index, planned ?? pods.ReplicasOf(shard));
+        var plannedReplicas = !pods.IsRolledOut || pods.IsSecondReplicaDue ? shard.Set?.Replicas : null;
+        var set = rendering.RenderStatefulSet(shard.Index, plannedReplicas ?? pods.GetReplicaCount(shard));
         var facts =
             context.Desired.OnEachNode && view.DaemonSets is { } daemonSets
-                ? ObjectDrift.DetectDrift(NodeSet.ToDaemonSet(set), daemonSets, "recreated", _ => pods.IsReached)
-                : ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated with the existing volumes", _ => pods.IsReached);
+                ? ObjectDrift.DetectDrift(NodeSet.ToDaemonSet(set), daemonSets, "recreated", _ => pods.IsRolledOut)
+                : ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated with the existing volumes", _ => pods.IsRolledOut);
         var count = Math.Min(context.Desired.Replicas, shard.Set?.Replicas ?? 0);
         return facts
             .Concat(Enumerable.Range(0, count).SelectMany(ordinal => ComparePod(set, shard, ordinal)))
-            .Select(fact => pods.IsReached ? fact : AttributeToRollout(fact))
+            .Select(fact => pods.IsRolledOut ? fact : AttributeToRollout(fact))
             .Concat(shard.Replicas.SelectMany(replica => CompareRunningPod(set, facts, shard, replica, startedAt)));
     }
 
@@ -160,7 +168,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     private static DriftFact AttributeToRollout(DriftFact fact) =>
         fact switch
         {
-            { Path: "" } => DriftFact.NotChecked(fact.Target, "", "a rollout may be replacing the object"),
+            { Path: "" } => DriftFact.CreateNotChecked(fact.Target, "", "a rollout may be replacing the object"),
             { Class: DriftClass.Immutable, Actor: null } => fact with
             {
                 Class = DriftClass.Intent,
@@ -181,14 +189,17 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         IKubernetesObject<V1ObjectMeta>? workload = context.Desired.OnEachNode
             ? view.DaemonSets?.Find(Namespace, set.Name())
             : view.StatefulSets.Find(Namespace, set.Name());
-        var pod = view.Pods.Find(Namespace, context.Replica(shard, replica));
+        var pod = view.Pods.Find(Namespace, context.GetPodName(shard, replica));
         if (
             workload is not (V1StatefulSet { Spec: not null } or V1DaemonSet { Spec: not null })
             || pod?.Spec is null
             || pod.Uid() != replica.PodUid
         )
         {
-            return [DriftFact.NotChecked($"Pod/{context.Replica(shard, replica)}", "", "the pod or its workload is being replaced")];
+            return
+            [
+                DriftFact.CreateNotChecked($"Pod/{context.GetPodName(shard, replica)}", "", "the pod or its workload is being replaced"),
+            ];
         }
 
         var drift = new PodDrift(set.Spec.Template.Spec, workload, workloadFacts, pod);
@@ -199,7 +210,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         from volume in pod.Spec.Volumes ?? []
         let claim = volume.PersistentVolumeClaim?.ClaimName
         where claim is not null && pod.DeletionTimestamp() is null && view.Claims.Find(Namespace, claim)?.DeletionTimestamp() is not null
-        select ObjectDrift.Missing(
+        select ObjectDrift.DescribeMissing(
             $"PersistentVolumeClaim/{claim}",
             $"cannot be reverted. The data is lost when pod {pod.Name()} is deleted"
         ) with
@@ -209,11 +220,11 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
 
     private IEnumerable<DriftFact> ComparePod(V1StatefulSet set, ShardLive shard, int ordinal)
     {
-        var name = context.Live.PodOf(shard.Index, ordinal);
+        var name = context.Live.GetPodName(shard.Index, ordinal);
         var recovery = $"recreated by the {(context.Desired.OnEachNode ? NodeSet.Kind : V1StatefulSet.KubeKind)} controller";
-        if (shard.Replicas.FirstOrDefault(one => one.Ordinal == ordinal) is not { } replica)
+        if (shard.Replicas.FirstOrDefault(candidate => candidate.Ordinal == ordinal) is not { } replica)
         {
-            return [ObjectDrift.Missing($"Pod/{name}", recovery)];
+            return [ObjectDrift.DescribeMissing($"Pod/{name}", recovery)];
         }
 
         if (replica.Terminating)
@@ -224,13 +235,15 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         // The labels of a pod from another template differ until it restarts.
         var isCurrent = replica.TemplateHash == set.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation];
         return isCurrent && view.Pods.Find(Namespace, name) is { } pod && pod.Metadata.Uid == replica.PodUid
-            ? ObjectDrift.Compare(ObjectDrift.PodOf(set, name), pod).Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })
+            ? ObjectDrift
+                .Compare(ObjectDrift.CreateExpectedPod(set, name), pod)
+                .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })
             : [];
     }
 
     private IEnumerable<DriftFact> CompareBudget(ShardLive shard) =>
-        (shard.DisruptionBudgetHash is not null || context.Pods.IsReached) && context.Pods.WantsDisruptionBudget(shard)
-            ? ObjectDrift.DetectDrift(rendering.DisruptionBudget(shard.Index), view.DisruptionBudgets, "reapplied")
+        (shard.DisruptionBudgetHash is not null || context.Pods.IsRolledOut) && context.Pods.NeedsDisruptionBudget(shard)
+            ? ObjectDrift.DetectDrift(rendering.RenderBudget(shard.Index), view.DisruptionBudgets, "reapplied")
             : [];
 
     /// <summary>Compares a Secret or ConfigMap with the content that the operator wrote, if the operator still has that content.</summary>
@@ -241,14 +254,14 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             files.Kind == V1Secret.KubeKind ? view.Secrets?.Find(Namespace, files.Name) : view.ConfigMaps.Find(Namespace, files.Name);
         if (files.Digest is null || live is null)
         {
-            return files.IsRequired ? [ObjectDrift.Missing(target, "recreated")] : [];
+            return files.IsRequired ? [ObjectDrift.DescribeMissing(target, "recreated")] : [];
         }
 
-        return (rendering.Reverted(context, target, generation: null), live) switch
+        return (rendering.RenderRevertTarget(context, target, generation: null), live) switch
         {
             (V1Secret written, V1Secret actual) => Compare(written, actual, WithoutData, ReadData),
             (V1ConfigMap written, V1ConfigMap actual) => Compare(written, actual, WithoutData, map => map.Data),
-            _ => [DriftFact.NotChecked(target, "", "the operator no longer has the content that it wrote")],
+            _ => [DriftFact.CreateNotChecked(target, "", "the operator no longer has the content that it wrote")],
         };
     }
 
@@ -269,7 +282,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             return facts;
         }
 
-        var editor = new FieldOwners(live.Metadata).Other(FieldPath.Root.Below("data"));
+        var editor = new FieldOwners(live.Metadata).FindOtherManager(FieldPath.Root.WithField("data"));
         var (target, before, after) = (
             $"{written.Kind}/{written.Metadata.Name}",
             ContentDigest.Compute(expected),

@@ -13,7 +13,7 @@ internal sealed class CheckTracker(HealthCheck check)
     private Dictionary<string, DeliveryTracker> _deliveries = [];
     private TimeSpan? _sampledAt;
     private bool _hasVerdict;
-    private HealthResult? _last;
+    private HealthResult? _lastResult;
 
     /// <param name="sample">A sample from <see cref="GroupCounters"/>, whose delivery counters are increases.</param>
     /// <param name="loadedAt">The time at which the server was first observed with its current configuration.</param>
@@ -23,28 +23,30 @@ internal sealed class CheckTracker(HealthCheck check)
         if (!sample.IsObserved)
         {
             // One failed request keeps the last result, but a rollout must not rely on that result.
-            return _last is not null && now - _sampledAt < check.Grace
-                ? _last with
+            return _lastResult is not null && now - _sampledAt < check.Grace
+                ? _lastResult with
                 {
                     IsSettling = true,
                 }
                 : new(check, []) { IsObserved = false, IsSettling = now - loadedAt < MaxEvidenceWait };
         }
 
-        var problems = Merge(TrackProblems(sample, now, loadedAt).Concat(TrackDeliveries(sample, now, hasReloaded: _sampledAt < loadedAt)));
+        var problems = MergeProblems(
+            TrackProblems(sample, now, loadedAt).Concat(TrackDeliveries(sample, now, hasReloaded: _sampledAt < loadedAt))
+        );
         _sampledAt = now;
         var awaitsEvidence = sample.AwaitsEvidence && now - loadedAt < MaxEvidenceWait;
         var result = new HealthResult(check, problems) { Working = sample.Working, IsSettling = awaitsEvidence };
         _hasVerdict |= !result.IsPending || result.Confirmed.Any();
-        return _last = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || now - loadedAt < settleTime };
+        return _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || now - loadedAt < settleTime };
     }
 
     /// <summary>Keeps the most certain problem for each key, and sorts the result by key.</summary>
-    public static ImmutableArray<HealthProblem> Merge(IEnumerable<HealthProblem> problems) =>
+    public static ImmutableArray<HealthProblem> MergeProblems(IEnumerable<HealthProblem> problems) =>
         [
             .. problems
                 .GroupBy(problem => problem.Key)
-                .Select(same => same.MaxBy(problem => problem.State)!)
+                .Select(group => group.MaxBy(problem => problem.State)!)
                 .OrderBy(problem => problem.Key, StringComparer.Ordinal),
         ];
 
@@ -59,13 +61,13 @@ internal sealed class CheckTracker(HealthCheck check)
             sightings.TryAdd(problem.Key, new(problem with { State = state }, since, now));
         }
 
-        foreach (var (key, earlier) in _sightings.Where(entry => entry.Value.Problem.State == ProblemState.Confirmed))
+        foreach (var (key, sighting) in _sightings.Where(entry => entry.Value.Problem.State == ProblemState.Confirmed))
         {
             // A problem that disappears with a reload was fixed. Any other problem may be intermittent.
-            var mayReturn = earlier.LastSeen >= loadedAt && now - earlier.LastSeen < check.Grace;
+            var mayReturn = sighting.LastSeen >= loadedAt && now - sighting.LastSeen < check.Grace;
             if (mayReturn || sample.Undecided.Contains(key))
             {
-                sightings.TryAdd(key, earlier);
+                sightings.TryAdd(key, sighting);
             }
         }
 
@@ -86,7 +88,7 @@ internal sealed class CheckTracker(HealthCheck check)
             else
             {
                 delivery = new(check.Grace);
-                delivery.Begin(counters, now);
+                delivery.Initialize(counters, now);
             }
 
             deliveries[counters.Id] = delivery;
@@ -97,13 +99,13 @@ internal sealed class CheckTracker(HealthCheck check)
         }
 
         _deliveries = deliveries;
-        if (sample.TotalFailure is not { } total || problems.Count == 0 || problems.Count < deliveries.Count)
+        if (sample.TotalFailure is not { } totalFailure || problems.Count == 0 || problems.Count < deliveries.Count)
         {
             return problems;
         }
 
-        var weakest = problems.Min(problem => problem.State);
-        return [total with { State = weakest }, .. problems.Where(problem => problem.State > weakest)];
+        var weakestState = problems.Min(problem => problem.State);
+        return [totalFailure with { State = weakestState }, .. problems.Where(problem => problem.State > weakestState)];
     }
 
     private sealed record Sighting(HealthProblem Problem, TimeSpan Since, TimeSpan LastSeen);

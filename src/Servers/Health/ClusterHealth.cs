@@ -18,13 +18,16 @@ public sealed class ClusterHealth
     public ClusterHealth(ServersDesired desired, ServersLive live, IEnumerable<HealthCheck> checks)
     {
         _desired = desired;
-        _groups = [.. Enumerable.Range(0, desired.Shards).Select(index => (live.Shard(index)?.Replicas ?? []).Where(IsRunning).ToList())];
+        _groups =
+        [
+            .. Enumerable.Range(0, desired.Shards).Select(index => (live.FindShard(index)?.Replicas ?? []).Where(IsRunning).ToList()),
+        ];
         if (desired.OnEachNode && _groups.Exists(group => group.Count > 0))
         {
             _groups = [.. _groups.SelectMany(group => group).Select(agent => new List<ReplicaLive> { agent })];
         }
 
-        Results = desired is { Replicas: 0, OnEachNode: false } ? [] : [.. checks.Select(Combine)];
+        Results = desired is { Replicas: 0, OnEachNode: false } ? [] : [.. checks.Select(CombineResults)];
     }
 
     public ImmutableArray<HealthResult> Results { get; }
@@ -32,16 +35,16 @@ public sealed class ClusterHealth
     public IEnumerable<Condition> Conditions => Results.Select(CreateCondition);
 
     /// <summary>The failures that make the cluster degraded, as a suffix for its summary. Empty if there are none.</summary>
-    public string SummarySuffix => string.Concat(Degrading.Select(result => $", {result.Check.Failure}"));
+    public string SummarySuffix => string.Concat(DegradingResults.Select(result => $", {result.Check.Failure}"));
 
     /// <summary>The true <c>Degraded</c> condition that follows from the checks, or null if no check makes the cluster degraded.</summary>
     public Condition? Degraded =>
-        Degrading.Select(result => CreateCondition(result) with { Type = "Degraded", Status = true }).FirstOrDefault();
+        DegradingResults.Select(result => CreateCondition(result) with { Type = "Degraded", Status = true }).FirstOrDefault();
 
-    private IEnumerable<HealthResult> Degrading => Results.Where(result => !result.Check.IsAdvisory && result.Confirmed.Any());
+    private IEnumerable<HealthResult> DegradingResults => Results.Where(result => !result.Check.IsAdvisory && result.Confirmed.Any());
 
     /// <summary>Returns the lines that <c>explain</c> shows. Unlike a condition, they list every problem and its likely cause.</summary>
-    public IEnumerable<string> Explain() =>
+    public IEnumerable<string> ExplainProblems() =>
         from result in Results
         from problem in result.Problems
         where problem.State is ProblemState.Suspected or ProblemState.Confirmed
@@ -50,57 +53,59 @@ public sealed class ClusterHealth
 
     private static bool IsRunning(ReplicaLive replica) => replica is { Running: true, Terminating: false, Server: null or { Ready: true } };
 
-    private HealthResult Combine(HealthCheck check)
+    private HealthResult CombineResults(HealthCheck check)
     {
         var groups = _groups.ConvertAll(group => group.Select(replica => replica.FindHealth(check)).OfType<HealthResult>().ToList());
-        var all = groups.SelectMany(group => group).ToList();
+        var results = groups.SelectMany(group => group).ToList();
         var observed = groups.ConvertAll(group => group.FindAll(result => result.IsObserved));
-        var problems = check.IsAdvisory ? FindCommon(observed) : all.SelectMany(result => result.Problems);
-        return new(check, CheckTracker.Merge(problems))
+        var problems = check.IsAdvisory ? FindCommonProblems(observed) : results.SelectMany(result => result.Problems);
+        return new(check, CheckTracker.MergeProblems(problems))
         {
             IsObserved =
-                _groups.TrueForAll(group => group.Count > 0 && group.TrueForAll(CanBeQueried)) && all.TrueForAll(one => one.IsObserved),
+                _groups.TrueForAll(group => group.Count > 0 && group.TrueForAll(CanBeQueried))
+                && results.TrueForAll(result => result.IsObserved),
             HasVerdict = observed.TrueForAll(group => group.Exists(result => result.HasVerdict)),
             IsSettling =
-                all.Exists(result => result.IsSettling)
-                || observed.Exists(group => group.Count > 0 && !group.Exists(one => one.HasVerdict)),
-            Working = [.. all.SelectMany(result => result.Working)],
+                results.Exists(result => result.IsSettling)
+                || observed.Exists(group => group.Count > 0 && !group.Exists(result => result.HasVerdict)),
+            Working = [.. results.SelectMany(result => result.Working)],
         };
     }
 
-    private static bool CanBeQueried(ReplicaLive replica) => ProcessComparison.Serves(replica) && !replica.Server!.IsAssumed;
+    private static bool CanBeQueried(ReplicaLive replica) => ProcessComparison.IsServing(replica) && !replica.Server!.IsAssumed;
 
     /// <summary>
     /// Returns the problems that every replica has. Shards divide the targets, so a monitor usually has no targets in some of them. A
     /// problem is only as certain as it is in the shard that has had it for the shortest time.
     /// </summary>
-    private static IEnumerable<HealthProblem> FindCommon(List<List<HealthResult>> groups) =>
+    private static IEnumerable<HealthProblem> FindCommonProblems(List<List<HealthResult>> groups) =>
         groups
             .SelectMany(group =>
                 group
                     .SelectMany(result => result.Problems)
                     .GroupBy(problem => problem.Key)
-                    .Where(same => same.Count() == group.Count)
-                    .Select(same => same.MaxBy(problem => problem.State)!)
+                    .Where(matches => matches.Count() == group.Count)
+                    .Select(matches => matches.MaxBy(problem => problem.State)!)
             )
             .GroupBy(problem => problem.Key)
-            .Where(same =>
-                same.Count() == groups.Count(group => group.Count == 0 || group.Exists(result => Includes(result, same.First())))
+            .Where(matches =>
+                matches.Count()
+                == groups.Count(group => group.Count == 0 || group.Exists(result => CanDetectProblem(result, matches.First())))
             )
-            .Select(same => same.MinBy(problem => problem.State)!);
+            .Select(matches => matches.MinBy(problem => problem.State)!);
 
     /// <summary>A shard that has no targets of a job shows nothing about the job's scrapes.</summary>
-    private static bool Includes(HealthResult result, HealthProblem problem) =>
+    private static bool CanDetectProblem(HealthResult result, HealthProblem problem) =>
         result.Check != HealthCheck.Scrapes
         || problem.HasWorked(result.Working.Contains)
-        || result.Problems.Any(own => own.Key == problem.Key);
+        || result.Problems.Any(other => other.Key == problem.Key);
 
     private Condition CreateCondition(HealthResult result)
     {
         var check = result.Check;
-        if (result.Confirmed.FirstOrDefault() is { } first)
+        if (result.Confirmed.FirstOrDefault() is { } problem)
         {
-            return new(check.Type, false, first.Reason, $"{HealthText.List(result.Confirmed)}. {check.Remedy}");
+            return new(check.Type, false, problem.Reason, $"{HealthText.FormatProblems(result.Confirmed)}. {check.Remedy}");
         }
 
         if (!result.IsObserved)

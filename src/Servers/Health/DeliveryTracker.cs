@@ -25,7 +25,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
     public ProblemState? State { get; private set; }
 
     /// <summary>The first totals do not show when the failures occurred, so they count only if no attempt has succeeded.</summary>
-    public void Begin(DeliveryCounters totals, TimeSpan now)
+    public void Initialize(DeliveryCounters totals, TimeSpan now)
     {
         if (totals.Failures + totals.Lost == 0)
         {
@@ -34,7 +34,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
 
         if (totals.Failures >= totals.Attempts && !totals.IsPartial)
         {
-            Fail(totals, now, isCertain: totals.Lost > 0);
+            RecordFailure(totals, now, isCertain: totals.Lost > 0);
             return;
         }
 
@@ -47,7 +47,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
         if (increase.Lost > 0 || (increase.Failures > 0 && increase.Failures >= increase.Attempts))
         {
             // A reload cancels the notifications in flight, so a loss at that moment proves nothing.
-            Fail(increase, now, isCertain: increase.Lost > 0 && !hasReloaded);
+            RecordFailure(increase, now, isCertain: increase.Lost > 0 && !hasReloaded);
             return;
         }
 
@@ -65,7 +65,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
         }
     }
 
-    private void Fail(DeliveryCounters counters, TimeSpan now, bool isCertain)
+    private void RecordFailure(DeliveryCounters counters, TimeSpan now, bool isCertain)
     {
         if (State is not (ProblemState.Suspected or ProblemState.Confirmed))
         {

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Servers.Health;
 /// <summary>Sums the increases of the delivery counters over the pods of a group. Each process has its own counters and resets.</summary>
 internal sealed class GroupCounters
 {
-    private Dictionary<string, HealthSample> _last = [];
+    private Dictionary<string, HealthSample> _lastSamples = [];
 
     /// <summary>The pods that existed at the first sample. The first counters of any other pod contain only recent deliveries.</summary>
     private HashSet<string>? _initialPods;
@@ -14,14 +14,14 @@ internal sealed class GroupCounters
     /// <summary>Returns the checks with the increases since the previous call. The first call returns the totals.</summary>
     /// <param name="pods">The UIDs of all pods in the group.</param>
     /// <param name="samples">The samples of the pods that have responded, by UID. At least one is required.</param>
-    public ImmutableArray<CheckSample> Add(IReadOnlyList<string> pods, Dictionary<string, HealthSample> samples)
+    public ImmutableArray<CheckSample> RecordSamples(IReadOnlyList<string> pods, Dictionary<string, HealthSample> samples)
     {
-        Dictionary<string, HealthSample> latest = [];
+        Dictionary<string, HealthSample> latestSamples = [];
         List<(HealthCheck Check, DeliveryCounters Counters)> increases = [];
         var hasReloaded = false;
         foreach (var pod in pods)
         {
-            var previous = _last.GetValueOrDefault(pod);
+            var previous = _lastSamples.GetValueOrDefault(pod);
             if ((samples.GetValueOrDefault(pod) ?? previous) is not { } current)
             {
                 continue;
@@ -29,24 +29,24 @@ internal sealed class GroupCounters
 
             // An old pod that responds late may have counted failures long ago.
             previous ??= _initialPods?.Contains(pod) == true ? current : null;
-            latest[pod] = current;
+            latestSamples[pod] = current;
             hasReloaded |= previous?.LoadedAt != current.LoadedAt;
             increases.AddRange(ListIncreases(previous, current));
         }
 
-        _last = latest;
+        _lastSamples = latestSamples;
         _initialPods ??= [.. pods];
-        var byCheck = increases.ToLookup(one => one.Check, one => one.Counters);
-        return [.. samples.Values.First().Checks.Select(one => one with { Deliveries = [.. Sum(byCheck[one.Check])] })];
+        var byCheck = increases.ToLookup(increase => increase.Check, increase => increase.Counters);
+        return [.. samples.Values.First().Checks.Select(sample => sample with { Deliveries = [.. Sum(byCheck[sample.Check])] })];
 
         IEnumerable<DeliveryCounters> Sum(IEnumerable<DeliveryCounters> counters) =>
-            from one in counters
-            group one by one.Id into same
-            select same.First() with
+            from counter in counters
+            group counter by counter.Id into destination
+            select destination.First() with
             {
-                Attempts = same.Sum(part => part.Attempts),
-                Failures = same.Sum(part => part.Failures),
-                Lost = same.Sum(part => part.Lost),
+                Attempts = destination.Sum(increase => increase.Attempts),
+                Failures = destination.Sum(increase => increase.Failures),
+                Lost = destination.Sum(increase => increase.Lost),
                 SpansReload = hasReloaded,
                 IsPartial = samples.Count < pods.Count,
             };

@@ -20,7 +20,7 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(60);
 
     /// <summary>The age from which a configuration needs no settling. The margin allows for clock skew between nodes.</summary>
-    private static readonly TimeSpan Established = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan SettledAge = TimeSpan.FromMinutes(5);
 
     private readonly Lock _gate = new();
     private readonly long _createdAt = time.GetTimestamp();
@@ -34,7 +34,7 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
     /// <summary>The time of each requested pod's last sample, or null if the pod has not responded yet.</summary>
     private Dictionary<string, TimeSpan?> _sampledAt = [];
     private bool _hasSample;
-    private long _requests;
+    private long _requestCount;
 
     /// <summary>The time since the last request for a sample.</summary>
     public TimeSpan IdleTime
@@ -64,8 +64,8 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
         var configurations = serving.Select(replica => probe.IdentifyConfiguration(replica.Server!)).Distinct();
         if (BeginRequest(string.Join('\n', configurations.Order(StringComparer.Ordinal)), serving) is { } request)
         {
-            var samples = await Task.WhenAll(serving.Select(one => probe.SampleAsync(one.Address!, one.Server!, cancellationToken)));
-            Record(
+            var samples = await Task.WhenAll(serving.Select(pod => probe.SampleAsync(pod.Address!, pod.Server!, cancellationToken)));
+            RecordSamples(
                 request,
                 replicas.ConvertAll(replica => replica.PodUid),
                 serving.Zip(samples).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.PodUid, pair => pair.Second!)
@@ -93,25 +93,25 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
 
             _requestedAt = now;
             _sampledAt = serving.ToDictionary(replica => replica.PodUid, replica => _sampledAt.GetValueOrDefault(replica.PodUid));
-            return ++_requests;
+            return ++_requestCount;
         }
     }
 
-    private void Record(long request, List<string> pods, Dictionary<string, HealthSample> samples)
+    private void RecordSamples(long request, List<string> pods, Dictionary<string, HealthSample> samples)
     {
         lock (_gate)
         {
             // A response that a later request has overtaken would look like a counter reset.
-            if (request != _requests || samples.Count == 0)
+            if (request != _requestCount || samples.Count == 0)
             {
                 return;
             }
 
             var now = Now;
             var lastReload = samples.Values.Max(sample => sample.LoadedAt);
-            if (!_hasSample && time.GetUtcNow().ToUnixTimeSeconds() - lastReload >= Established.TotalSeconds)
+            if (!_hasSample && time.GetUtcNow().ToUnixTimeSeconds() - lastReload >= SettledAge.TotalSeconds)
             {
-                _loadedAt = now - Established;
+                _loadedAt = now - SettledAge;
             }
 
             foreach (var pod in samples.Keys)
@@ -120,9 +120,9 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
             }
 
             _hasSample = true;
-            var checks = _counters.Add(pods, samples);
-            _checks = checks.ToDictionary(one => one.Check, one => _checks.GetValueOrDefault(one.Check) ?? new(one.Check));
-            _results = [.. checks.Select(one => _checks[one.Check].Update(one, now, _loadedAt, probe.SettleTime))];
+            var checks = _counters.RecordSamples(pods, samples);
+            _checks = checks.ToDictionary(sample => sample.Check, sample => _checks.GetValueOrDefault(sample.Check) ?? new(sample.Check));
+            _results = [.. checks.Select(sample => _checks[sample.Check].Update(sample, now, _loadedAt, probe.SettleTime))];
         }
     }
 

@@ -16,26 +16,31 @@ namespace GitOpsOperator.Servers.Health;
 public static class HealthCanary
 {
     /// <summary>Returns the decision to restart an outdated replica, unless a canary is worse or its results are still pending.</summary>
-    public static Decision<ServerStep>? Guard(ServerComparison context, Decision<ServerStep>? restart) =>
-        Judge(context) switch
+    public static Decision<ServerStep>? GuardRestart(ServerComparison context, Decision<ServerStep>? restart) =>
+        EvaluateCanaries(context) switch
         {
-            Blocked worse => worse,
+            Blocked blocked => blocked,
             Progress pending when restart is Act => pending,
             _ => restart,
         };
 
-    private static Decision<ServerStep>? Judge(ServerComparison context)
+    private static Decision<ServerStep>? EvaluateCanaries(ServerComparison context)
     {
         if (context.Pods.Outdated.FirstOrDefault().Shard is not { } shard)
         {
             return null;
         }
 
-        var replicas = shard.Staying.Where(replica => !replica.Terminating).ToLookup(one => one.TemplateHash == shard.Set!.TemplateHash);
+        var replicas = shard
+            .RetainedReplicas.Where(replica => !replica.Terminating)
+            .ToLookup(replica => replica.TemplateHash == shard.Set!.TemplateHash);
         var (canaries, previous) = (replicas[true].ToList(), replicas[false].ToList());
 
         // Restarting a replica that is down loses nothing, and may be its fix.
-        if (IsRollback(context, canaries, previous) || previous.Exists(one => ProcessComparison.StateOf(one) == Availability.Down))
+        if (
+            IsRollback(context, canaries, previous)
+            || previous.Exists(replica => ProcessComparison.GetAvailability(replica) == Availability.Down)
+        )
         {
             return null;
         }
@@ -44,32 +49,53 @@ public static class HealthCanary
             from canary in canaries
             from result in canary.Server?.Health ?? []
             where !(result.Check.IsAdvisory && context.Desired.OnEachNode)
-            let before = previous.Select(one => one.FindHealth(result.Check)).OfType<HealthResult>().Where(one => one.IsObserved).ToList()
+            let before = previous
+                .Select(peer => peer.FindHealth(result.Check))
+                .OfType<HealthResult>()
+                .Where(peer => peer.IsObserved)
+                .ToList()
             where before.Count > 0
-            select (Name: context.Replica(shard, canary), Result: result with { Problems = [.. ListNew(result, before)] }, Before: before)
+            select (
+                Name: context.GetPodName(shard, canary),
+                Result: result with
+                {
+                    Problems = [.. ListNewProblems(result, before)],
+                },
+                Before: before
+            )
         ).ToList();
         // A problem of another check may explain why work has stopped, so it takes precedence.
-        if (!comparisons.Exists(one => one.Result.IsPending || one.Result.Blocking.Any()))
+        if (!comparisons.Exists(comparison => comparison.Result.IsPending || comparison.Result.Blocking.Any()))
         {
-            comparisons = comparisons.ConvertAll(one => one with { Result = AddStoppedWork(one.Result, one.Before, context.Desired) });
+            comparisons = comparisons.ConvertAll(comparison =>
+                comparison with
+                {
+                    Result = AddStoppedWork(comparison.Result, comparison.Before, context.Desired),
+                }
+            );
         }
 
-        if (!comparisons.Exists(one => one.Result.IsPending || one.Result.Blocking.Any()) || HealthApproval.IsGiven(context.Desired.Source))
+        if (
+            !comparisons.Exists(comparison => comparison.Result.IsPending || comparison.Result.Blocking.Any())
+            || HealthApproval.IsApproved(context.Desired.Source)
+        )
         {
             return null;
         }
 
-        if (comparisons.Find(one => one.Result.Blocking.Any()) is ({ } name, var worse, _))
+        if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is ({ } name, var worseResult, _))
         {
             return new Blocked(
                 ServerBlockers.CanaryWorse,
-                $"the restarted replica {name} has a problem that the other replicas do not have: {HealthText.List(worse.Blocking)}. "
+                $"the restarted replica {name} has a problem that the other replicas do not have: {HealthText.FormatProblems(worseResult.Blocking)}. "
                     + "The operator has paused the rollout",
-                $"Revert the change or commit a fix. {HealthApproval.Describe(context.Desired.Source, worse.Check)}"
+                $"Revert the change or commit a fix. {HealthApproval.Describe(context.Desired.Source, worseResult.Check)}"
             );
         }
 
-        return new Progress($"the health checks of {comparisons.Find(one => one.Result.IsPending).Name} before restarting more replicas");
+        return new Progress(
+            $"the health checks of {comparisons.Find(comparison => comparison.Result.IsPending).Name} before restarting more replicas"
+        );
     }
 
     /// <summary>
@@ -77,18 +103,19 @@ public static class HealthCanary
     /// not block that return, even if they are better in some respect.
     /// </summary>
     private static bool IsRollback(ServerComparison context, List<ReplicaLive> current, List<ReplicaLive> outdated) =>
-        current.Exists(kept => outdated.Exists(withdrawn => kept.Made < withdrawn.Made))
+        current.Exists(replica => outdated.Exists(other => replica.CreatedAt < other.CreatedAt))
         || (
-            context.Pods.KeptVersion == context.Pods.DesiredVersion
-            && current.Exists(one =>
-                one.Server is { } server && outdated.Exists(other => other.Server is { } old && old.Version != server.Version)
+            context.Pods.ConfirmedVersion == context.Pods.DesiredVersion
+            && current.Exists(replica =>
+                replica.Server is { } server
+                && outdated.Exists(other => other.Server is { } oldServer && oldServer.Version != server.Version)
             )
         );
 
     /// <summary>Agents on different nodes have different work. A canary lacks a verdict only while it confirms a known problem.</summary>
     private static HealthResult AddStoppedWork(HealthResult result, List<HealthResult> before, ServersDesired desired) =>
-        (result with { HasVerdict = true }).FindSilentLoss(
-            !desired.OnEachNode && before.Exists(earlier => earlier.KindsOfWork > result.KindsOfWork)
+        (result with { HasVerdict = true }).FindUnreportedLoss(
+            !desired.OnEachNode && before.Exists(baseline => baseline.KindsOfWork > result.KindsOfWork)
         )
             is { } loss
             ? result with
@@ -97,13 +124,13 @@ public static class HealthCanary
             }
             : result;
 
-    private static IEnumerable<HealthProblem> ListNew(HealthResult result, List<HealthResult> before)
+    private static IEnumerable<HealthProblem> ListNewProblems(HealthResult result, List<HealthResult> before)
     {
-        var known = before.SelectMany(one => one.Problems).Select(problem => problem.Key).ToHashSet();
+        var knownKeys = before.SelectMany(baseline => baseline.Problems).Select(problem => problem.Key).ToHashSet();
 
         return result.Problems.Where(problem =>
-            !problem.IsKnown(known.Contains)
-            && (!result.Check.IsAdvisory || before.Exists(earlier => problem.HasWorked(earlier.Working.Contains)))
+            !problem.IsKnown(knownKeys.Contains)
+            && (!result.Check.IsAdvisory || before.Exists(baseline => problem.HasWorked(baseline.Working.Contains)))
         );
     }
 }

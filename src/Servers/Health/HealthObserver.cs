@@ -7,7 +7,7 @@ namespace GitOpsOperator.Servers.Health;
 public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
 {
     /// <summary>A group that has not been sampled for this long is assumed to be deleted.</summary>
-    private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxIdleTime = TimeSpan.FromMinutes(10);
 
     /// <summary>The trackers, by cluster if the replicas send as one, and otherwise by pod UID.</summary>
     private readonly ConcurrentDictionary<string, GroupTracker> _groups = [];
@@ -17,16 +17,16 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
     {
         var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToList();
         var cluster = $"{live.Cluster}";
-        foreach (var ended in ListEnded(live, cluster, replicas))
+        foreach (var groupKey in ListStoppedGroups(live, cluster, replicas))
         {
-            _groups.TryRemove(ended, out _);
+            _groups.TryRemove(groupKey, out _);
         }
 
         var groups = await Task.WhenAll(
             from replica in replicas
             group replica by probe.SendsAsCluster ? cluster : replica.PodUid into members
             where members.Any(GroupTracker.CanSample)
-            select Track(members.Key).ObserveAsync([.. members], cancellationToken)
+            select GetOrAddTracker(members.Key).ObserveAsync([.. members], cancellationToken)
         );
         var results = groups.SelectMany(pods => pods).ToDictionary();
         return live with { Shards = [.. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(AddHealth)] })] };
@@ -41,7 +41,7 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
     }
 
     /// <summary>A cluster's failures outlast its pods. A single replica's next process starts over, and needs time to settle.</summary>
-    private IEnumerable<string> ListEnded(ServersLive live, string cluster, List<ReplicaLive> replicas)
+    private IEnumerable<string> ListStoppedGroups(ServersLive live, string cluster, List<ReplicaLive> replicas)
     {
         if (!probe.SendsAsCluster)
         {
@@ -51,16 +51,16 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
         return replicas.Count == 0 && live.Shards.All(shard => shard.Set is null) ? [cluster] : [];
     }
 
-    private GroupTracker Track(string key)
+    private GroupTracker GetOrAddTracker(string key)
     {
-        if (_groups.TryGetValue(key, out var known))
+        if (_groups.TryGetValue(key, out var tracker))
         {
-            return known;
+            return tracker;
         }
 
-        foreach (var gone in _groups.Where(entry => entry.Value.IdleTime > Forgotten))
+        foreach (var idleGroup in _groups.Where(entry => entry.Value.IdleTime > MaxIdleTime))
         {
-            _groups.TryRemove(gone);
+            _groups.TryRemove(idleGroup);
         }
 
         return _groups.GetOrAdd(key, _ => new(probe, time));

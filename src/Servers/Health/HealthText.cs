@@ -12,11 +12,11 @@ public static class HealthText
     /// <summary>Quotes a name that a server has reported. The name is untrusted, so it is shortened to one printable line.</summary>
     public static string Quote(string name)
     {
-        var shown = string.Concat(name.EnumerateRunes().Take(MaxNameLength));
-        return $"\"{MarkdownText.Printable(shown).Replace('"', '\'')}{(shown.Length < name.Length ? "…" : "")}\"";
+        var displayName = string.Concat(name.EnumerateRunes().Take(MaxNameLength));
+        return $"\"{MarkdownText.ToPrintable(displayName).Replace('"', '\'')}{(displayName.Length < name.Length ? "…" : "")}\"";
     }
 
-    public static string List(IEnumerable<HealthProblem> problems)
+    public static string FormatProblems(IEnumerable<HealthProblem> problems)
     {
         var texts = problems.Select(problem => problem.Text).ToList();
         return string.Join(", ", texts.Take(MaxListed)) + (texts.Count > MaxListed ? $", and {texts.Count - MaxListed} more" : "");

@@ -5,12 +5,12 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>The state of data loss approvals, which the operator stores in Kubernetes.</summary>
-/// <param name="Used">
+/// <param name="UsedCount">
 /// The number of approvals that the cluster has already used. Every approval digest includes this number, so an approval cannot be reused.
 /// </param>
 /// <param name="Effects">The names of the approved data losses. Empty if no approval is active.</param>
 public sealed record ApprovalLive(
-    [property: JsonPropertyName("Used")] int Used,
+    [property: JsonPropertyName("Used")] int UsedCount,
     [property: JsonPropertyName("Effects")] ImmutableArray<string> Effects
 )
 {
@@ -19,10 +19,10 @@ public sealed record ApprovalLive(
     public static readonly ApprovalLive None = new(0, []);
 
     [JsonPropertyName("InForce")]
-    public bool InForce => !Effects.IsEmpty;
+    public bool IsActive => !Effects.IsEmpty;
 
     /// <summary>Parses the annotation. A missing or invalid value means that no change is approved.</summary>
-    public static ApprovalLive Read(string? text)
+    public static ApprovalLive Parse(string? text)
     {
         try
         {
@@ -31,7 +31,7 @@ public sealed record ApprovalLive(
                 return None;
             }
 
-            return JsonSerializer.Deserialize<ApprovalLive>(text) is { Effects.IsDefault: false } read ? read : None;
+            return JsonSerializer.Deserialize<ApprovalLive>(text) is { Effects.IsDefault: false } approval ? approval : None;
         }
         catch (JsonException)
         {
@@ -39,9 +39,9 @@ public sealed record ApprovalLive(
         }
     }
 
-    public string Write() => JsonSerializer.Serialize(this);
+    public string Serialize() => JsonSerializer.Serialize(this);
 
-    public bool Equals(ApprovalLive? other) => other is not null && Used == other.Used && Effects.SequenceEqual(other.Effects);
+    public bool Equals(ApprovalLive? other) => other is not null && UsedCount == other.UsedCount && Effects.SequenceEqual(other.Effects);
 
-    public override int GetHashCode() => HashCode.Combine(Used, Effects.Length);
+    public override int GetHashCode() => HashCode.Combine(UsedCount, Effects.Length);
 }

@@ -26,17 +26,17 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
     /// Returns the names in a top-level list of YAML that a server or this operator has written in block style. Only the names are parsed,
     /// because a configuration with thousands of jobs exceeds the limits of <see cref="ConfigParser"/>.
     /// </summary>
-    /// <param name="list">The key of the list, such as <c>scrape_configs</c>.</param>
+    /// <param name="listKey">The key of the list, such as <c>scrape_configs</c>.</param>
     /// <param name="key">The key of each item's name, such as <c>job_name</c>.</param>
-    public static IEnumerable<string> ReadNames(string yaml, string list, string key)
+    public static IEnumerable<string> ReadNames(string yaml, string listKey, string key)
     {
         var isInList = false;
-        foreach (Match field in Field().Matches(yaml))
+        foreach (Match field in FieldRegex().Matches(yaml))
         {
             var text = field.Groups["field"];
             if (!field.Groups["indent"].Success)
             {
-                isInList = text.ValueSpan.StartsWith($"{list}:", StringComparison.Ordinal);
+                isInList = text.ValueSpan.StartsWith($"{listKey}:", StringComparison.Ordinal);
             }
             else if (isInList && text.ValueSpan.StartsWith($"{key}:", StringComparison.Ordinal))
             {
@@ -48,20 +48,20 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
     /// <summary>Returns the unparsed text if the value is invalid, so that the item is still counted.</summary>
     private static string ParseValue(string field, string key)
     {
-        var unparsed = field[(key.Length + 1)..].Trim();
+        var rawValue = field[(key.Length + 1)..].Trim();
         try
         {
             return ConfigParser.Parse($"- {field}\n") is ConfigSequence items && (items.First() as ConfigMapping)?[key] is ConfigScalar name
                 ? name.Text
-                : unparsed;
+                : rawValue;
         }
         catch (InvalidDataException)
         {
-            return unparsed;
+            return rawValue;
         }
     }
 
     /// <summary>Matches a top-level field or a field of a top-level list item, with its continuation lines.</summary>
     [GeneratedRegex(@"^(?<indent>- |  )?(?<field>\w+:.*(?:\n+   .*)*)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
-    private static partial Regex Field();
+    private static partial Regex FieldRegex();
 }

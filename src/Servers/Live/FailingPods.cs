@@ -13,7 +13,7 @@ public static class FailingPods
     private const int CrashLoopRestarts = 2;
 
     /// <summary>The termination reason that the kubelet reports after a node reboot.</summary>
-    private const string Rebooted = "Unknown";
+    private const string RebootReason = "Unknown";
 
     /// <summary>The time for which a crash explains why a server is not ready.</summary>
     private static readonly TimeSpan CrashRelevance = TimeSpan.FromHours(1);
@@ -32,17 +32,17 @@ public static class FailingPods
     public static bool IsFailing(V1Pod pod, string container, DateTime now)
     {
         var server = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container);
-        if (server?.Ready == true || pod.Metadata.DeletionTimestamp is not null || PodMessages.IsNodeSilent(pod))
+        if (server?.Ready == true || pod.Metadata.DeletionTimestamp is not null || PodMessages.IsNodeUnresponsive(pod))
         {
             return false;
         }
 
-        return IsInCrashLoop(server, now) || now - FindStartOfWait(pod) >= FindLimit(pod, server);
+        return IsInCrashLoop(server, now) || now - FindStartOfWait(pod) >= FindTimeLimit(pod, server);
     }
 
     private static bool IsInCrashLoop(V1ContainerStatus? server, DateTime now) =>
         server is { RestartCount: >= CrashLoopRestarts }
-        && LastExitOf(server) is { Reason: not Rebooted } exit
+        && GetLastExit(server) is { Reason: not RebootReason } exit
         && now - exit.FinishedAt < CrashRelevance;
 
     /// <summary>Returns the time at which the pod last made progress or stopped being ready.</summary>
@@ -53,16 +53,16 @@ public static class FailingPods
     }
 
     /// <summary>Returns how long the pod's current problem may last, or null if the pod shows no problem.</summary>
-    private static TimeSpan? FindLimit(V1Pod pod, V1ContainerStatus? server)
+    private static TimeSpan? FindTimeLimit(V1Pod pod, V1ContainerStatus? server)
     {
         if (server?.State?.Running is not null)
         {
             return null;
         }
 
-        var initial = pod.Status?.InitContainerStatuses ?? [];
-        var hasError = server?.State?.Terminated is not null || initial.Append(server).Any(HasError);
-        if (hasError && LastExitOf(server)?.Reason != Rebooted)
+        var initStatuses = pod.Status?.InitContainerStatuses ?? [];
+        var hasError = server?.State?.Terminated is not null || initStatuses.Append(server).Any(HasError);
+        if (hasError && GetLastExit(server)?.Reason != RebootReason)
         {
             return ErrorLimit;
         }
@@ -73,12 +73,12 @@ public static class FailingPods
         }
 
         // A running init container is making progress. A native sidecar runs all the time, so it shows nothing about the server.
-        return initial.Any(status => status.State?.Running is not null && !PodContainers.IsNativeSidecar(pod, status))
+        return initStatuses.Any(status => status.State?.Running is not null && !PodContainers.IsNativeSidecar(pod, status))
             ? null
             : CreationLimit;
     }
 
-    private static V1ContainerStateTerminated? LastExitOf(V1ContainerStatus? status) =>
+    private static V1ContainerStateTerminated? GetLastExit(V1ContainerStatus? status) =>
         status?.State?.Terminated ?? status?.LastState?.Terminated;
 
     private static bool HasError(V1ContainerStatus? status) =>

@@ -8,8 +8,9 @@ namespace GitOpsOperator.Servers.Live;
 /// <param name="JobSecrets">The number of additional Secrets for scrape jobs, or 0 if the main Secret contains all jobs.</param>
 public sealed record FileLayout(int RuleMaps, int JobSecrets)
 {
-    /// <inheritdoc cref="ServerNames.FilesApart"/>
-    public bool FilesApart { get; init; }
+    /// <inheritdoc cref="ServerNames.UsesSeparateFileNames"/>
+    public bool UsesSeparateFileNames { get; init; }
 
-    public bool Covers(FileLayout other) => RuleMaps >= other.RuleMaps && JobSecrets >= other.JobSecrets && FilesApart == other.FilesApart;
+    public bool Covers(FileLayout other) =>
+        RuleMaps >= other.RuleMaps && JobSecrets >= other.JobSecrets && UsesSeparateFileNames == other.UsesSeparateFileNames;
 }

@@ -26,10 +26,11 @@ public sealed record HeldChange(
     /// Returns true if the manifest in Git is still the version that was put on hold. A new commit to the manifest releases the hold,
     /// because the operator assumes that the commit's author has read why the change was on hold.
     /// </summary>
-    public bool IsOf(string desiredHash, string commit) => Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
+    public bool MatchesManifest(string desiredHash, string commit) =>
+        Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
 
     /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
-    public static HeldChange? Read(string? text)
+    public static HeldChange? Parse(string? text)
     {
         try
         {
@@ -38,7 +39,7 @@ public sealed record HeldChange(
                 return null;
             }
 
-            return JsonSerializer.Deserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } held ? held : null;
+            return JsonSerializer.Deserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } change ? change : null;
         }
         catch (JsonException)
         {
@@ -46,5 +47,5 @@ public sealed record HeldChange(
         }
     }
 
-    public string Write() => JsonSerializer.Serialize(this);
+    public string Serialize() => JsonSerializer.Serialize(this);
 }

@@ -10,21 +10,21 @@ public static class NodeSet
 {
     public const string Kind = "DaemonSet";
 
-    private const string NameOfStatefulSetPod = "statefulset.kubernetes.io/pod-name";
+    private const string PodNameLabel = "statefulset.kubernetes.io/pod-name";
 
-    public static V1DaemonSet ToDaemonSet(V1StatefulSet rendered) =>
+    public static V1DaemonSet ToDaemonSet(V1StatefulSet statefulSet) =>
         new()
         {
             ApiVersion = "apps/v1",
             Kind = Kind,
-            Metadata = rendered.Metadata,
+            Metadata = statefulSet.Metadata,
             Spec = new V1DaemonSetSpec
             {
-                MinReadySeconds = rendered.Spec.MinReadySeconds,
-                RevisionHistoryLimit = rendered.Spec.RevisionHistoryLimit,
-                Selector = rendered.Spec.Selector,
-                Template = rendered.Spec.Template,
-                UpdateStrategy = new V1DaemonSetUpdateStrategy { Type = rendered.Spec.UpdateStrategy.Type },
+                MinReadySeconds = statefulSet.Spec.MinReadySeconds,
+                RevisionHistoryLimit = statefulSet.Spec.RevisionHistoryLimit,
+                Selector = statefulSet.Spec.Selector,
+                Template = statefulSet.Spec.Template,
+                UpdateStrategy = new V1DaemonSetUpdateStrategy { Type = statefulSet.Spec.UpdateStrategy.Type },
             },
         };
 
@@ -52,5 +52,5 @@ public static class NodeSet
     /// Returns true if a DaemonSet created the pod. The method checks that the pod lacks the pod-name label, which only the StatefulSet
     /// controller sets. Owner references are unreliable here, because a pod that outlives its DaemonSet has no owner.
     /// </summary>
-    public static bool Has(V1Pod pod) => pod.GetLabel(NameOfStatefulSetPod) is null;
+    public static bool IsDaemonSetPod(V1Pod pod) => pod.GetLabel(PodNameLabel) is null;
 }

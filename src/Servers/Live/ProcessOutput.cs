@@ -8,14 +8,15 @@ namespace GitOpsOperator.Servers.Live;
 /// may have read, including a manual edit of the mounted Secret.
 /// </summary>
 /// <param name="configurationKey">The key of the main file in the configuration Secret.</param>
-/// <param name="maskIn">Takes a message and the text of a configuration, and masks the secrets of that configuration.</param>
-public sealed class ProcessOutput(KubernetesView view, string configurationKey, Func<string, string, string> maskIn)
+/// <param name="maskSecrets">Takes a message and the text of a configuration, and masks the secrets of that configuration.</param>
+public sealed class ProcessOutput(KubernetesView view, string configurationKey, Func<string, string, string> maskSecrets)
 {
-    public string Mask(string words, ServersLive live, int shard)
+    public string Mask(string message, ServersLive live, int shard)
     {
-        var secret = view.Secrets?.Find(live.Cluster.Namespace, live.Names.Configuration(shard));
-        string[] mounted = secret?.Data?.TryGetValue(configurationKey, out var content) == true ? [Encoding.UTF8.GetString(content)] : [];
-        return mounted.Concat(live.ListKnownTexts(shard)).DefaultIfEmpty("").Distinct().Aggregate(words, maskIn);
+        var secret = view.Secrets?.Find(live.Cluster.Namespace, live.Names.GetSecretName(shard));
+        string[] mountedTexts =
+            secret?.Data?.TryGetValue(configurationKey, out var content) == true ? [Encoding.UTF8.GetString(content)] : [];
+        return mountedTexts.Concat(live.ListKnownTexts(shard)).DefaultIfEmpty("").Distinct().Aggregate(message, maskSecrets);
     }
 
     /// <summary>Masks secrets in the readiness and startup errors of all replicas.</summary>
@@ -26,11 +27,16 @@ public sealed class ProcessOutput(KubernetesView view, string configurationKey, 
         {
             Shards =
             [
-                .. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(one => Masked(one, shard.Index))] }),
+                .. live.Shards.Select(shard =>
+                    shard with
+                    {
+                        Replicas = [.. shard.Replicas.Select(replica => MaskReplica(replica, shard.Index))],
+                    }
+                ),
             ],
         };
 
-        ReplicaLive Masked(ReplicaLive replica, int shard) =>
+        ReplicaLive MaskReplica(ReplicaLive replica, int shard) =>
             replica with
             {
                 NotReadyReason = replica.NotReadyReason is { } reason ? Mask(reason, live, shard) : null,

@@ -13,7 +13,7 @@ public sealed record RejectedFiles([property: JsonPropertyName("Digest")] string
     /// or argument may accept the same configuration.
     /// </summary>
     [JsonPropertyName("Template")]
-    public string? Template { get; init; }
+    public string? TemplateHash { get; init; }
 
     /// <summary>
     /// The digest of the fallback configuration, if the server rejected that configuration too. Otherwise null. The fallback configuration
@@ -21,30 +21,34 @@ public sealed record RejectedFiles([property: JsonPropertyName("Digest")] string
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [JsonPropertyName("Fallback")]
-    public string? Fallback { get; init; }
+    public string? FallbackDigest { get; init; }
 
     /// <summary>The time of the last rejection, or null if it was not recorded.</summary>
     [JsonPropertyName("At")]
-    public DateTimeOffset? At { get; init; }
+    public DateTimeOffset? RejectedAt { get; init; }
 
     /// <summary>The number of consecutive rejections after the first rejection.</summary>
     [JsonPropertyName("Repeated")]
-    public int Repeated { get; init; }
+    public int RepeatCount { get; init; }
 
     /// <summary>
     /// True if the operator should try the rejected configuration again. A rejection can have a temporary cause, such as a full disk or a
     /// file that the kubelet has not delivered yet. Retrying is safe, because a failed reload does not affect the server.
     /// </summary>
     [JsonIgnore]
-    public bool IsDueAgain { get; init; }
+    public bool IsRetryDue { get; init; }
 
     /// <summary>
-    /// Returns a copy in which <c>IsDueAgain</c> shows whether a retry is due at the given time. The retry delay doubles after each
+    /// Returns a copy in which <c>IsRetryDue</c> shows whether a retry is due at the given time. The retry delay doubles after each
     /// attempt.
     /// </summary>
-    public RejectedFiles AsOf(DateTimeOffset now) => this with { IsDueAgain = At is { } at && now - at >= Pause.After(Repeated + 1) };
+    public RejectedFiles WithRetryState(DateTimeOffset now) =>
+        this with
+        {
+            IsRetryDue = RejectedAt is { } rejectedAt && now - rejectedAt >= RetryBackoff.GetDelay(RepeatCount + 1),
+        };
 
-    private static readonly Backoff Pause = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(160));
+    private static readonly Backoff RetryBackoff = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(160));
 }
 
 /// <param name="Digest">The digest of the configuration that the server failed to load.</param>

@@ -18,20 +18,20 @@ public abstract record RenderingOutcome(string? Refusal, ImmutableArray<Selected
         Validation is ToolResult.NotChecked skipped ? [$"the configuration was not validated: {skipped.Reason}", .. Notes] : Notes;
 
     /// <summary>The selected resources that have an error.</summary>
-    public ImmutableArray<SkippedResource> LeftOut => [.. Selection.Select(item => item.LeftOut).OfType<SkippedResource>()];
+    public ImmutableArray<SkippedResource> SkippedResources => [.. Selection.Select(item => item.Skipped).OfType<SkippedResource>()];
 }
 
 /// <summary>The selection result of one monitor, rule or AlertmanagerConfig.</summary>
 /// <param name="Name">The resource, formatted as <c>KIND NAMESPACE/NAME</c>.</param>
-/// <param name="Place">The location of the manifest as <c>path:line</c>, or a note that the resource comes from the cluster.</param>
-public sealed record SelectedObject(string Name, string Place, bool IsIn, string Reason)
+/// <param name="Location">The location of the manifest as <c>path:line</c>, or a note that the resource comes from the cluster.</param>
+public sealed record SelectedObject(string Name, string Location, bool IsIncluded, string Reason)
 {
     /// <summary>
     /// The reason that the current manifest of a selected resource is not applied, or null if there is no error. The configuration may
     /// still include the resource's last known good version.
     /// </summary>
-    public string? Fault { get; init; }
+    public string? Error { get; init; }
 
     /// <summary>Describes how an invalid resource was handled, or null if the resource is valid.</summary>
-    public SkippedResource? LeftOut => Fault is null ? null : SkippedResource.Create(Place, Name, Fault, keepsLastKnownGood: IsIn);
+    public SkippedResource? Skipped => Error is null ? null : SkippedResource.Create(Location, Name, Error, keepsLastKnownGood: IsIncluded);
 }

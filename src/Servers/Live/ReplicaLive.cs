@@ -30,7 +30,7 @@ public sealed record ReplicaLive(
 
     /// <summary>The pod's creation time according to the API server's clock, or null if unknown.</summary>
     [JsonIgnore]
-    public DateTime? Made { get; init; }
+    public DateTime? CreatedAt { get; init; }
 
     /// <summary>Whether the pod runs with a manual edit, or a user requested a restart after the pod was created.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -44,8 +44,8 @@ public sealed record ReplicaLive(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasNeverStarted { get; init; }
 
-    /// <inheritdoc cref="PodMessages.IsNodeSilent"/>
-    public bool IsNodeSilent { get; init; }
+    /// <inheritdoc cref="PodMessages.IsNodeUnresponsive"/>
+    public bool IsNodeUnresponsive { get; init; }
 
     /// <summary>The status that the server reports, or null if the server does not respond.</summary>
     public ServerLive? Server { get; init; }
@@ -54,11 +54,11 @@ public sealed record ReplicaLive(
     /// True if the kubelet reports the server as ready, but the server has not responded to the operator for a prolonged time. A single
     /// slow response does not count.
     /// </summary>
-    public bool IsOutOfReach { get; init; }
+    public bool IsUnreachable { get; init; }
 
     /// <summary>The HTTP status, 401 or 403, with which the replica rejected the status query. Null for any other outcome.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public HttpStatusCode? DeniedWith { get; init; }
+    public HttpStatusCode? DenialStatus { get; init; }
 
     /// <summary>Whether the replica has been ready or serving for at least <c>minReadySeconds</c>.</summary>
     public bool HasBeenReady { get; init; } = true;
@@ -100,14 +100,14 @@ public sealed record ReplicaLive(
     /// True if the pod was created after the operator last wrote the configuration files. A startup error of such a pod refers to the
     /// current configuration.
     /// </summary>
-    public bool MadeAfterFiles { get; init; }
+    public bool CreatedAfterFiles { get; init; }
 
     /// <summary>The error from the last failed reload, or null if there was no failure or a later reload succeeded.</summary>
     public ReloadError? Refusal { get; init; }
 
-    /// <summary>Describes <see cref="DeniedWith"/> for a status message, or returns null if access was not denied.</summary>
+    /// <summary>Describes <see cref="DenialStatus"/> for a status message, or returns null if access was not denied.</summary>
     public string? DescribeDenial() =>
-        DeniedWith is { } status ? $"rejects the operator's requests with HTTP {(int)status} {status}" : null;
+        DenialStatus is { } status ? $"rejects the operator's requests with HTTP {(int)status} {status}" : null;
 
     /// <summary>Returns the result of a health check, or null if the server does not respond or the check does not apply.</summary>
     public HealthResult? FindHealth(HealthCheck check) => Server?.Health.FirstOrDefault(result => result.Check == check);

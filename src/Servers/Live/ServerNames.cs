@@ -16,29 +16,29 @@ public abstract record ServerNames(ClusterKey Cluster)
     /// default names. Pods that prometheus-operator created keep reading the original objects until the pods restart. The original objects
     /// also remain intact in case the user migrates back.
     /// </summary>
-    public bool FilesApart { get; init; }
+    public bool UsesSeparateFileNames { get; init; }
 
     /// <summary>The name of the Service that all clusters of one kind share within a namespace.</summary>
     public abstract string GoverningService { get; }
 
     /// <summary>Returns the name of a shard's StatefulSet or DaemonSet.</summary>
-    public abstract string Shard(int index);
+    public abstract string GetShardName(int index);
 
     /// <summary>Returns the shard index for the name of a workload, or null if the name does not belong to this cluster.</summary>
-    public virtual int? ShardOf(string name) => name == Shard(0) ? 0 : null;
+    public virtual int? ParseShardIndex(string name) => name == GetShardName(0) ? 0 : null;
 
     /// <summary>Returns the name of the configuration Secret that a shard's pods mount.</summary>
-    public abstract string Configuration(int shard);
+    public abstract string GetSecretName(int shard);
 
     /// <summary>Returns the shard index for the name of a configuration Secret, or null if the name does not match.</summary>
-    public virtual int? ConfigurationOf(string name) => name == Configuration(0) ? 0 : null;
+    public virtual int? ParseSecretIndex(string name) => name == GetSecretName(0) ? 0 : null;
 
     /// <summary>Describes prometheus-operator as the manager of this kind of manifest.</summary>
     [JsonIgnore]
     public abstract OtherOperator Upstream { get; }
 
     /// <summary>The name of the Secret that stores the last known good state.</summary>
-    public abstract string Confirmed { get; }
+    public abstract string ConfirmedSecret { get; }
 
     /// <summary>The value of the <c>app.kubernetes.io/name</c> label.</summary>
     public abstract string Application { get; }
@@ -46,7 +46,7 @@ public abstract record ServerNames(ClusterKey Cluster)
     /// <summary>The default name of the PVC template.</summary>
     public abstract string ClaimTemplate { get; }
 
-    public string DisruptionBudget(int shard) => Shard(shard);
+    public string GetBudgetName(int shard) => GetShardName(shard);
 
-    public string Pod(int shard, int ordinal) => string.Create(CultureInfo.InvariantCulture, $"{Shard(shard)}-{ordinal}");
+    public string GetPodName(int shard, int ordinal) => string.Create(CultureInfo.InvariantCulture, $"{GetShardName(shard)}-{ordinal}");
 }

@@ -63,7 +63,7 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// Returns the desired replica count of a shard. For a shard that is being removed, returns the current count, because the planner
     /// decides when to scale that shard down.
     /// </summary>
-    public int ReplicasOf(ShardLive shard) => IsLeaving(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
+    public int GetReplicaCount(ShardLive shard) => IsLeaving(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
 
     /// <summary>
     /// True if pods restart when an operator upgrade changes their template, even though the manifest has not changed. Users set this
@@ -88,7 +88,7 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
 
     /// <summary>Returns true if prometheus-operator created an object that this operator does not own.</summary>
     public bool IsUpstream(IKubernetesObject<V1ObjectMeta>? item) =>
-        item is not null && !Ownership.IsOurs(item.Metadata, Owner) && Names.Upstream.Made(item.Metadata);
+        item is not null && !Ownership.IsOwned(item.Metadata, Owner) && Names.Upstream.IsCreator(item.Metadata);
 }
 
 /// <param name="Chart">The name and version of the chart that rendered the object, if its labels state them.</param>

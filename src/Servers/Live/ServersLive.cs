@@ -22,7 +22,7 @@ public abstract record ServersLive
     public abstract RenderingOutcome Outcome { get; }
 
     /// <summary>The objects that use this cluster's names but have another owner, formatted as <c>Kind/name</c>.</summary>
-    public ImmutableArray<string> Foreign { get; init; } = [];
+    public ImmutableArray<string> ForeignObjects { get; init; } = [];
 
     /// <summary>
     /// Whether prometheus-operator still manages the StatefulSets or DaemonSets that it created for this cluster. Null if no such workloads
@@ -33,8 +33,8 @@ public abstract record ServersLive
     /// <summary>The StatefulSets or DaemonSets that are left over from a previous <c>spec.mode</c>.</summary>
     public ImmutableArray<OtherModeLive> OtherMode { get; init; } = [];
 
-    /// <inheritdoc cref="ServerNames.FilesApart"/>
-    public bool FilesApart { get; init; }
+    /// <inheritdoc cref="ServerNames.UsesSeparateFileNames"/>
+    public bool UsesSeparateFileNames { get; init; }
 
     /// <summary>Hash of the governing Service. Null if it does not exist.</summary>
     public string? ServiceHash { get; init; }
@@ -43,7 +43,7 @@ public abstract record ServersLive
     /// True if prometheus-operator owns the governing Service. That Service is equivalent to the Service that this operator would create.
     /// Kubernetes garbage-collects the Service after all prometheus-operator resources that own it have been deleted.
     /// </summary>
-    public bool ServiceIsOthers { get; init; }
+    public bool IsServiceUpstream { get; init; }
 
     /// <summary>
     /// True if a PodDisruptionBudget that this operator does not own selects the cluster's pods, or has a name that the operator needs.
@@ -81,17 +81,17 @@ public abstract record ServersLive
     /// The hash of the last manifest that was fully applied. Null until the first rollout completes, and while any later rollout is in
     /// progress.
     /// </summary>
-    public string? Reached { get; init; }
+    public string? ReachedHash { get; init; }
 
     /// <summary>The change that is on hold because its plan is worse than the reviewed plan. Null if no change is on hold.</summary>
-    public HeldChange? Held { get; init; }
+    public HeldChange? HeldChange { get; init; }
 
     /// <summary>The result of the dry run for a pending pod template. Null if the template is unchanged or was accepted.</summary>
     public PodCheck? PodCheck { get; init; }
 
     /// <summary>Returns the shards with <c>IsRestartDue</c> set on each replica that has a restart request or a manual edit.</summary>
     public ImmutableArray<ShardLive> WithRestarts(ServersDesired desired, RestartRequests requests) =>
-        MarkForRestart(fact => !fact.AwaitsRevert, replica => requests.IsDue(Cluster, desired.Source.RestartBefore, replica.Made));
+        MarkForRestart(fact => !fact.AwaitsRevert, replica => requests.IsDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt));
 
     internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> applies, Func<ReplicaLive, bool> isRequested) =>
         [
@@ -106,7 +106,7 @@ public abstract record ServersLive
                                 IsRestartDue =
                                     isRequested(replica)
                                     || Drifts.Any(fact =>
-                                        fact.PodToRestart is { } pod && applies(fact) && pod == PodOf(shard.Index, replica.Ordinal)
+                                        fact.PodToRestart is { } pod && applies(fact) && pod == GetPodName(shard.Index, replica.Ordinal)
                                     ),
                             }
                         ),
@@ -134,7 +134,7 @@ public abstract record ServersLive
     /// </summary>
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
-    public ShardLive? Shard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
+    public ShardLive? FindShard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
 
     /// <summary>Returns the text of every rendered or last known good configuration that a shard's servers may have read.</summary>
     public abstract IEnumerable<string> ListKnownTexts(int shard);
@@ -142,18 +142,20 @@ public abstract record ServersLive
     /// <summary>Returns the names of the workloads that prometheus-operator created.</summary>
     public IEnumerable<string> ListUpstreamSets() =>
         Shards
-            .Where(shard => shard.Set is { IsOthers: true })
-            .Select(shard => Names.Shard(shard.Index))
-            .Concat(OtherMode.Where(set => set.IsOthers).Select(set => $"{set.Kind} {set.Name}"));
+            .Where(shard => shard.Set is { IsUpstream: true })
+            .Select(shard => Names.GetShardName(shard.Index))
+            .Concat(OtherMode.Where(set => set.IsUpstream).Select(set => $"{set.Kind} {set.Name}"));
 
     /// <summary>
     /// Returns the reason why a selected resource keeps its last known good version, or null if the resource is not held back.
     /// </summary>
     /// <param name="digest">The digest of the resource as rendered from Git.</param>
-    public string? GetPostponementReason(string part, string digest)
+    public string? GetPostponementReason(string resource, string digest)
     {
-        var suspect = Suspects.ByName.GetValueOrDefault(part);
-        return suspect is { IsReleased: false } && suspect.IsOf(digest) && !IsAnotherServing(suspect.Template) ? suspect.Why : null;
+        var suspect = Suspects.ByName.GetValueOrDefault(resource);
+        return suspect is { IsReleased: false } && suspect.MatchesDigest(digest) && !IsNewTemplateServing(suspect.Template)
+            ? suspect.Reason
+            : null;
     }
 
     /// <summary>
@@ -161,19 +163,19 @@ public abstract record ServersLive
     /// that the old pods rejected. The operator waits until the new pod is serving before it retries the resource, so that the resource
     /// cannot break the pod's startup.
     /// </summary>
-    private bool IsAnotherServing(string? template) =>
-        Shard(0) is { Set.TemplateHash: { } made } first
-        && made != template
-        && first.Replicas.Any(replica => replica.TemplateHash == made && replica is { Terminating: false, Server.Ready: true });
+    private bool IsNewTemplateServing(string? template) =>
+        FindShard(0) is { Set.TemplateHash: { } currentHash } firstShard
+        && currentHash != template
+        && firstShard.Replicas.Any(replica => replica.TemplateHash == currentHash && replica is { Terminating: false, Server.Ready: true });
 
     /// <summary>Returns the name of a replica's pod, even if the pod does not exist.</summary>
-    public string PodOf(int shard, int ordinal) =>
-        Shard(shard)?.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal)?.PodName ?? Names.Pod(shard, ordinal);
+    public string GetPodName(int shard, int ordinal) =>
+        FindShard(shard)?.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal)?.PodName ?? Names.GetPodName(shard, ordinal);
 }
 
 /// <param name="Kind">The workload kind: StatefulSet or DaemonSet.</param>
 public sealed record OtherModeLive(string Kind, string Name, string Uid)
 {
     /// <summary>True if prometheus-operator created the workload.</summary>
-    public bool IsOthers { get; init; }
+    public bool IsUpstream { get; init; }
 }

@@ -13,14 +13,14 @@ public static class SetReader
     /// <summary>
     /// A placeholder hash for pod templates that prometheus-operator created. The placeholder never matches the template hash of a pod.
     /// </summary>
-    public const string OthersTemplate = "prometheus-operator";
+    public const string UpstreamTemplate = "prometheus-operator";
 
     /// <summary>The version label, which prometheus-operator also sets on its templates.</summary>
     private const string VersionLabel = "app.kubernetes.io/version";
 
     /// <param name="container">The name of the server container.</param>
-    /// <param name="isOthers">Whether prometheus-operator created the StatefulSet.</param>
-    public static ShardSetLive Read(V1StatefulSet set, string container, bool isOthers)
+    /// <param name="isUpstream">Whether prometheus-operator created the StatefulSet.</param>
+    public static ShardSetLive Read(V1StatefulSet set, string container, bool isUpstream)
     {
         var template = set.Spec.Template;
         return new(
@@ -30,14 +30,14 @@ public static class SetReader
             Terminating: set.Metadata.DeletionTimestamp is not null
         )
         {
-            IsOthers = isOthers,
+            IsUpstream = isUpstream,
             DesiredHash = set.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-            TemplateHash = isOthers ? OthersTemplate : ValueOf(template.Metadata?.Annotations, ObjectLabels.SpecHashAnnotation),
-            Version = ValueOf(template.Metadata?.Labels, VersionLabel),
+            TemplateHash = isUpstream ? UpstreamTemplate : FindValue(template.Metadata?.Annotations, ObjectLabels.SpecHashAnnotation),
+            Version = FindValue(template.Metadata?.Labels, VersionLabel),
             ServiceName = set.Spec.ServiceName,
             PodManagement = set.Spec.PodManagementPolicy,
             Claim = ClaimTemplate.FromClaim(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
-            Arguments = [.. template.Spec?.Containers.FirstOrDefault(one => one.Name == container)?.Args ?? []],
+            Arguments = [.. template.Spec?.Containers.FirstOrDefault(candidate => candidate.Name == container)?.Args ?? []],
         };
     }
 
@@ -46,7 +46,12 @@ public static class SetReader
     /// it may lack the operator's labels.
     /// </summary>
     /// <param name="podPrefix">The pod name without its ordinal.</param>
-    public static IEnumerable<ReplicaClaimLive> Claims(KubernetesView view, string @namespace, ClaimTemplate? template, string podPrefix)
+    public static IEnumerable<ReplicaClaimLive> ListClaims(
+        KubernetesView view,
+        string @namespace,
+        ClaimTemplate? template,
+        string podPrefix
+    )
     {
         if (template is null)
         {
@@ -55,19 +60,19 @@ public static class SetReader
 
         return from claim in view.Claims.Objects.Values
             where claim.Metadata.NamespaceProperty == @namespace && claim.Metadata.DeletionTimestamp is null
-            let ordinal = OrdinalOf(claim.Metadata.Name, template.ClaimOf(podPrefix))
+            let ordinal = ParseOrdinal(claim.Metadata.Name, template.GetClaimName(podPrefix))
             where ordinal is not null
             orderby ordinal
-            select new ReplicaClaimLive(ordinal.Value, claim.Metadata.Uid, ClaimTemplate.SizeOf(claim))
+            select new ReplicaClaimLive(ordinal.Value, claim.Metadata.Uid, ClaimTemplate.GetSize(claim))
             {
-                Capacity = ClaimRequest.CapacityOf(claim),
-                GrowthFault = ClaimRequest.FindExpansionError(claim),
+                Capacity = ClaimRequest.GetCapacity(claim),
+                ExpansionError = ClaimRequest.FindExpansionError(claim),
             };
     }
 
     /// <summary>Returns the ordinal at the end of a name, or null if the name does not belong to a replica.</summary>
     /// <param name="prefix">The name without its ordinal.</param>
-    public static int? OrdinalOf(string name, string prefix) =>
+    public static int? ParseOrdinal(string name, string prefix) =>
         name.StartsWith(prefix, StringComparison.Ordinal)
         && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
             ? ordinal
@@ -77,11 +82,11 @@ public static class SetReader
     /// Returns the time at which the operator last applied an object, with a precision of one second. The time comes from the API server's
     /// clock, so it can be compared with pod creation times. Patches are ignored, because they do not write configuration files.
     /// </summary>
-    public static DateTime? WrittenAt(IKubernetesObject<V1ObjectMeta>? written) =>
-        written
+    public static DateTime? GetLastApplyTime(IKubernetesObject<V1ObjectMeta>? item) =>
+        item
             ?.Metadata.ManagedFields?.Where(entry => entry is { Manager: ObjectLabels.FieldManager, Operation: not "Update" })
             .Max(entry => entry.Time);
 
-    private static string? ValueOf(IDictionary<string, string>? entries, string key) =>
+    private static string? FindValue(IDictionary<string, string>? entries, string key) =>
         entries is not null && entries.TryGetValue(key, out var value) ? value : null;
 }

@@ -22,7 +22,7 @@ public sealed record ShardLive(int Index)
     public string? ConfigurationGeneration { get; init; }
 
     /// <summary>The additional configuration Secrets, ordered by number.</summary>
-    public ImmutableArray<AdditionalFilesLive> FurtherFiles { get; init; } = [];
+    public ImmutableArray<AdditionalFilesLive> AdditionalFiles { get; init; } = [];
 
     public ImmutableArray<ReplicaLive> Replicas { get; init; } = [];
 
@@ -30,7 +30,8 @@ public sealed record ShardLive(int Index)
     /// The replicas whose ordinals are below the StatefulSet's replica count. After a scale-down, the other replicas keep serving until
     /// they terminate, but the planner must not rely on them.
     /// </summary>
-    public IEnumerable<ReplicaLive> Staying => Replicas.Where(replica => Set is not { Replicas: var count } || replica.Ordinal < count);
+    public IEnumerable<ReplicaLive> RetainedReplicas =>
+        Replicas.Where(replica => Set is not { Replicas: var count } || replica.Ordinal < count);
 
     /// <summary>The shard's PVCs, including the PVCs of replicas that no longer exist.</summary>
     public ImmutableArray<ReplicaClaimLive> Claims { get; init; } = [];
@@ -51,7 +52,7 @@ public sealed record ReplicaClaimLive(int Ordinal, string Uid, Quantity Size)
     public Quantity? Capacity { get; init; }
 
     /// <summary>The reason why the volume expansion failed, or null if Kubernetes reports no reason.</summary>
-    public string? GrowthFault { get; init; }
+    public string? ExpansionError { get; init; }
 }
 
 /// <summary>The StatefulSet of a shard, or a DaemonSet that is represented as a StatefulSet.</summary>
@@ -71,7 +72,7 @@ public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool T
     public string? DesiredHash { get; init; }
 
     /// <summary>Whether prometheus-operator created this workload and this operator has not taken it over yet.</summary>
-    public bool IsOthers { get; init; }
+    public bool IsUpstream { get; init; }
 
     /// <summary>The number of ConfigMaps and Secrets that the pods mount.</summary>
     public FileLayout Layout { get; init; } = new(0, 0);
@@ -97,5 +98,5 @@ public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool T
     /// Returns true if the replica's pod lacks the PVC that the pod template requires. Kubernetes cannot add a volume to an existing pod,
     /// so the StatefulSet controller stops at this pod and creates no pods with higher ordinals.
     /// </summary>
-    public bool StopsAt(ReplicaLive replica) => Claim is not null && replica is { DataInPod: true, Terminating: false };
+    public bool IsBlockedBy(ReplicaLive replica) => Claim is not null && replica is { DataInPod: true, Terminating: false };
 }

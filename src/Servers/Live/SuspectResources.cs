@@ -12,10 +12,10 @@ namespace GitOpsOperator.Servers.Live;
 public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectResource> ByName)
 {
     /// <summary>The Secret key under which the operator stores the list of suspected resources.</summary>
-    public const string Entry = "suspects.json";
+    public const string SecretKey = "suspects.json";
 
     /// <summary>The key for the portion of the configuration that comes from the Prometheus or Alertmanager manifest itself.</summary>
-    public const string Own = "";
+    public const string ManifestKey = "";
 
     public static readonly SuspectResources None = new(ImmutableSortedDictionary.Create<string, SuspectResource>(StringComparer.Ordinal));
 
@@ -23,36 +23,38 @@ public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectR
     /// The delay before a rejected resource is retried. A rejection can have a temporary cause, such as a full disk or a file that the
     /// kubelet has not delivered yet.
     /// </summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(30);
 
     /// <summary>
     /// True if the operator held back several resources at once to isolate an error, and has not retried all of them yet.
     /// </summary>
-    public bool IsAnyUntried => ByName.Values.Any(part => part.IsUntried);
+    public bool IsAnyUntried => ByName.Values.Any(suspect => suspect.IsUntried);
 
     /// <summary>Returns a copy in which the given suspected resources are added or replaced.</summary>
-    public SuspectResources With(IEnumerable<KeyValuePair<string, SuspectResource>> parts) => new(ByName.SetItems(parts));
+    public SuspectResources With(IEnumerable<KeyValuePair<string, SuspectResource>> suspects) => new(ByName.SetItems(suspects));
 
     /// <summary>
     /// Returns a copy that marks resources for a retry. This affects only resources that the operator held back together to isolate an
     /// error and has not retried yet.
     /// </summary>
-    public SuspectResources Released() =>
+    public SuspectResources WithUntriedReleased() =>
         With(
-            ByName.Where(part => part.Value.IsUntried).Select(part => KeyValuePair.Create(part.Key, part.Value with { IsReleased = true }))
+            ByName
+                .Where(suspect => suspect.Value.IsUntried)
+                .Select(suspect => KeyValuePair.Create(suspect.Key, suspect.Value with { IsReleased = true }))
         );
 
     /// <summary>Returns a copy without the resources whose retry delay has elapsed at the given time.</summary>
-    public SuspectResources AsOf(DateTimeOffset now) =>
-        new(ByName.RemoveRange(ByName.Where(part => now - part.Value.At >= Pause).Select(part => part.Key)));
+    public SuspectResources WithoutExpired(DateTimeOffset now) =>
+        new(ByName.RemoveRange(ByName.Where(suspect => now - suspect.Value.RejectedAt >= RetryDelay).Select(suspect => suspect.Key)));
 
     /// <summary>Parses the Secret entry. Returns an empty collection if the entry is missing or invalid.</summary>
-    public static SuspectResources Read(byte[]? content)
+    public static SuspectResources Parse(byte[]? content)
     {
         try
         {
-            return content is not null && JsonSerializer.Deserialize<Dictionary<string, SuspectResource>>(content) is { } parts
-                ? None.With(parts)
+            return content is not null && JsonSerializer.Deserialize<Dictionary<string, SuspectResource>>(content) is { } suspects
+                ? None.With(suspects)
                 : None;
         }
         catch (JsonException)
@@ -62,7 +64,7 @@ public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectR
     }
 
     /// <summary>Serializes the suspected resources. Returns null if there are no such resources.</summary>
-    public byte[]? Write() => ByName.IsEmpty ? null : JsonSerializer.SerializeToUtf8Bytes(ByName);
+    public byte[]? Serialize() => ByName.IsEmpty ? null : JsonSerializer.SerializeToUtf8Bytes(ByName);
 }
 
 /// <param name="Digest">
@@ -79,7 +81,7 @@ public sealed record SuspectResource(
 )
 {
     [JsonPropertyName("At")]
-    public DateTimeOffset At { get; init; }
+    public DateTimeOffset RejectedAt { get; init; }
 
     /// <summary>
     /// The digest of the resource when it is rendered with the current Prometheus or Alertmanager manifest from Git. Set only if the
@@ -94,13 +96,13 @@ public sealed record SuspectResource(
     [JsonPropertyName("IsReleased")]
     public bool IsReleased { get; init; }
 
-    public bool IsOf(string digest) => digest == Digest || digest == DigestInGit;
+    public bool MatchesDigest(string digest) => digest == Digest || digest == DigestInGit;
 
     [JsonIgnore]
     public bool IsUntried => Error is null && !IsReleased;
 
     [JsonIgnore]
-    public string Why =>
+    public string Reason =>
         Error is null
             ? "a replica rejected an update that changed several resources. The operator is isolating the resource that caused the error"
             : $"a replica rejected this resource: {Error}";

@@ -11,12 +11,12 @@ namespace GitOpsOperator.Servers.Live;
 public sealed class UpstreamSets(IKubernetes client)
 {
     /// <summary>Describes prometheus-operator as the manager of one kind of custom resource.</summary>
-    public static OtherOperator Describe(string version, string kind, string plural) =>
-        new("prometheus-operator", "monitoring.coreos.com", version, kind, plural, Mark: "prometheus-operator-input-hash");
+    public static OtherOperator DescribeOperator(string version, string kind, string plural) =>
+        new("prometheus-operator", "monitoring.coreos.com", version, kind, plural, MarkerAnnotation: "prometheus-operator-input-hash");
 
     /// <summary>Returns the reason why prometheus-operator's workloads cannot be taken over yet, or null if they can.</summary>
-    public static Blocker? Blocks(ServersLive live) =>
-        live.Names.Upstream.Blocks(
+    public static Blocker? FindBlocker(ServersLive live) =>
+        live.Names.Upstream.FindAdoptionBlocker(
             live.OtherOperator,
             live.Cluster.Namespace,
             live.Cluster.Name,
@@ -27,22 +27,22 @@ public sealed class UpstreamSets(IKubernetes client)
     /// <param name="kind">The workload kind: StatefulSet or DaemonSet.</param>
     public Task<OperatedSet?> ReadAsync(ServerNames names, string kind, string name, CancellationToken cancellationToken)
     {
-        var space = names.Cluster.Namespace;
-        return names.Upstream.ReadAsync(
+        var namespaceName = names.Cluster.Namespace;
+        return names.Upstream.ReadStatefulSetAsync(
             client,
-            space,
+            namespaceName,
             async () =>
                 kind == NodeSet.Kind
                     ? NodeSet.AsStatefulSet(
-                        await client.AppsV1.ReadNamespacedDaemonSetAsync(name, space, cancellationToken: cancellationToken)
+                        await client.AppsV1.ReadNamespacedDaemonSetAsync(name, namespaceName, cancellationToken: cancellationToken)
                     )
-                    : await client.AppsV1.ReadNamespacedStatefulSetAsync(name, space, cancellationToken: cancellationToken),
+                    : await client.AppsV1.ReadNamespacedStatefulSetAsync(name, namespaceName, cancellationToken: cancellationToken),
             names.Cluster.Name,
             cancellationToken
         );
     }
 
-    /// <inheritdoc cref="OtherOperator.HasMadeSecretAsync"/>
-    public Task<bool> HasMadeSecretAsync(ServerNames names, string name, CancellationToken cancellationToken) =>
-        names.Upstream.HasMadeSecretAsync(client, names.Cluster.Namespace, name, cancellationToken);
+    /// <inheritdoc cref="OtherOperator.HasCreatedSecretAsync"/>
+    public Task<bool> HasCreatedSecretAsync(ServerNames names, string name, CancellationToken cancellationToken) =>
+        names.Upstream.HasCreatedSecretAsync(client, names.Cluster.Namespace, name, cancellationToken);
 }

@@ -21,14 +21,14 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
     /// The complete PodDisruptionBudget objects, cached by namespace. The operator watches only the metadata of the budgets, which is
     /// enough to detect that a cached budget is outdated.
     /// </summary>
-    private readonly ConcurrentDictionary<string, (string Versions, ImmutableArray<V1PodDisruptionBudget> Budgets)> _known = [];
+    private readonly ConcurrentDictionary<string, (string Versions, ImmutableArray<V1PodDisruptionBudget> Budgets)> _cache = [];
 
     /// <summary>
     /// Returns true if a PodDisruptionBudget that this operator does not own selects any of the pods. Also returns true if such a budget
     /// has a name that the operator needs.
     /// </summary>
     /// <param name="names">The names of the operator's budgets.</param>
-    public async Task<bool> CoverAsync(
+    public async Task<bool> HasConflictAsync(
         ServersDesired desired,
         IEnumerable<string> names,
         IReadOnlyCollection<V1Pod> pods,
@@ -36,50 +36,50 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
     )
     {
         var @namespace = desired.Cluster.Namespace;
-        if (names.Any(name => view.DisruptionBudgets.Find(@namespace, name) is { } budget && IsOther(budget)))
+        if (names.Any(name => view.DisruptionBudgets.Find(@namespace, name) is { } budget && IsForeign(budget)))
         {
             return true;
         }
 
-        var others = view
+        var foreignBudgets = view
             .DisruptionBudgets.Objects.Values.Where(budget => budget.Metadata.NamespaceProperty == @namespace)
-            .Where(IsOther)
+            .Where(IsForeign)
             .OrderBy(budget => budget.Metadata.Name, StringComparer.Ordinal)
             .ToList();
-        if (others.Count == 0 || pods.Count == 0)
+        if (foreignBudgets.Count == 0 || pods.Count == 0)
         {
             return false;
         }
 
-        var versions = string.Join(' ', others.Select(budget => $"{budget.Metadata.Uid}/{budget.Metadata.ResourceVersion}"));
-        if (!_known.TryGetValue(@namespace, out var known) || known.Versions != versions)
+        var versions = string.Join(' ', foreignBudgets.Select(budget => $"{budget.Metadata.Uid}/{budget.Metadata.ResourceVersion}"));
+        if (!_cache.TryGetValue(@namespace, out var cacheEntry) || cacheEntry.Versions != versions)
         {
-            _known[@namespace] = known = (versions, await ListAsync(@namespace, cancellationToken));
+            _cache[@namespace] = cacheEntry = (versions, await ListBudgetsAsync(@namespace, cancellationToken));
         }
 
-        return known.Budgets.Where(IsOther).Any(budget => pods.Any(pod => Selects(budget.Spec?.Selector, pod)));
+        return cacheEntry.Budgets.Where(IsForeign).Any(budget => pods.Any(pod => SelectsPod(budget.Spec?.Selector, pod)));
 
         // The operator's budgets cannot overlap, because each budget selects the pods of only one cluster.
-        bool IsOther(V1PodDisruptionBudget budget) => !Ownership.IsOurs(budget.Metadata, desired.Owner);
+        bool IsForeign(V1PodDisruptionBudget budget) => !Ownership.IsOwned(budget.Metadata, desired.Owner);
     }
 
     /// <summary>
     /// Returns whether a selector matches a pod. An empty selector matches every pod, and a null selector matches no pods.
     /// </summary>
-    private static bool Selects(V1LabelSelector? selector, V1Pod pod) =>
+    private static bool SelectsPod(V1LabelSelector? selector, V1Pod pod) =>
         selector is not null
-        && new LabelSelector(SpecNode.Parse(KubernetesJson.Serialize(selector))).Mismatch(pod.Metadata.Labels.AsReadOnly()) is null;
+        && new LabelSelector(SpecNode.Parse(KubernetesJson.Serialize(selector))).FindMismatch(pod.Metadata.Labels.AsReadOnly()) is null;
 
-    private async Task<ImmutableArray<V1PodDisruptionBudget>> ListAsync(string @namespace, CancellationToken cancellationToken)
+    private async Task<ImmutableArray<V1PodDisruptionBudget>> ListBudgetsAsync(string @namespace, CancellationToken cancellationToken)
     {
         try
         {
-            var all = await client.PolicyV1.ListNamespacedPodDisruptionBudgetAsync(@namespace, cancellationToken: cancellationToken);
-            return [.. all.Items];
+            var budgets = await client.PolicyV1.ListNamespacedPodDisruptionBudgetAsync(@namespace, cancellationToken: cancellationToken);
+            return [.. budgets.Items];
         }
-        catch (HttpOperationException refused)
+        catch (HttpOperationException exception)
         {
-            throw new KubernetesCallException($"list PodDisruptionBudgets in namespace {@namespace}", refused);
+            throw new KubernetesCallException($"list PodDisruptionBudgets in namespace {@namespace}", exception);
         }
     }
 }

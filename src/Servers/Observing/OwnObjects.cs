@@ -10,23 +10,25 @@ namespace GitOpsOperator.Servers.Observing;
 public sealed class OwnObjects(KubernetesView view, ServersDesired desired)
 {
     public IReadOnlyDictionary<string, V1Secret> Secrets =>
-        field ??= Select(view.Secrets ?? throw new InvalidOperationException("Cannot read configurations: Secrets are not being watched"));
+        field ??= IndexOwnedObjects(
+            view.Secrets ?? throw new InvalidOperationException("Cannot read configurations: Secrets are not being watched")
+        );
 
-    public IReadOnlyDictionary<string, V1ConfigMap> ConfigMaps => field ??= Select(view.ConfigMaps);
+    public IReadOnlyDictionary<string, V1ConfigMap> ConfigMaps => field ??= IndexOwnedObjects(view.ConfigMaps);
 
-    public IReadOnlyDictionary<string, V1Pod> Pods => field ??= Select(view.Pods);
+    public IReadOnlyDictionary<string, V1Pod> Pods => field ??= IndexOwnedObjects(view.Pods);
 
-    public IReadOnlyDictionary<string, V1PodDisruptionBudget> Budgets => field ??= Select(view.DisruptionBudgets);
+    public IReadOnlyDictionary<string, V1PodDisruptionBudget> Budgets => field ??= IndexOwnedObjects(view.DisruptionBudgets);
 
     /// <summary>The Secret that stores the last known good state, or null if it does not exist.</summary>
-    public V1Secret? Confirmed => Secrets.GetValueOrDefault(desired.Names.Confirmed);
+    public V1Secret? ConfirmedSecret => Secrets.GetValueOrDefault(desired.Names.ConfirmedSecret);
 
     /// <summary>Returns true if this operator owns the object for this cluster.</summary>
-    public bool Includes(IKubernetesObject<V1ObjectMeta> item) =>
+    public bool IsOwned(IKubernetesObject<V1ObjectMeta> item) =>
         item.Metadata.NamespaceProperty == desired.Cluster.Namespace
-        && Ownership.IsOurs(item.Metadata, desired.Owner)
+        && Ownership.IsOwned(item.Metadata, desired.Owner)
         && item.GetLabel(ObjectLabels.Cluster) == desired.Cluster.Name;
 
-    private Dictionary<string, T> Select<T>(CachedKind<T> kind)
-        where T : class, IKubernetesObject<V1ObjectMeta> => kind.Objects.Values.Where(Includes).ToDictionary(item => item.Metadata.Name);
+    private Dictionary<string, T> IndexOwnedObjects<T>(CachedKind<T> kind)
+        where T : class, IKubernetesObject<V1ObjectMeta> => kind.Objects.Values.Where(IsOwned).ToDictionary(item => item.Metadata.Name);
 }

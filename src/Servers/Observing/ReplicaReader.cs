@@ -33,7 +33,7 @@ public abstract class ReplicaReader(
     /// <summary>The time at which each replica was first observed to be ready or serving.</summary>
     private readonly ConcurrentDictionary<string, long> _readySince = [];
 
-    private readonly UnresponsivePods _silent = new(time);
+    private readonly UnresponsivePods _unresponsive = new(time);
 
     public ServingContainer Container => container;
 
@@ -42,13 +42,13 @@ public abstract class ReplicaReader(
     protected TimeProvider Time => time;
 
     /// <inheritdoc/>
-    public abstract Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken);
+    public abstract Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken);
 
     /// <inheritdoc/>
     public abstract Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken);
 
     /// <inheritdoc/>
-    public void Note(string podUid, ReloadError? refusal)
+    public void RecordReloadResult(string podUid, ReloadError? refusal)
     {
         if (refusal is null)
         {
@@ -62,42 +62,48 @@ public abstract class ReplicaReader(
 
     /// <summary>Observes the replicas of one shard in parallel, and returns them in the order of the pods.</summary>
     /// <param name="filesWrittenAt">The time at which the configuration was last written, or null if no configuration exists.</param>
-    /// <param name="assume">A function that infers the status of a server that cannot be queried.</param>
+    /// <param name="inferStatus">A function that infers the status of a server that cannot be queried.</param>
     public virtual Task<ReplicaLive[]> ReadAsync(
         ServersDesired desired,
         IEnumerable<(V1Pod Pod, int Ordinal)> pods,
         DateTime? filesWrittenAt,
-        Func<V1Pod, ReplicaLive, ServerLive?> assume,
+        Func<V1Pod, ReplicaLive, ServerLive?> inferStatus,
         CancellationToken cancellationToken
     ) =>
         Task.WhenAll(
             pods.Select(entry =>
-                AddServerAsync(desired, entry.Pod, Read(desired, entry.Pod, entry.Ordinal, filesWrittenAt), assume, cancellationToken)
+                AddStatusAsync(
+                    desired,
+                    entry.Pod,
+                    ReadPodStatus(desired, entry.Pod, entry.Ordinal, filesWrittenAt),
+                    inferStatus,
+                    cancellationToken
+                )
             )
         );
 
-    /// <summary>Queries a server for an observation, which can need more details than <see cref="StatusAsync"/> returns.</summary>
-    protected virtual Task<ServerLive?> QueryAsync(
+    /// <summary>Queries a server for an observation, which can need more details than <see cref="GetStatusAsync"/> returns.</summary>
+    protected virtual Task<ServerLive?> QueryServerAsync(
         ServersDesired desired,
         string podUid,
         ServerAddress address,
         CancellationToken cancellationToken
-    ) => StatusAsync(address, cancellationToken);
+    ) => GetStatusAsync(address, cancellationToken);
 
-    private async Task<ReplicaLive> AddServerAsync(
+    private async Task<ReplicaLive> AddStatusAsync(
         ServersDesired desired,
         V1Pod pod,
         ReplicaLive replica,
-        Func<V1Pod, ReplicaLive, ServerLive?> assume,
+        Func<V1Pod, ReplicaLive, ServerLive?> inferStatus,
         CancellationToken cancellationToken
     )
     {
         if (!container.CanBeQueried(pod))
         {
-            return WithTimeReady(desired, replica with { Server = assume(pod, replica) });
+            return WithTimeReady(desired, replica with { Server = inferStatus(pod, replica) });
         }
 
-        if (container.AddressOf(pod) is not { } address)
+        if (container.FindAddress(pod) is not { } address)
         {
             return replica;
         }
@@ -110,30 +116,33 @@ public abstract class ReplicaReader(
 
         try
         {
-            replica = replica with { Server = await QueryAsync(desired, replica.PodUid, replica.Address, cancellationToken) };
+            replica = replica with { Server = await QueryServerAsync(desired, replica.PodUid, replica.Address, cancellationToken) };
         }
-        catch (AccessDeniedException denied)
+        catch (AccessDeniedException exception)
         {
-            replica = replica with { DeniedWith = denied.Status };
+            replica = replica with { DenialStatus = exception.Status };
         }
 
         return WithTimeReady(
             desired,
             replica with
             {
-                IsOutOfReach = _silent.IsOutOfReach(replica.PodUid, isSilent: replica is { Ready: true, Server: null }),
+                IsUnreachable = _unresponsive.RecordAndCheckUnreachable(
+                    replica.PodUid,
+                    isUnresponsive: replica is { Ready: true, Server: null }
+                ),
             }
         );
     }
 
-    private ReplicaLive Read(ServersDesired desired, V1Pod pod, int ordinal, DateTime? filesWrittenAt)
+    private ReplicaLive ReadPodStatus(ServersDesired desired, V1Pod pod, int ordinal, DateTime? filesWrittenAt)
     {
         var status = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container.Name);
-        var isNodeSilent = PodMessages.IsNodeSilent(pod);
+        var isNodeUnresponsive = PodMessages.IsNodeUnresponsive(pod);
 
         // Container statuses are stale if the node is unresponsive.
-        var ready = status?.Ready == true && !isNodeSilent;
-        var unready = ready ? FindUnready(pod) : null;
+        var ready = status?.Ready == true && !isNodeUnresponsive;
+        var unreadyContainer = ready ? FindUnreadyContainer(pod) : null;
         return new(
             ordinal,
             pod.Metadata.Uid,
@@ -146,20 +155,22 @@ public abstract class ReplicaReader(
         {
             PodName = desired.OnEachNode ? pod.Metadata.Name : null,
             PodIp = pod.Status?.PodIP,
-            Made = pod.Metadata.CreationTimestamp,
+            CreatedAt = pod.Metadata.CreationTimestamp,
             IsPodReady = PodMessages.IsReady(pod),
-            IsNodeSilent = isNodeSilent,
+            IsNodeUnresponsive = isNodeUnresponsive,
             IsFailing = FailingPods.IsFailing(pod, container.Name, time.GetUtcNow().UtcDateTime),
-            HasNeverStarted = !isNodeSilent && HasNeverStarted(status),
+            HasNeverStarted = !isNodeUnresponsive && HasNeverStarted(status),
             HasBeenReady = false,
             DataInPod = HasDataInPod(pod),
-            Arguments = [.. pod.Spec?.Containers?.SelectMany(one => one.Args ?? []) ?? []],
-            NotReadyReason = unready is null ? PodMessages.NotReadyReason(pod, status) : ReasonOf(pod, unready),
-            StartError = ready ? null : PodMessages.ConfigurationError(status),
-            MadeAfterFiles = pod.Metadata.CreationTimestamp > filesWrittenAt,
+            Arguments = [.. pod.Spec?.Containers?.SelectMany(candidate => candidate.Args ?? []) ?? []],
+            NotReadyReason = unreadyContainer is null
+                ? PodMessages.FindNotReadyReason(pod, status)
+                : DescribeUnready(pod, unreadyContainer),
+            StartError = ready ? null : PodMessages.FindConfigurationError(status),
+            CreatedAfterFiles = pod.Metadata.CreationTimestamp > filesWrittenAt,
             Refusal =
-                _refusals.TryGetValue(pod.Metadata.Uid, out var noted) && time.GetElapsedTime(noted.At) < RefusalLifetime
-                    ? noted.Error
+                _refusals.TryGetValue(pod.Metadata.Uid, out var refusal) && time.GetElapsedTime(refusal.At) < RefusalLifetime
+                    ? refusal.Error
                     : null,
         };
     }
@@ -173,14 +184,14 @@ public abstract class ReplicaReader(
         );
 
     /// <summary>Returns a container that keeps the pod from being ready. Native sidecars count toward a pod's readiness.</summary>
-    private static V1ContainerStatus? FindUnready(V1Pod pod) =>
+    private static V1ContainerStatus? FindUnreadyContainer(V1Pod pod) =>
         (pod.Status.InitContainerStatuses ?? [])
             .Where(status => PodContainers.IsNativeSidecar(pod, status))
             .Concat(pod.Status.ContainerStatuses)
             .FirstOrDefault(status => !status.Ready);
 
-    private static string ReasonOf(V1Pod pod, V1ContainerStatus other) =>
-        $"container {other.Name}: {PodMessages.NotReadyReason(pod, other) ?? "not ready"}";
+    private static string DescribeUnready(V1Pod pod, V1ContainerStatus status) =>
+        $"container {status.Name}: {PodMessages.FindNotReadyReason(pod, status) ?? "not ready"}";
 
     private ReplicaLive WithTimeReady(ServersDesired desired, ReplicaLive replica) =>
         replica with
@@ -193,27 +204,27 @@ public abstract class ReplicaReader(
     {
         if (!_readySince.ContainsKey(podUid))
         {
-            ForgetGonePods();
+            RemoveDeletedPods();
         }
 
         return time.GetElapsedTime(_readySince.GetOrAdd(podUid, _ => time.GetTimestamp()))
             >= TimeSpan.FromSeconds(desired.Spec["minReadySeconds"].WholeNumber ?? 0);
     }
 
-    private void ForgetGonePods()
+    private void RemoveDeletedPods()
     {
-        var there = view.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
-        foreach (var gone in _readySince.Keys.Concat(_refusals.Keys).Where(known => !there.Contains(known)))
+        var liveUids = view.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
+        foreach (var deletedUid in _readySince.Keys.Concat(_refusals.Keys).Where(uid => !liveUids.Contains(uid)))
         {
-            _readySince.TryRemove(gone, out _);
-            _refusals.TryRemove(gone, out _);
+            _readySince.TryRemove(deletedUid, out _);
+            _refusals.TryRemove(deletedUid, out _);
         }
     }
 
     private bool HasDataInPod(V1Pod pod) =>
         pod
-            .Spec?.Containers?.FirstOrDefault(one => one.Name == container.Name)
+            .Spec?.Containers?.FirstOrDefault(candidate => candidate.Name == container.Name)
             ?.VolumeMounts?.FirstOrDefault(mount => mount.MountPath == dataFolder)
-            is { } data
-        && pod.Spec.Volumes?.FirstOrDefault(volume => volume.Name == data.Name) is { PersistentVolumeClaim: null };
+            is { } dataMount
+        && pod.Spec.Volumes?.FirstOrDefault(volume => volume.Name == dataMount.Name) is { PersistentVolumeClaim: null };
 }

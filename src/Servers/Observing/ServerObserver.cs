@@ -31,19 +31,22 @@ public sealed class ServerObserver<TLive>(
     public async Task<TLive> ObserveAsync(ServersDesired desired, CancellationToken cancellationToken)
     {
         view.EnsureFresh();
-        var own = new OwnObjects(view, desired);
+        var objects = new OwnObjects(view, desired);
         var (kind, otherKind) = desired.OnEachNode ? (NodeSet.Kind, StatefulSet) : (StatefulSet, NodeSet.Kind);
-        var sets = await FindSetsAsync(desired, own, kind, cancellationToken);
-        var otherMode = await FindSetsAsync(desired, own, otherKind, cancellationToken);
+        var sets = await FindSetsAsync(desired, objects, kind, cancellationToken);
+        var otherMode = await FindSetsAsync(desired, objects, otherKind, cancellationToken);
         var service = view.Services.Find(desired.Cluster.Namespace, desired.Names.GoverningService);
-        var serviceIsOthers = desired.IsUpstream(service);
-        var serviceIsForeign = service is not null && !serviceIsOthers && !Ownership.IsOurs(service.Metadata, desired.Owner);
-        var names = desired.Names with { FilesApart = await AreFilesApartAsync(desired, own, sets, serviceIsOthers, cancellationToken) };
-        var live = ReadStoredState(own, names);
-        var shards = FindShards(desired, own, names, sets);
+        var isServiceUpstream = desired.IsUpstream(service);
+        var serviceIsForeign = service is not null && !isServiceUpstream && !Ownership.IsOwned(service.Metadata, desired.Owner);
+        var names = desired.Names with
+        {
+            UsesSeparateFileNames = await NeedsSeparateNamesAsync(desired, objects, sets, isServiceUpstream, cancellationToken),
+        };
+        var live = ReadStoredState(objects, names);
+        var shards = FindShards(desired, objects, names, sets);
         return live with
         {
-            Foreign =
+            ForeignObjects =
             [
                 .. sets.Where(set => set.IsForeign).Select(set => $"{kind}/{set.Set.Metadata.Name}"),
                 .. serviceIsForeign ? new[] { $"Service/{names.GoverningService}" } : [],
@@ -55,73 +58,85 @@ public sealed class ServerObserver<TLive>(
                     .Where(set => !set.IsForeign)
                     .Select(set => new OtherModeLive(otherKind, set.Set.Metadata.Name, set.Set.Metadata.Uid)
                     {
-                        IsOthers = set.Upstream is not null,
+                        IsUpstream = set.Upstream is not null,
                     }),
             ],
-            ServiceIsOthers = serviceIsOthers,
+            IsServiceUpstream = isServiceUpstream,
             ServiceHash = service?.GetAnnotation(ObjectLabels.SpecHashAnnotation),
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
-            HasOtherBudget = await _budgets.CoverAsync(
+            HasOtherBudget = await _budgets.HasConflictAsync(
                 desired,
-                shards.Select(shard => shard.Index).Union(Enumerable.Range(0, desired.Shards)).Select(names.DisruptionBudget),
+                shards.Select(shard => shard.Index).Union(Enumerable.Range(0, desired.Shards)).Select(names.GetBudgetName),
                 [.. shards.SelectMany(shard => shard.Pods, (_, entry) => entry.Pod)],
                 cancellationToken
             ),
-            Shards = [.. await Task.WhenAll(shards.Select(shard => ReadShardAsync(desired, own, live, shard, cancellationToken)))],
+            Shards = [.. await Task.WhenAll(shards.Select(shard => ReadShardAsync(desired, objects, live, shard, cancellationToken)))],
         };
     }
 
-    private TLive ReadStoredState(OwnObjects own, ServerNames names)
+    private TLive ReadStoredState(OwnObjects objects, ServerNames names)
     {
-        var (live, confirmed, now) = (codec.Read(own, names), own.Confirmed, time.GetUtcNow());
+        var (live, secret, now) = (codec.ReadState(objects, names), objects.ConfirmedSecret, time.GetUtcNow());
         return live with
         {
-            FilesApart = names.FilesApart,
-            Rejected = live.Rejected?.AsOf(now),
-            Suspects = SuspectResources.Read(confirmed?.Data?.AsReadOnly().GetValueOrDefault(SuspectResources.Entry)).AsOf(now),
-            Reached = confirmed?.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-            Held = HeldChange.Read(confirmed?.GetAnnotation(HeldChange.Annotation)),
-            Approval = ApprovalLive.Read(confirmed?.GetAnnotation(ApprovalLive.Annotation)),
+            UsesSeparateFileNames = names.UsesSeparateFileNames,
+            Rejected = live.Rejected?.WithRetryState(now),
+            Suspects = SuspectResources.Parse(secret?.Data?.AsReadOnly().GetValueOrDefault(SuspectResources.SecretKey)).WithoutExpired(now),
+            ReachedHash = secret?.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
+            HeldChange = HeldChange.Parse(secret?.GetAnnotation(HeldChange.Annotation)),
+            Approval = ApprovalLive.Parse(secret?.GetAnnotation(ApprovalLive.Annotation)),
         };
     }
 
     /// <summary>Finds the workloads of one kind that are named like the cluster's shards.</summary>
     private async Task<List<FoundSet>> FindSetsAsync(
         ServersDesired desired,
-        OwnObjects own,
+        OwnObjects objects,
         string kind,
         CancellationToken cancellationToken
     )
     {
-        var cached = kind == StatefulSet ? view.StatefulSets.Objects.Values : view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet);
-        var found = new List<FoundSet>();
-        foreach (var (index, set) in ShardSets.ByShard(desired, cached ?? []).OrderBy(entry => entry.Key))
+        var cachedSets =
+            kind == StatefulSet ? view.StatefulSets.Objects.Values : view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet);
+        var sets = new List<FoundSet>();
+        foreach (var (index, set) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(entry => entry.Key))
         {
-            var upstream = desired.Names.Upstream.Made(set.Metadata)
+            var upstream = desired.Names.Upstream.IsCreator(set.Metadata)
                 ? await _upstream.ReadAsync(desired.Names, kind, set.Metadata.Name, cancellationToken)
                 : null;
-            found.Add(new(index, upstream?.Set ?? set, upstream, IsForeign: upstream is null && !own.Includes(set)));
+            sets.Add(new(index, upstream?.Set ?? set, upstream, IsForeign: upstream is null && !objects.IsOwned(set)));
         }
 
-        return found;
+        return sets;
     }
 
-    /// <summary>Decides <see cref="ServerNames.FilesApart"/>. Once a cluster uses the alternative names, it keeps them.</summary>
-    private async Task<bool> AreFilesApartAsync(
+    /// <summary>Decides <see cref="ServerNames.UsesSeparateFileNames"/>. Once a cluster uses the alternative names, it keeps them.</summary>
+    private async Task<bool> NeedsSeparateNamesAsync(
         ServersDesired desired,
-        OwnObjects own,
+        OwnObjects objects,
         List<FoundSet> sets,
-        bool serviceIsOthers,
+        bool isServiceUpstream,
         CancellationToken cancellationToken
     )
     {
-        var (usual, apart) = (desired.Names with { FilesApart = false }, desired.Names with { FilesApart = true });
-        var mounted = sets.SelectMany(set => set.Set.Spec?.Template.Spec?.Volumes ?? []).Select(volume => volume.Secret?.SecretName);
+        var (defaultNames, separateNames) = (
+            desired.Names with
+            {
+                UsesSeparateFileNames = false,
+            },
+            desired.Names with
+            {
+                UsesSeparateFileNames = true,
+            }
+        );
+        var mountedSecrets = sets.SelectMany(set => set.Set.Spec?.Template.Spec?.Volumes ?? []).Select(volume => volume.Secret?.SecretName);
         return sets.Any(set => set.Upstream is not null)
-            || own.Secrets.Keys.Concat(mounted.OfType<string>()).Any(secret => apart.ConfigurationOf(secret) is not null)
+            || objects
+                .Secrets.Keys.Concat(mountedSecrets.OfType<string>())
+                .Any(secret => separateNames.ParseSecretIndex(secret) is not null)
             || (
-                !own.Secrets.ContainsKey(usual.Configuration(0))
-                && await codec.HasUpstreamFilesAsync(desired, serviceIsOthers, cancellationToken)
+                !objects.Secrets.ContainsKey(defaultNames.GetSecretName(0))
+                && await codec.HasUpstreamFilesAsync(desired, isServiceUpstream, cancellationToken)
             );
     }
 
@@ -129,15 +144,17 @@ public sealed class ServerObserver<TLive>(
     /// Finds the shards that have a workload or a configuration. A desired shard also counts if only its pods or its budget are left.
     /// A removed shard does not, because its configuration would be published again while its pods terminate.
     /// </summary>
-    private List<FoundShard> FindShards(ServersDesired desired, OwnObjects own, ServerNames names, List<FoundSet> sets)
+    private List<FoundShard> FindShards(ServersDesired desired, OwnObjects objects, ServerNames names, List<FoundSet> sets)
     {
-        var stored = sets.Select(set => set.Index).Concat(own.Secrets.Keys.Select(names.ConfigurationOf).OfType<int>()).ToHashSet();
+        var storedIndexes = sets.Select(set => set.Index)
+            .Concat(objects.Secrets.Keys.Select(names.ParseSecretIndex).OfType<int>())
+            .ToHashSet();
         return
         [
-            .. from index in stored.Union(Enumerable.Range(0, desired.Shards)).Order()
+            .. from index in storedIndexes.Union(Enumerable.Range(0, desired.Shards)).Order()
             let set = sets.Find(set => set.Index == index && !set.IsForeign)
-            let pods = FindPods(desired, set?.Upstream?.Pods ?? own.Pods.Values, $"{names.Shard(index)}-")
-            where stored.Contains(index) || pods.Count > 0 || own.Budgets.ContainsKey(names.DisruptionBudget(index))
+            let pods = FindPods(desired, set?.Upstream?.Pods ?? objects.Pods.Values, $"{names.GetShardName(index)}-")
+            where storedIndexes.Contains(index) || pods.Count > 0 || objects.Budgets.ContainsKey(names.GetBudgetName(index))
             select new FoundShard(index, set, pods),
         ];
     }
@@ -146,10 +163,11 @@ public sealed class ServerObserver<TLive>(
     private List<(V1Pod Pod, int Ordinal)> FindPods(ServersDesired desired, IEnumerable<V1Pod> pods, string prefix) =>
         [
             .. pods.Where(pod => pod.Metadata.Name.StartsWith(prefix, StringComparison.Ordinal))
-                .Where(pod => view.DaemonSets is null || NodeSet.Has(pod) == desired.OnEachNode)
+                .Where(pod => view.DaemonSets is null || NodeSet.IsDaemonSetPod(pod) == desired.OnEachNode)
                 .OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal)
                 .Select(
-                    (pod, index) => (Pod: pod, Ordinal: desired.OnEachNode ? index : SetReader.OrdinalOf(pod.Metadata.Name, prefix) ?? -1)
+                    (pod, index) =>
+                        (Pod: pod, Ordinal: desired.OnEachNode ? index : SetReader.ParseOrdinal(pod.Metadata.Name, prefix) ?? -1)
                 )
                 .Where(entry => entry.Ordinal >= 0)
                 .OrderBy(entry => entry.Ordinal),
@@ -157,39 +175,42 @@ public sealed class ServerObserver<TLive>(
 
     private async Task<ShardLive> ReadShardAsync(
         ServersDesired desired,
-        OwnObjects own,
+        OwnObjects objects,
         TLive live,
-        FoundShard found,
+        FoundShard foundShard,
         CancellationToken cancellationToken
     )
     {
-        var (index, space, names) = (found.Index, desired.Cluster.Namespace, live.Names);
-        var shard = codec.ReadShard(own, live, desired, index);
-        var writtenAt = SetReader.WrittenAt(own.Secrets.GetValueOrDefault(names.Configuration(index)));
-        var observed = await replicas.ReadAsync(desired, found.Pods, writtenAt, Assume, cancellationToken);
-        var set = found.Set is { Set: var workload, Upstream: var upstream }
-            ? SetReader.Read(workload, replicas.Container.Name, isOthers: upstream is not null) with
+        var (index, namespaceName, names) = (foundShard.Index, desired.Cluster.Namespace, live.Names);
+        var shard = codec.ReadShard(objects, live, desired, index);
+        var writtenAt = SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(names.GetSecretName(index)));
+        var liveReplicas = await replicas.ReadAsync(desired, foundShard.Pods, writtenAt, InferStatus, cancellationToken);
+        var set = foundShard.Set is { Set: var workload, Upstream: var upstream }
+            ? SetReader.Read(workload, replicas.Container.Name, isUpstream: upstream is not null) with
             {
                 Layout = codec.ReadLayout(workload.Spec.Template.Spec, live),
             }
             : null;
-        if (set is not null && observed.Length < set.Replicas)
+        if (set is not null && liveReplicas.Length < set.Replicas)
         {
-            set = set with { PodRefusal = await _refusals.ReadAsync(space, set.Uid, cancellationToken) };
+            set = set with { PodRefusal = await _refusals.ReadAsync(namespaceName, set.Uid, cancellationToken) };
         }
 
-        var budget = own.Budgets.GetValueOrDefault(names.DisruptionBudget(index));
+        var budget = objects.Budgets.GetValueOrDefault(names.GetBudgetName(index));
         return shard with
         {
             Set = set,
             DisruptionBudgetHash = budget is null ? null : budget.GetAnnotation(ObjectLabels.SpecHashAnnotation) ?? "",
-            Claims = [.. SetReader.Claims(view, space, set?.Claim, $"{names.Shard(index)}-")],
-            Replicas = [.. observed.Zip(found.Pods, (replica, entry) => replica with { Layout = codec.ReadLayout(entry.Pod.Spec, live) })],
+            Claims = [.. SetReader.ListClaims(view, namespaceName, set?.Claim, $"{names.GetShardName(index)}-")],
+            Replicas =
+            [
+                .. liveReplicas.Zip(foundShard.Pods, (replica, entry) => replica with { Layout = codec.ReadLayout(entry.Pod.Spec, live) }),
+            ],
         };
 
-        ServerLive? Assume(V1Pod pod, ReplicaLive replica) =>
-            AssumedServer.Infer(pod, replica, codec.FindLastWrite(own, live, index), time.GetUtcNow()) is { } server
-                ? codec.Assume(server, own, live, shard, found.Pods.Select(entry => entry.Pod)) with
+        ServerLive? InferStatus(V1Pod pod, ReplicaLive replica) =>
+            AssumedServer.Infer(pod, replica, codec.FindLastWrite(objects, live, index), time.GetUtcNow()) is { } server
+                ? codec.InferStatus(server, objects, live, shard, foundShard.Pods.Select(entry => entry.Pod)) with
                 {
                     IsAssumed = true,
                 }

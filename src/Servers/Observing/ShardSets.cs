@@ -17,21 +17,21 @@ public static class ShardSets
     /// Returns the StatefulSets whose names match shards of this cluster, keyed by shard index. A StatefulSet of another cluster is
     /// included only if it has a name that a desired shard needs.
     /// </summary>
-    public static Dictionary<int, V1StatefulSet> ByShard(ServersDesired desired, IEnumerable<V1StatefulSet> sets)
+    public static Dictionary<int, V1StatefulSet> IndexByShard(ServersDesired desired, IEnumerable<V1StatefulSet> sets)
     {
         var names = desired.Names;
         return sets.Where(set => set.Metadata.NamespaceProperty == desired.Cluster.Namespace)
-            .Select(set => (Set: set, Index: names.ShardOf(set.Metadata.Name)))
-            .Where(entry => entry.Index < desired.Shards || (entry.Index is not null && !IsOfAnother(desired, entry.Set)))
+            .Select(set => (Set: set, Index: names.ParseShardIndex(set.Metadata.Name)))
+            .Where(entry => entry.Index < desired.Shards || (entry.Index is not null && !BelongsToOtherCluster(desired, entry.Set)))
             .ToDictionary(entry => entry.Index!.Value, entry => entry.Set);
     }
 
     /// <summary>
     /// Returns true if this operator or prometheus-operator created the StatefulSet or DaemonSet for a different cluster.
     /// </summary>
-    public static bool IsOfAnother(ServersDesired desired, IKubernetesObject<V1ObjectMeta> set)
+    public static bool BelongsToOtherCluster(ServersDesired desired, IKubernetesObject<V1ObjectMeta> set)
     {
-        var cluster = Ownership.IsOurs(set.Metadata, desired.Owner)
+        var cluster = Ownership.IsOwned(set.Metadata, desired.Owner)
             ? set.GetLabel(ObjectLabels.Cluster)
             : set.Metadata.OwnerReferences?.FirstOrDefault(IsUpstream)?.Name;
         return cluster is not null && cluster != desired.Cluster.Name;

@@ -12,22 +12,22 @@ internal static class DisruptionRules
     /// replica's node can be drained. The operator also creates no budget if a third-party budget already selects the pods, because a
     /// second budget would block all evictions.
     /// </summary>
-    public static Act? Budget(ServerComparison context) =>
+    public static Act? ReconcileBudget(ServerComparison context) =>
         context
-            .Pods.Running.Where(shard => !shard.Set!.IsOthers && !shard.Replicas.IsEmpty)
-            .Select(shard => Budget(context, shard))
+            .Pods.RunningShards.Where(shard => !shard.Set!.IsUpstream && !shard.Replicas.IsEmpty)
+            .Select(shard => ReconcileBudget(context, shard))
             .FirstOrDefault(act => act is not null);
 
-    private static Act? Budget(ServerComparison context, ShardLive shard)
+    private static Act? ReconcileBudget(ServerComparison context, ShardLive shard)
     {
-        if (!context.Pods.WantsDisruptionBudget(shard))
+        if (!context.Pods.NeedsDisruptionBudget(shard))
         {
             return shard.DisruptionBudgetHash is null ? null : new(new ServerStep.DeleteDisruptionBudget(shard.Index));
         }
 
         // The "report" drift mode exists to flag manual changes. Do not flag a budget that differs only because a new operator release
         // renders it differently.
-        return DriftRules.IsReportOnly(context) || shard.DisruptionBudgetHash == context.Pods.DisruptionBudgetHash(shard.Index)
+        return DriftRules.IsReportOnly(context) || shard.DisruptionBudgetHash == context.Pods.GetBudgetHash(shard.Index)
             ? null
             : new(new ServerStep.ApplyDisruptionBudget(shard.Index));
     }

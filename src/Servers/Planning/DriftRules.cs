@@ -12,14 +12,14 @@ internal static class DriftRules
     private static readonly string[] FileKinds = ["ConfigMap/", "Secret/"];
 
     /// <summary>Reverts edits to the configuration files, even while a pod rollout is pending.</summary>
-    public static Act? RevertFiles(ServerComparison context) => Revert(context, IsFile);
+    public static Act? RevertFiles(ServerComparison context) => RevertDrift(context, IsFile);
 
-    public static Act? Revert(ServerComparison context) => Revert(context, fact => !IsFile(fact));
+    public static Act? RevertDrift(ServerComparison context) => RevertDrift(context, fact => !IsFile(fact));
 
     /// <summary>Returns whether the repository is in <c>report</c> mode and the desired state has already been fully applied.</summary>
     public static bool IsReportOnly(ServerComparison context) =>
         context.Desired.RepositoryMode == DriftMode.Report
-        && context.Pods.IsReached
+        && context.Pods.IsRolledOut
         && context.FilePlan.Desired is { } files
         && context.Live.Confirmed?.Digest == files.Digest;
 
@@ -29,7 +29,7 @@ internal static class DriftRules
     /// became last known good. A reload always completes a change, because the operator reloads a server only if no file was manually
     /// edited.
     /// </summary>
-    public static bool EndsOwnChange(ServerComparison context, ServerStep step) =>
+    public static bool CompletesOwnChange(ServerComparison context, ServerStep step) =>
         step switch
         {
             ServerStep.Confirm or ServerStep.Suspect or ServerStep.Reload or ServerStep.TakeApproval { Digest: null } => true,
@@ -37,15 +37,15 @@ internal static class DriftRules
             _ => false,
         };
 
-    public static Blocked NotDone(ServerComparison context, ServerStep step) =>
+    public static Blocked BlockInReportMode(ServerComparison context, ServerStep step) =>
         new(
             ReconcileBlockers.ReportOnly,
             $"the repository is in report mode, so the operator does not run this step: {step.Describe(context.Live).Sentence}",
-            $"Set the repository's mode to \"correct\", or undo the change to the live {context.Words.Name} manually"
+            $"Set the repository's mode to \"correct\", or undo the change to the live {context.Messages.Name} manually"
         );
 
-    private static Act? Revert(ServerComparison context, Func<DriftFact, bool> isMeant) =>
-        context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && isMeant(fact)) is { } fact
+    private static Act? RevertDrift(ServerComparison context, Func<DriftFact, bool> predicate) =>
+        context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && predicate(fact)) is { } fact
             ? new(new ServerStep.RevertDrift(fact.Target))
             : null;
 
@@ -58,9 +58,9 @@ internal static class DriftRules
         (
             from fact in context.Live.Drifts
             where fact.IsAddition && fact.IsWithin(AddedSettings.RetentionPolicy)
-            from shard in context.Pods.Running
-            where fact.Target == $"StatefulSet/{context.Names.Shard(shard.Index)}"
-            where context.Desired.IsLeaving(shard) || shard.Set!.Replicas > context.Pods.ReplicasOf(shard)
+            from shard in context.Pods.RunningShards
+            where fact.Target == $"StatefulSet/{context.Names.GetShardName(shard.Index)}"
+            where context.Desired.IsLeaving(shard) || shard.Set!.Replicas > context.Pods.GetReplicaCount(shard)
             select new Blocked(
                 ReconcileBlockers.DestructiveSetting,
                 $"cannot remove replicas: {fact.Location} was added outside Git, and Kubernetes could delete their PVCs",

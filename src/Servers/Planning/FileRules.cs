@@ -15,14 +15,14 @@ internal static class FileRules
     /// Publishes the desired configuration for the first pods to start with. This rule applies only if no last known good configuration
     /// exists yet.
     /// </summary>
-    public static Act? FirstFiles(ServerComparison context)
+    public static Act? PublishInitialFiles(ServerComparison context)
     {
         if (context.FilePlan.Desired is not { } files || context.Live.Confirmed is not null || context.Live.PublishedDigest == files.Digest)
         {
             return null;
         }
 
-        var shards = context.Files.Differing(files, Enumerable.Range(0, files.ShardCount));
+        var shards = context.Files.ListChangedShards(files, Enumerable.Range(0, files.ShardCount));
         return new(new ServerStep.Publish(files, shards, PublishReason.Change));
     }
 
@@ -47,11 +47,11 @@ internal static class FileRules
         }
 
         var isReplaced = context.Live.PublishedDigest == rejected.Digest && context.FilePlan.Preferred?.Digest != rejected.Digest;
-        return context.FilePlan.IsRejected || isReplaced ? Write(context, confirmed, PublishReason.RollBack) : null;
+        return context.FilePlan.IsRejected || isReplaced ? CreatePublishAction(context, confirmed, PublishReason.RollBack) : null;
     }
 
     /// <summary>Records that a server rejected the configuration, which triggers a rollback on all servers.</summary>
-    public static Act? Reject(ServerComparison context)
+    public static Act? RecordRejection(ServerComparison context)
     {
         if (
             context.Live.Confirmed is not { } confirmed
@@ -63,38 +63,40 @@ internal static class FileRules
         }
 
         var isFallback = context.FilePlan.IsRejected && context.FilePlan.Candidates.All(files => files.Digest != rejected.Digest);
-        return new(new ServerStep.Reject(isFallback ? context.Live.Rejected! with { Fallback = rejected.Digest } : rejected));
+        return new(new ServerStep.Reject(isFallback ? context.Live.Rejected! with { FallbackDigest = rejected.Digest } : rejected));
     }
 
-    public static Blocked? RefusedByServer(ServerComparison context) =>
+    public static Blocked? BlockWithoutRollback(ServerComparison context) =>
         context.FilePlan.HasNoEarlierFiles
         && FindRejection(context) is { Shard: var shard, Record: var rejected }
         && context.Pods.IsTemplateAsDesired(shard)
             ? new(
-                context.Words.RefusedByServer,
+                context.Messages.RefusedByServer,
                 rejected.Error,
-                $"Correct {context.Words.ToFix}, or change the version, image or arguments. No earlier configuration exists to roll back to"
+                $"Correct {context.Messages.FixTarget}, or change the version, image or arguments. No earlier configuration exists to roll back to"
             )
             : null;
 
-    public static Act? Publish(ServerComparison context) =>
-        context.FilePlan.ToPublish is { } files && !context.Files.IsPublished(files) ? Write(context, files, PublishReason.Change) : null;
+    public static Act? PublishFiles(ServerComparison context) =>
+        context.FilePlan.ToPublish is { } files && !context.Files.IsPublished(files)
+            ? CreatePublishAction(context, files, PublishReason.Change)
+            : null;
 
     /// <summary>
     /// Reloads a server that does not run the published configuration. Pods that are due for a restart are also reloaded, because the
     /// restart may be delayed. If scrape targets move between shards, the new shard must scrape them before the old shard drops them.
     /// </summary>
-    public static Act? Reload(ServerComparison context) =>
+    public static Act? ReloadReplica(ServerComparison context) =>
         context
             .FilePlan.ToReload.Where(entry => !context.FilePlan.WouldDropTargets(entry.Shard, entry.Replica))
-            .Select(entry => new Act(context.FilePlan.Reload(entry.Shard, entry.Replica)))
+            .Select(entry => new Act(context.FilePlan.CreateReloadStep(entry.Shard, entry.Replica)))
             .FirstOrDefault();
 
     /// <summary>
     /// Stores a configuration as last known good after every responsive replica has loaded it. A rollback restores this configuration. The
     /// rule does not wait for unavailable replicas, unavailable shards or a pending pod rollout, because such a wait can last for weeks.
     /// </summary>
-    public static Act? KeepLoaded(ServerComparison context)
+    public static Act? ConfirmLoadedFiles(ServerComparison context)
     {
         if (context.FilePlan.ToLoad is not { } files || context.Live.Confirmed?.Digest == files.Digest)
         {
@@ -103,26 +105,28 @@ internal static class FileRules
 
         // A shard that is retained only for queries runs no scrape jobs. A successful reload of that shard therefore does not prove that
         // the jobs are valid.
-        var serving = context
-            .Live.Shards.Where(shard => !context.Desired.IsLeaving(shard) && shard.Replicas.Any(ProcessComparison.Serves))
+        var servingShards = context
+            .Live.Shards.Where(shard => !context.Desired.IsLeaving(shard) && shard.Replicas.Any(ProcessComparison.IsServing))
             .ToList();
-        return serving.Exists(shard => shard.Index < context.Desired.Shards) && serving.TrueForAll(shard => HasLoaded(context, shard))
+        return
+            servingShards.Exists(shard => shard.Index < context.Desired.Shards)
+            && servingShards.TrueForAll(shard => HasLoaded(context, shard))
             ? new(new ServerStep.Confirm(files) { IsFullyRolledOut = false })
             : null;
     }
 
-    public static Act? Confirm(ServerComparison context) =>
+    public static Act? ConfirmRollout(ServerComparison context) =>
         context.Files.IsPublished(context.FilePlan.Desired!) && !context.FilePlan.IsRejected && !context.IsConfirmed
             ? new(new ServerStep.Confirm(context.FilePlan.Desired!))
             : null;
 
-    public static Refused? ConfigurationRejected(ServerComparison context) =>
+    public static Refused? ReportRejection(ServerComparison context) =>
         context.FilePlan.IsRejected
             ? new(
-                context.Words.ConfigurationRejected,
-                $"{context.Words.Name} rejected the configuration from Git: {context.Live.Rejected!.Error}. The operator restored the "
+                context.Messages.ConfigurationRejected,
+                $"{context.Messages.Name} rejected the configuration from Git: {context.Live.Rejected!.Error}. The operator restored the "
                     + "last known good configuration",
-                $"Correct {context.Words.ToFix} named in the error"
+                $"Correct {context.Messages.FixTarget} named in the error"
             )
             : null;
 
@@ -141,24 +145,26 @@ internal static class FileRules
     private static Rejection? FindRejection(ServerComparison context, ServerFiles files)
     {
         // The operator also reloads pods whose StatefulSet is missing. Ignoring their rejections would publish the same files forever.
-        var orphans = context.Pods.Readers.Where(entry =>
-            entry.Shard.Set is null && entry.Replica.TemplateHash == context.Pods.TemplateHash(entry.Shard.Index)
+        var orphans = context.Pods.ManagedReplicas.Where(entry =>
+            entry.Shard.Set is null && entry.Replica.TemplateHash == context.Pods.GetTemplateHash(entry.Shard.Index)
         );
 
         // During an upgrade, the files are generated for the new version, so a shard on the old version may be unable to load them.
-        var upgraded = context
+        var upgradedShards = context
             .Pods.Active.Where(shard => shard.Set!.Version == context.Pods.DesiredVersion)
             .Select(shard => shard.Index)
             .ToHashSet();
-        var judges = context.Pods.Current.Where(entry => upgraded.Count == 0 || upgraded.Contains(entry.Shard.Index)).Concat(orphans);
-        foreach (var (shard, replica) in judges.Where(entry => !context.Processes.RunsPublished(entry.Shard, entry.Replica)))
+        var replicas = context
+            .Pods.CurrentReplicas.Where(entry => upgradedShards.Count == 0 || upgradedShards.Contains(entry.Shard.Index))
+            .Concat(orphans);
+        foreach (var (shard, replica) in replicas.Where(entry => !context.Processes.RunsPublished(entry.Shard, entry.Replica)))
         {
-            if (ErrorOf(context, replica, files) is { } error)
+            if (FindLoadError(context, replica, files) is { } error)
             {
-                var rejected = new RejectedFiles(files.Digest, $"{context.Replica(shard, replica)}: {error}")
+                var rejected = new RejectedFiles(files.Digest, $"{context.GetPodName(shard, replica)}: {error}")
                 {
-                    Template = replica.TemplateHash,
-                    Repeated = context.Live.Rejected is { } before && before.Digest == files.Digest ? before.Repeated + 1 : 0,
+                    TemplateHash = replica.TemplateHash,
+                    RepeatCount = context.Live.Rejected is { } before && before.Digest == files.Digest ? before.RepeatCount + 1 : 0,
                 };
                 return new(shard, files, rejected);
             }
@@ -167,14 +173,14 @@ internal static class FileRules
         return null;
     }
 
-    private static string? ErrorOf(ServerComparison context, ReplicaLive replica, ServerFiles files)
+    private static string? FindLoadError(ServerComparison context, ReplicaLive replica, ServerFiles files)
     {
         if (replica.Refusal is { } refusal)
         {
             return refusal.Digest == files.Digest ? refusal.Error : null;
         }
 
-        return replica.MadeAfterFiles && (!replica.Running || context.Live.Confirmed is null) ? replica.StartError : null;
+        return replica.CreatedAfterFiles && (!replica.Running || context.Live.Confirmed is null) ? replica.StartError : null;
     }
 
     /// <summary>
@@ -183,15 +189,17 @@ internal static class FileRules
     /// </summary>
     private static bool HasLoaded(ServerComparison context, ShardLive shard)
     {
-        var behind = shard.Replicas.Where(replica =>
-            ProcessComparison.Serves(replica) && !replica.IsNodeSilent && !context.Processes.RunsPublished(shard, replica)
+        var staleReplicas = shard.Replicas.Where(replica =>
+            ProcessComparison.IsServing(replica) && !replica.IsNodeUnresponsive && !context.Processes.RunsPublished(shard, replica)
         );
         return shard.Replicas.Any(replica => context.Processes.RunsPublished(shard, replica))
-            && behind.All(replica => replica.TemplateHash != shard.Set?.TemplateHash && !context.FilePlan.CanLoad(shard, replica));
+            && staleReplicas.All(replica => replica.TemplateHash != shard.Set?.TemplateHash && !context.FilePlan.CanLoad(shard, replica));
     }
 
-    private static Act Write(ServerComparison context, ServerFiles files, PublishReason reason) =>
-        new(new ServerStep.Publish(files, context.Files.Differing(files, context.Live.Shards.Select(shard => shard.Index)), reason));
+    private static Act CreatePublishAction(ServerComparison context, ServerFiles files, PublishReason reason) =>
+        new(
+            new ServerStep.Publish(files, context.Files.ListChangedShards(files, context.Live.Shards.Select(shard => shard.Index)), reason)
+        );
 
     internal sealed record Rejection(ShardLive Shard, ServerFiles Files, RejectedFiles Record);
 }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Servers.Planning;
 /// </summary>
 internal static class LossRules
 {
-    public static Decision<ServerStep>? NeedsApproval(ServerComparison context)
+    public static Decision<ServerStep>? RequireApproval(ServerComparison context)
     {
         var losses = context.Losses;
         var approval = context.Live.Approval;
@@ -24,11 +24,11 @@ internal static class LossRules
         var digest = context.ComputeApproval(losses);
         return context.Desired.Source.Approvals.Contains(digest)
             ? new Act(new ServerStep.TakeApproval(approval with { Effects = [.. losses.Select(loss => loss.Name)] }, digest))
-            : new Blocked(context.Takeover.AddAdvice(context.NeedsApproval(losses, digest)));
+            : new Blocked(context.Takeover.AddAdvice(context.CreateApprovalBlocker(losses, digest)));
     }
 
-    public static Act? ApprovalOver(ServerComparison context) =>
-        context.Live.Approval.InForce && context.Losses.IsEmpty
-            ? new(new ServerStep.TakeApproval(new(context.Live.Approval.Used + 1, []), null))
+    public static Act? MarkApprovalUsed(ServerComparison context) =>
+        context.Live.Approval.IsActive && context.Losses.IsEmpty
+            ? new(new ServerStep.TakeApproval(new(context.Live.Approval.UsedCount + 1, []), null))
             : null;
 }

@@ -10,7 +10,7 @@ internal static class PostponedRules
     /// <summary>Returns a step that may run instead, a blocker to report with the postponement, or null.</summary>
     public static Decision<ServerStep>? Decide(
         ServerComparison context,
-        ServerStep postponed,
+        ServerStep postponedStep,
         Func<ServerStep, bool> mayRun,
         Func<Decision<ServerStep>?> restartOutdated
     )
@@ -22,42 +22,44 @@ internal static class PostponedRules
         }
 
         // The planner proposes a change to a workload only after all checks for approvals and reviews have passed.
-        var decision = postponed switch
+        var decision = postponedStep switch
         {
-            { Purpose: StepPurpose.Repair } => new Act(postponed with { IsUrgent = true }),
+            { Purpose: StepPurpose.Repair } => new Act(postponedStep with { IsUrgent = true }),
             ServerStep.ApplySet or ServerStep.OrphanStatefulSet or ServerStep.TakeOver => (
-                RecreateSet(context) ?? FinishUpgrade(context, postponed, restartOutdated)
-            ) ?? RepairRules.HeldByVersion(context),
+                RecreateSet(context) ?? FinishUpgrade(context, postponedStep, restartOutdated)
+            ) ?? RepairRules.BlockVersionChange(context),
             _ => null,
         };
         return decision is Act { Step: var step } && !mayRun(step) ? null : decision;
     }
 
     private static Decision<ServerStep>? RecreateSet(ServerComparison context) =>
-        context.Live.Shards.Any(shard => SetRules.IsLost(context, shard)) ? SetRules.Begin(context) ?? SetRules.NewShards(context) : null;
+        context.Live.Shards.Any(shard => SetRules.IsLost(context, shard))
+            ? SetRules.BeginRollout(context) ?? SetRules.CreateMissingShards(context)
+            : null;
 
     /// <summary>
     /// Finishes an upgrade that a newer commit has interrupted. The replicas on the old version may be unable to load the published files,
     /// so they restart with the template that their workload already has. A failing replica restarts even if no upgrade is under way.
     /// </summary>
-    private static Act? FinishUpgrade(ServerComparison context, ServerStep postponed, Func<Decision<ServerStep>?> restartOutdated)
+    private static Act? FinishUpgrade(ServerComparison context, ServerStep postponedStep, Func<Decision<ServerStep>?> restartOutdated)
     {
         if (
-            postponed.Purpose != StepPurpose.NewRollout
-            || context.Pods.Active.Any(shard => shard.Set!.IsOthers || shard.Set.Version != context.Pods.DesiredVersion)
+            postponedStep.Purpose != StepPurpose.NewRollout
+            || context.Pods.Active.Any(shard => shard.Set!.IsUpstream || shard.Set.Version != context.Pods.DesiredVersion)
         )
         {
             return null;
         }
 
-        var (owner, failing) = context.Pods.Outdated.FirstOrDefault(entry => RepairRules.IsFailing(entry.Replica));
+        var (failingShard, failing) = context.Pods.Outdated.FirstOrDefault(entry => RepairRules.IsFailing(entry.Replica));
         if (failing is not null)
         {
-            return new(context.Pods.Restart(owner, failing) with { Purpose = StepPurpose.Repair, IsUrgent = true });
+            return new(context.Pods.CreateRestartStep(failingShard, failing) with { Purpose = StepPurpose.Repair, IsUrgent = true });
         }
 
-        var versions = context.Pods.Readers.Select(entry => entry.Replica.Server?.Version).OfType<string>().Distinct();
-        var isUnderWay = versions.Count() > 1 && context.Pods.Current.All(entry => ProcessComparison.IsReady(entry.Replica));
-        return isUnderWay && restartOutdated() is Act { Step: ServerStep.Restart restart } ? new(restart with { IsUrgent = true }) : null;
+        var versions = context.Pods.ManagedReplicas.Select(entry => entry.Replica.Server?.Version).OfType<string>().Distinct();
+        var isInProgress = versions.Count() > 1 && context.Pods.CurrentReplicas.All(entry => ProcessComparison.IsReady(entry.Replica));
+        return isInProgress && restartOutdated() is Act { Step: ServerStep.Restart restart } ? new(restart with { IsUrgent = true }) : null;
     }
 }

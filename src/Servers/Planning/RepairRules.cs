@@ -13,24 +13,24 @@ namespace GitOpsOperator.Servers.Planning;
 /// </summary>
 internal static class RepairRules
 {
-    public static Decision<ServerStep>? Repair(ServerComparison context) => UpdateSet(context) ?? RestartFailing(context);
+    public static Decision<ServerStep>? RepairReplicas(ServerComparison context) => UpdateSet(context) ?? RestartFailing(context);
 
     /// <summary>
     /// Explains how to get the repair of a shard that is waiting only because of the pending version. The status appends this text to the
     /// reason for the postponement, and does not report the blocker's ID.
     /// </summary>
-    public static Blocked? HeldByVersion(ServerComparison context)
+    public static Blocked? BlockVersionChange(ServerComparison context)
     {
-        var held = ListPending(context)
+        var blockedShards = ListShardsToRepair(context)
             .Where(shard => !KeepsVersion(context, shard))
             .OrderByDescending(HasFailure)
             .Concat(context.Live.Shards.Where(shard => SetRules.WaitsForVersion(context, shard)));
-        return held.FirstOrDefault() is { } first
+        return blockedShards.FirstOrDefault() is { } firstShard
             ? new(
                 ReconcileBlockers.Waiting,
-                $"the operator cannot repair {context.Names.Shard(first.Index)} now, because a repair never changes the version",
+                $"the operator cannot repair {context.Names.GetShardName(firstShard.Index)} now, because a repair never changes the version",
                 "To apply the rest of the change to the failing replicas immediately, set spec.version and spec.image to version "
-                    + $"{(first.Set ?? context.Pods.Active.First().Set!).Version}. If the pending version is the fix, add a "
+                    + $"{(firstShard.Set ?? context.Pods.Active.First().Set!).Version}. If the pending version is the fix, add a "
                     + "maintenance window that is open now"
             )
             : null;
@@ -40,18 +40,18 @@ internal static class RepairRules
 
     private static Act? UpdateSet(ServerComparison context)
     {
-        if (ListPending(context).FirstOrDefault(shard => KeepsVersion(context, shard)) is not { Set: { } set } shard)
+        if (ListShardsToRepair(context).FirstOrDefault(shard => KeepsVersion(context, shard)) is not { Set: { } set } shard)
         {
             return null;
         }
 
-        var replicas = Math.Max(set.Replicas, context.Pods.ReplicasOf(shard));
-        var deletion = set.IsOthers
+        var replicas = Math.Max(set.Replicas, context.Pods.GetReplicaCount(shard));
+        var deletion = set.IsUpstream
             ? new ServerStep.TakeOver(shard.Index, set.Uid) { OnEachNode = context.Desired.OnEachNode }
-            : StorageRules.Orphan(context, shard);
+            : StorageRules.OrphanStatefulSet(context, shard);
         return deletion is null
-            ? SetRules.Begin(context) ?? AsRepair(context.Pods.ApplySet(shard.Index, replicas, isNew: false))
-            : AsRepair(deletion);
+            ? SetRules.BeginRollout(context) ?? ToRepair(context.Pods.CreateApplyStep(shard.Index, replicas, isNew: false))
+            : ToRepair(deletion);
     }
 
     private static Act? RestartFailing(ServerComparison context) =>
@@ -59,7 +59,9 @@ internal static class RepairRules
             .Pods.Outdated.Where(entry => IsFailing(entry.Replica) && context.Pods.IsTemplateAsDesired(entry.Shard))
             .Where(entry => !IsEmptySurplus(context, entry.Shard, entry.Replica))
             .GroupBy(entry => entry.Shard, entry => entry.Replica)
-            .Select(failing => AsRepair(context.Pods.Restart(failing.Key, ReplicaRules.Next(failing.Key, [.. failing]))))
+            .Select(failing =>
+                ToRepair(context.Pods.CreateRestartStep(failing.Key, ReplicaRules.ChooseNextReplica(failing.Key, [.. failing])))
+            )
             .FirstOrDefault();
 
     /// <summary>
@@ -67,40 +69,45 @@ internal static class RepairRules
     /// need a data loss approval.
     /// </summary>
     private static bool IsEmptySurplus(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
-        replica is { DataInPod: true, HasNeverStarted: true } && replica.Ordinal >= context.Pods.ReplicasOf(shard);
+        replica is { DataInPod: true, HasNeverStarted: true } && replica.Ordinal >= context.Pods.GetReplicaCount(shard);
 
     /// <summary>
     /// Returns the shards whose workload a repair should update. If a rollout is stuck at a failing replica, these include the shards that
     /// have not restarted yet, because their template would also break their next pod.
     /// </summary>
-    private static IEnumerable<ShardLive> ListPending(ServerComparison context)
+    private static IEnumerable<ShardLive> ListShardsToRepair(ServerComparison context)
     {
         var isAnyFailing = context.Pods.Active.Any(shard => HasFailure(shard) && IsTemplateUnused(shard));
-        return context.Pods.Running.Where(shard =>
+        return context.Pods.RunningShards.Where(shard =>
             shard.Set!.Replicas > 0
             && !context.Desired.IsLeaving(shard)
-            && ((isAnyFailing && IsTemplateUnused(shard) && !context.Pods.IsTemplateAsDesired(shard)) || IsCuredByScaling(context, shard))
+            && (
+                (isAnyFailing && IsTemplateUnused(shard) && !context.Pods.IsTemplateAsDesired(shard)) || IsRepairedByScaling(context, shard)
+            )
         );
     }
 
     /// <summary>Returns true if the manifest adds replicas to a shard that is down, and no starting replica gets a new template.</summary>
-    private static bool IsCuredByScaling(ServerComparison context, ShardLive shard) =>
-        context.Pods.ReplicasOf(shard) > shard.Set!.Replicas
-        && shard.Staying.Any()
-        && shard.Staying.All(replica => IsDown(replica) && (replica.IsNodeSilent || context.Pods.IsTemplateAsDesired(shard)));
+    private static bool IsRepairedByScaling(ServerComparison context, ShardLive shard) =>
+        context.Pods.GetReplicaCount(shard) > shard.Set!.Replicas
+        && shard.RetainedReplicas.Any()
+        && shard.RetainedReplicas.All(replica =>
+            IsDown(replica) && (replica.IsNodeUnresponsive || context.Pods.IsTemplateAsDesired(shard))
+        );
 
-    private static bool HasFailure(ShardLive shard) => shard.Staying.Any(IsFailing) || shard.Set!.PodRefusal is not null;
+    private static bool HasFailure(ShardLive shard) => shard.RetainedReplicas.Any(IsFailing) || shard.Set!.PodRefusal is not null;
 
     /// <summary>Returns true if no healthy replica runs the shard's template, and no replica is about to start with it.</summary>
     private static bool IsTemplateUnused(ShardLive shard)
     {
         var set = shard.Set!;
-        var isCreationBlocked = set.PodRefusal is not null || (set.PodManagement == "OrderedReady" && shard.Staying.Any(IsFailing));
-        return (isCreationBlocked || shard.Staying.Count() >= set.Replicas)
-            && shard.Staying.All(replica =>
+        var isCreationBlocked =
+            set.PodRefusal is not null || (set.PodManagement == "OrderedReady" && shard.RetainedReplicas.Any(IsFailing));
+        return (isCreationBlocked || shard.RetainedReplicas.Count() >= set.Replicas)
+            && shard.RetainedReplicas.All(replica =>
                 IsFailing(replica)
-                || (replica.IsNodeSilent && HasFailure(shard))
-                || (!set.IsOthers && replica.TemplateHash != set.TemplateHash)
+                || (replica.IsNodeUnresponsive && HasFailure(shard))
+                || (!set.IsUpstream && replica.TemplateHash != set.TemplateHash)
             );
     }
 
@@ -108,11 +115,11 @@ internal static class RepairRules
     private static bool KeepsVersion(ServerComparison context, ShardLive shard) =>
         shard.Set!.Version == context.Pods.DesiredVersion
         || (
-            context.Pods.KeptVersion == context.Pods.DesiredVersion
+            context.Pods.ConfirmedVersion == context.Pods.DesiredVersion
             && context.Pods.Active.All(other => other.Set!.Version == context.Pods.DesiredVersion || IsTemplateUnused(other))
         );
 
-    private static bool IsDown(ReplicaLive replica) => ProcessComparison.StateOf(replica) == Availability.Down;
+    private static bool IsDown(ReplicaLive replica) => ProcessComparison.GetAvailability(replica) == Availability.Down;
 
-    private static Act AsRepair(ServerStep step) => new(step with { Purpose = StepPurpose.Repair });
+    private static Act ToRepair(ServerStep step) => new(step with { Purpose = StepPurpose.Repair });
 }

@@ -7,16 +7,16 @@ namespace GitOpsOperator.Servers.Planning;
 /// <summary>Rules that check that the operator may manage the cluster and that the desired state is known.</summary>
 internal static class SafetyRules
 {
-    public static Refused? ForeignObjects(ServerComparison context)
+    public static Refused? RefuseForeignObjects(ServerComparison context)
     {
-        if (context.Live.Foreign.IsEmpty)
+        if (context.Live.ForeignObjects.IsEmpty)
         {
             return null;
         }
 
         return new(
             ReconcileBlockers.ForeignObjects,
-            $"this {context.Words.Name} conflicts with objects that the operator does not own: {string.Join(", ", context.Live.Foreign)}",
+            $"this {context.Messages.Name} conflicts with objects that the operator does not own: {string.Join(", ", context.Live.ForeignObjects)}",
             ReconcileBlockers.ForeignObjectsRemediation
         );
     }
@@ -25,15 +25,16 @@ internal static class SafetyRules
     /// Blocks changes while prometheus-operator still manages the cluster. If two operators managed one StatefulSet, they would restart its
     /// pods endlessly.
     /// </summary>
-    public static Blocked? OtherOperator(ServerComparison context) => context.OtherOperatorBlocker is { } blocker ? new(blocker) : null;
+    public static Blocked? BlockOnOtherOperator(ServerComparison context) =>
+        context.OtherOperatorBlocker is { } blocker ? new(blocker) : null;
 
-    public static Blocked? Paused(ServerComparison context) =>
+    public static Blocked? BlockIfPaused(ServerComparison context) =>
         context.Desired.Paused
-            ? new(context.Words.Paused, $"spec.paused is true in {context.Desired.Source.Location.Path}", "Set spec.paused to false")
+            ? new(context.Messages.Paused, $"spec.paused is true in {context.Desired.Source.Location.Path}", "Set spec.paused to false")
             : null;
 
-    public static Refused? RenderingRefused(ServerComparison context) =>
-        context.Files.RenderingFault is { } fault
-            ? new(new Blocker(context.Words.RenderingRefused, fault.Reason, fault.Remediation))
+    public static Refused? ReportRenderingError(ServerComparison context) =>
+        context.Files.RenderingError is { } error
+            ? new(new Blocker(context.Messages.RenderingRefused, error.Reason, error.Remediation))
             : null;
 }

@@ -25,7 +25,7 @@ public sealed record ServerFacts(
 )
 {
     // Without operator action, the simulated cluster reaches a stable state within this number of rounds.
-    private const int Rounds = 100;
+    private const int MaxRounds = 100;
 
     /// <summary>The reason why the plan does not reach the desired state, or null if it does.</summary>
     public Blocker? PlanStop { get; init; }
@@ -34,40 +34,43 @@ public sealed record ServerFacts(
         ServerModel<TLive> model,
         TLive live,
         Decision<ServerStep> decision,
-        Func<TLive, ImmutableSortedDictionary<string, string>> listParts,
+        Func<TLive, ImmutableSortedDictionary<string, string>> listItems,
         RecordedPlan plan
     )
         where TLive : ServersLive
     {
-        List<TLive> starts = decision is Decision<ServerStep>.Act { Step: var step } ? [live, model.Apply(live, step)] : [live];
-        var possible = starts.SelectMany(start => PassParts.AndAfter(start, model.Advance, Rounds)).Select(listParts).ToList();
-        var names = possible.SelectMany(parts => parts.Keys).Distinct();
-        return new(listParts(live), names.ToImmutableSortedDictionary(name => name, ListStates, StringComparer.Ordinal), plan);
+        List<TLive> initialStates = decision is Decision<ServerStep>.Act { Step: var step } ? [live, model.Apply(live, step)] : [live];
+        var possibleStates = initialStates
+            .SelectMany(start => PassParts.SimulateIdleStates(start, model.Advance, MaxRounds))
+            .Select(listItems)
+            .ToList();
+        var names = possibleStates.SelectMany(items => items.Keys).Distinct();
+        return new(listItems(live), names.ToImmutableSortedDictionary(name => name, ListStates, StringComparer.Ordinal), plan);
 
         ImmutableSortedSet<string> ListStates(string name) =>
-            possible.Select(parts => parts.GetValueOrDefault(name, PassParts.Nothing)).ToImmutableSortedSet(StringComparer.Ordinal);
+            possibleStates.Select(items => items.GetValueOrDefault(name, PassParts.Nothing)).ToImmutableSortedSet(StringComparer.Ordinal);
     }
 
-    internal static ImmutableSortedDictionary<string, string> ListParts(
+    internal static ImmutableSortedDictionary<string, string> ListItemStates(
         ServersLive live,
         Func<ReplicaLive, string?> describeLoaded,
         string? rules
     )
     {
-        var parts = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        var items = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         Add("Service", live.ServiceHash);
         Add("rules", rules);
         Add("confirmed", live.Confirmed?.Digest);
         Add("rejected", live.Rejected?.Digest);
-        Add("reached", live.Reached);
-        Add("held", live.Held is null ? null : "a change");
-        Add("approval", live.Approval == ApprovalLive.None ? null : live.Approval.Write());
+        Add("reached", live.ReachedHash);
+        Add("held", live.HeldChange is null ? null : "a change");
+        Add("approval", live.Approval == ApprovalLive.None ? null : live.Approval.Serialize());
         foreach (var shard in live.Shards)
         {
             Add($"{shard.Index} configuration", shard.ConfigurationDigest);
             foreach (var replica in shard.Replicas)
             {
-                Add($"{shard.Index}-{replica.Ordinal} pod", $"{Going(replica.Terminating)}{replica.TemplateHash}");
+                Add($"{shard.Index}-{replica.Ordinal} pod", $"{GetTerminatingPrefix(replica.Terminating)}{replica.TemplateHash}");
                 if (replica.Server is { } server)
                 {
                     // Vendor builds append a suffix to the version after a plus sign.
@@ -79,7 +82,10 @@ public sealed record ServerFacts(
             // PVCs can be attributed to a shard only through its StatefulSet.
             if (shard.Set is { } set)
             {
-                Add($"{shard.Index} StatefulSet", $"{Going(set.Terminating)}{set.Replicas} of {set.TemplateHash} {set.Hash}");
+                Add(
+                    $"{shard.Index} StatefulSet",
+                    $"{GetTerminatingPrefix(set.Terminating)}{set.Replicas} of {set.TemplateHash} {set.Hash}"
+                );
                 foreach (var claim in shard.Claims)
                 {
                     Add($"{shard.Index}-{claim.Ordinal} claim", claim.Size.ToString());
@@ -87,15 +93,15 @@ public sealed record ServerFacts(
             }
         }
 
-        return parts.ToImmutable();
+        return items.ToImmutable();
 
-        static string Going(bool isTerminating) => isTerminating ? PassParts.Going : "";
+        static string GetTerminatingPrefix(bool isTerminating) => isTerminating ? PassParts.DeletingPrefix : "";
 
-        void Add(string part, string? value)
+        void Add(string item, string? value)
         {
             if (value is not null)
             {
-                parts[part] = value;
+                items[item] = value;
             }
         }
     }

@@ -13,62 +13,65 @@ public sealed class ServerPlanner<TContext>
     where TContext : ServerComparison
 {
     private readonly RuleTable<TContext, ServerStep> _rules;
-    private readonly DomainRules<TContext> _own;
-    private readonly Func<TContext, PlanForecast> _unfold;
+    private readonly DomainRules<TContext> _domainRules;
+    private readonly Func<TContext, PlanForecast> _computePlan;
 
-    /// <param name="unfold">A function that computes the plan for a change while ignoring any review.</param>
-    public ServerPlanner(DomainRules<TContext> own, Func<TContext, PlanForecast> unfold)
+    /// <param name="computePlan">A function that computes the plan for a change while ignoring any review.</param>
+    public ServerPlanner(DomainRules<TContext> domainRules, Func<TContext, PlanForecast> computePlan)
     {
-        _own = own;
-        _unfold = unfold;
+        _domainRules = domainRules;
+        _computePlan = computePlan;
         _rules = new([
             // Check that the operator owns the cluster's objects and may change them.
-            new("foreign-objects", SafetyRules.ForeignObjects),
-            new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.OtherOperator),
-            .. own.Safety,
-            new("paused", SafetyRules.Paused),
-            new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
+            new("foreign-objects", SafetyRules.RefuseForeignObjects),
+            new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.BlockOnOtherOperator),
+            .. domainRules.Safety,
+            new("paused", SafetyRules.BlockIfPaused),
+            new(ReconcileBlockers.ReportOnly.Id, EnforceReportMode),
             // Roll out or roll back the configuration on the running servers, even if a pod rollout is pending.
-            new("first-files", FileRules.FirstFiles),
-            new("hold-back", SuspectRules.Quarantine),
-            new("reject", FileRules.Reject),
+            new("first-files", FileRules.PublishInitialFiles),
+            new("hold-back", SuspectRules.HoldBackSuspects),
+            new("reject", FileRules.RecordRejection),
             new("roll-back", FileRules.RollBack),
-            new("publish", FileRules.Publish),
-            new("revert-files", context => context.Files.RenderingFault is null ? DriftRules.RevertFiles(context) : null),
-            new("reload", FileRules.Reload),
-            .. own.AfterReloads,
-            new("keep-loaded", KeepLoaded),
-            new("try-again", SuspectRules.TryAgain),
-            new("rendering-refused", SafetyRules.RenderingRefused),
-            new("refused-by-server", FileRules.RefusedByServer),
-            new("start-again", ReplicaRules.StartAgain),
-            new("disruption-budget", DisruptionRules.Budget),
+            new("publish", FileRules.PublishFiles),
+            new("revert-files", context => context.Files.RenderingError is null ? DriftRules.RevertFiles(context) : null),
+            new("reload", FileRules.ReloadReplica),
+            .. domainRules.AfterReloads,
+            new("keep-loaded", ConfirmLoadedFiles),
+            new("try-again", SuspectRules.RetrySuspects),
+            new("rendering-refused", SafetyRules.ReportRenderingError),
+            new("refused-by-server", FileRules.BlockWithoutRollback),
+            new("start-again", ReplicaRules.RestartCrashedPod),
+            new("disruption-budget", DisruptionRules.ReconcileBudget),
             // Create or update the pods and the objects that they depend on.
-            .. own.BeforePods,
-            new("storage-change", StorageRules.StorageChange),
+            .. domainRules.BeforePods,
+            new("storage-change", StorageRules.RefuseStorageChange),
             new(ReconcileBlockers.DestructiveSetting.Id, DriftRules.BlockVolumeLoss),
-            new(ReconcileBlockers.WorseThanReviewed.Id, context => ReviewRules.WorseThanReviewed(context, () => _unfold(context))),
-            new(ReconcileBlockers.NeedsApproval.Id, LossRules.NeedsApproval),
-            new("governing-service", SetRules.GoverningService),
-            new("statefulset-ending", StorageRules.StatefulSetEnding),
-            new("revert-drift", DriftRules.Revert),
+            new(
+                ReconcileBlockers.WorseThanReviewed.Id,
+                context => ReviewRules.HoldIfWorseThanReviewed(context, () => _computePlan(context))
+            ),
+            new(ReconcileBlockers.NeedsApproval.Id, LossRules.RequireApproval),
+            new("governing-service", SetRules.ApplyGoverningService),
+            new("statefulset-ending", StorageRules.WaitForSetDeletion),
+            new("revert-drift", DriftRules.RevertDrift),
             new(ReconcileBlockers.WriteRefused.Id, SetRules.RefuseInvalidPod),
-            new("grow-claims", StorageRules.GrowClaims),
-            new("repair", RepairRules.Repair),
-            new("take-over", SetRules.TakeOver),
-            new("orphan-statefulset", StorageRules.Orphan),
-            new("begin", SetRules.Begin),
-            new("new-shards", SetRules.NewShards),
-            new("orphaned-shard", SetRules.OrphanedShard),
-            new("statefulset", SetRules.StatefulSet),
-            new("restart-outdated", own.RestartOutdated),
+            new("grow-claims", StorageRules.ExpandClaims),
+            new("repair", RepairRules.RepairReplicas),
+            new("take-over", SetRules.TakeOverShard),
+            new("orphan-statefulset", StorageRules.OrphanStatefulSet),
+            new("begin", SetRules.BeginRollout),
+            new("new-shards", SetRules.CreateMissingShards),
+            new("orphaned-shard", SetRules.AdoptOrphanedShard),
+            new("statefulset", SetRules.UpdateStatefulSet),
+            new("restart-outdated", domainRules.RestartOutdated),
             // Verify that the desired state is fully applied.
-            new("replicas", ReplicaRules.Replicas),
-            .. own.AfterReplicas,
-            new("confirm", FileRules.Confirm),
-            new("approval-over", LossRules.ApprovalOver),
-            new("configuration-rejected", FileRules.ConfigurationRejected),
-            new("volumes-grow", StorageRules.Growing),
+            new("replicas", ReplicaRules.WaitForReplicas),
+            .. domainRules.AfterReplicas,
+            new("confirm", FileRules.ConfirmRollout),
+            new("approval-over", LossRules.MarkApprovalUsed),
+            new("configuration-rejected", FileRules.ReportRejection),
+            new("volumes-grow", StorageRules.WaitForExpansion),
         ]);
     }
 
@@ -80,18 +83,18 @@ public sealed class ServerPlanner<TContext>
 
     /// <inheritdoc cref="PostponedRules.Decide"/>
     public Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponed, Func<ServerStep, bool> mayRun) =>
-        PostponedRules.Decide(context, postponed, mayRun, () => _own.RestartOutdated(context));
+        PostponedRules.Decide(context, postponed, mayRun, () => _domainRules.RestartOutdated(context));
 
     /// <summary>
-    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.Confirm"/> would run next, because
+    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.ConfirmRollout"/> would run next, because
     /// that rule also stores the configuration.
     /// </summary>
-    private Decision<ServerStep>? KeepLoaded(TContext context)
+    private Decision<ServerStep>? ConfirmLoadedFiles(TContext context)
     {
-        var keep = FileRules.KeepLoaded(context);
-        return keep is null || _rules.DecideAfter("keep-loaded", context) is Decision<ServerStep>.Act { Step: ServerStep.Confirm }
+        var action = FileRules.ConfirmLoadedFiles(context);
+        return action is null || _rules.DecideAfter("keep-loaded", context) is Decision<ServerStep>.Act { Step: ServerStep.Confirm }
             ? null
-            : keep;
+            : action;
     }
 
     /// <summary>
@@ -99,16 +102,16 @@ public sealed class ServerPlanner<TContext>
     /// rules, because those steps would only correct drift. The rule does not block a change from Git, which proceeds until it is applied
     /// or rolled back.
     /// </summary>
-    private Decision<ServerStep>? ReportOnly(TContext context)
+    private Decision<ServerStep>? EnforceReportMode(TContext context)
     {
         if (!DriftRules.IsReportOnly(context))
         {
             return null;
         }
 
-        var would = _rules.DecideAfter(ReconcileBlockers.ReportOnly.Id, context);
-        return would is Decision<ServerStep>.Act { Step: var step } && !DriftRules.EndsOwnChange(context, step)
-            ? DriftRules.NotDone(context, step)
-            : would;
+        var decision = _rules.DecideAfter(ReconcileBlockers.ReportOnly.Id, context);
+        return decision is Decision<ServerStep>.Act { Step: var step } && !DriftRules.CompletesOwnChange(context, step)
+            ? DriftRules.BlockInReportMode(context, step)
+            : decision;
     }
 }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Servers.Planning;
 /// </summary>
 internal static class SuspectRules
 {
-    public static Act? Quarantine(ServerComparison context)
+    public static Act? HoldBackSuspects(ServerComparison context)
     {
         if (FileRules.FindRejection(context) is not { Files: var files, Record: var rejected } || IsLastKnownGoodMissing(context))
         {
@@ -26,9 +26,9 @@ internal static class SuspectRules
             return null;
         }
 
-        var changed = ListChangedResources(context, files);
-        var parts = changed.Where(part => part.Key != SuspectResources.Own).ToList();
-        if (parts.Count == 0)
+        var changes = ListChangedResources(context, files);
+        var resources = changes.Where(resource => resource.Key != SuspectResources.ManifestKey).ToList();
+        if (resources.Count == 0)
         {
             return null;
         }
@@ -36,27 +36,30 @@ internal static class SuspectRules
         // If there is no fallback configuration, hold back all changed resources, such as monitors. This tests whether the change to the
         // Prometheus or Alertmanager manifest caused the rejection. Skip the test if a resource is marked for a retry, because the test has
         // already run in that case.
-        var known = context.Live.Suspects;
-        var isOwnTried = parts.Exists(part =>
-            known.ByName.GetValueOrDefault(part.Key) is { IsReleased: true } one && one.Digest == part.Value
+        var knownSuspects = context.Live.Suspects;
+        var isManifestTested = resources.Exists(resource =>
+            knownSuspects.ByName.GetValueOrDefault(resource.Key) is { IsReleased: true } suspect && suspect.Digest == resource.Value
         );
-        var isOwnSuspect = parts.Count < changed.Count && !isOwnTried;
-        var held = isOwnSuspect || parts.Count == 1 ? parts : parts.Skip(parts.Count / 2).ToList();
-        var error = !isOwnSuspect && parts.Count == 1 ? rejected.Error : null;
-        var inGit = context.FilePlan.Candidates.FirstOrDefault(context.FilePlan.WasRejected) is { } refused
-            ? context.Files.GetResourceDigests(refused)
+        var isManifestSuspect = resources.Count < changes.Count && !isManifestTested;
+        var toHoldBack = isManifestSuspect || resources.Count == 1 ? resources : resources.Skip(resources.Count / 2).ToList();
+        var error = !isManifestSuspect && resources.Count == 1 ? rejected.Error : null;
+        var gitDigests = context.FilePlan.Candidates.FirstOrDefault(context.FilePlan.WasRejected) is { } rejectedFiles
+            ? context.Files.GetResourceDigests(rejectedFiles)
             : null;
-        var suspects = held.ToDictionary(
-            part => part.Key,
-            part => new SuspectResource(part.Value, context.Pods.PodsTemplate, error) { DigestInGit = inGit?.GetValueOrDefault(part.Key) }
+        var suspects = toHoldBack.ToDictionary(
+            resource => resource.Key,
+            resource => new SuspectResource(resource.Value, context.Pods.LiveTemplateHash, error)
+            {
+                DigestInGit = gitDigests?.GetValueOrDefault(resource.Key),
+            }
         );
         return new(
             new ServerStep.Suspect(
-                known.With(suspects),
+                knownSuspects.With(suspects),
                 error is null
-                    ? $"hold back {held.Count} changed {(held.Count == 1 ? "resource" : "resources")} to find the cause of this error: "
+                    ? $"hold back {toHoldBack.Count} changed {(toHoldBack.Count == 1 ? "resource" : "resources")} to find the cause of this error: "
                         + rejected.Error
-                    : $"record that {held[0].Key} was rejected: {error}"
+                    : $"record that {toHoldBack[0].Key} was rejected: {error}"
             )
         );
     }
@@ -65,11 +68,11 @@ internal static class SuspectRules
     /// Retries the resources that the operator held back together to isolate an error. The retry starts after the servers have accepted the
     /// rest of the configuration.
     /// </summary>
-    public static Act? TryAgain(ServerComparison context) =>
+    public static Act? RetrySuspects(ServerComparison context) =>
         context.Live.Suspects.IsAnyUntried
         && (context.FilePlan.ToPublish ?? context.FilePlan.Preferred) is { } files
         && context.Live.Confirmed?.Digest == files.Digest
-            ? new(new ServerStep.Suspect(context.Live.Suspects.Released(), "retry the group of resources that was held back"))
+            ? new(new ServerStep.Suspect(context.Live.Suspects.WithUntriedReleased(), "retry the group of resources that was held back"))
             : null;
 
     /// <summary>
@@ -79,7 +82,7 @@ internal static class SuspectRules
     /// </summary>
     private static bool IsLastKnownGoodMissing(ServerComparison context) =>
         context.Live.Confirmed is null
-        && context.Live.Shards.Any(shard => shard.Replicas.Any(replica => ProcessComparison.StateOf(replica) != Availability.Down));
+        && context.Live.Shards.Any(shard => shard.Replicas.Any(replica => ProcessComparison.GetAvailability(replica) != Availability.Down));
 
     private static List<KeyValuePair<string, string>> ListChangedResources(ServerComparison context, ServerFiles files)
     {
@@ -88,8 +91,9 @@ internal static class SuspectRules
         [
             .. context
                 .Files.GetResourceDigests(files)
-                .Where(part =>
-                    before?.GetValueOrDefault(part.Key) != part.Value && context.Live.GetPostponementReason(part.Key, part.Value) is null
+                .Where(resource =>
+                    before?.GetValueOrDefault(resource.Key) != resource.Value
+                    && context.Live.GetPostponementReason(resource.Key, resource.Value) is null
                 ),
         ];
     }

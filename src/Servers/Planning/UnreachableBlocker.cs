@@ -15,7 +15,7 @@ internal static class UnreachableBlocker
     {
         if (replica.Address?.UnreadCertificate is { } certificate)
         {
-            return Block(
+            return CreateBlocker(
                 $"cannot query {name}, because its HTTPS certificate cannot be verified: {certificate} is missing, "
                     + "or the operator does not have permission to read it",
                 "Add the certificate if it is missing, or grant the operator permission to read it"
@@ -25,18 +25,18 @@ internal static class UnreachableBlocker
         var symptom = $"{name} is ready but {replica.DescribeDenial() ?? "does not respond to the operator"} at {replica.Address?.Root}";
 
         // A mesh resets the connection or returns 403. A 401 comes from the server itself or from an authenticating proxy.
-        if (replica is { Address.Mesh: { } mesh, DeniedWith: not HttpStatusCode.Unauthorized })
+        if (replica is { Address.Mesh: { } mesh, DenialStatus: not HttpStatusCode.Unauthorized })
         {
-            return Block(
+            return CreateBlocker(
                 $"{symptom}. The likely cause is the {mesh.Name} service mesh, which intercepts connections to the pod",
                 $"{DescribeExemption(mesh, port)}. See \"Service meshes\" in docs/platforms.md"
-                    + (replica.DeniedWith is null ? ". If the mesh already allows the port, check your NetworkPolicies" : "")
+                    + (replica.DenialStatus is null ? ". If the mesh already allows the port, check your NetworkPolicies" : "")
             );
         }
 
-        return Block(
+        return CreateBlocker(
             symptom,
-            replica.DeniedWith is null
+            replica.DenialStatus is null
                 ? $"Make sure that the operator can reach the pods on port {port}. A NetworkPolicy or a service mesh may be blocking the "
                     + "connection"
                 : $"The operator sends no credentials, so allow unauthenticated requests on port {port}. To require authentication, set "
@@ -57,5 +57,6 @@ internal static class UnreachableBlocker
             : $"Exempt port {port} of the pods from the mesh's mutual TLS and authorization policies";
     }
 
-    private static Blocker Block(string reason, string remediation) => new(ReconcileBlockers.ReplicaUnreachable, reason, remediation);
+    private static Blocker CreateBlocker(string reason, string remediation) =>
+        new(ReconcileBlockers.ReplicaUnreachable, reason, remediation);
 }

@@ -10,14 +10,14 @@ internal static class ValidationAdvice
     {
         if (context.Live.Outcome.Validation is ToolResult.Valid valid && steps.Any(step => step is ServerStep.Publish))
         {
-            yield return $"{context.Words.Name} {context.Pods.DesiredVersion} loads the configuration, which {valid.Tool} has accepted "
-                + $"without reading {context.Words.UncheckedFiles}";
+            yield return $"{context.Messages.Name} {context.Pods.DesiredVersion} loads the configuration, which {valid.Tool} has accepted "
+                + $"without reading {context.Messages.UncheckedFiles}";
         }
 
         var beforeSecondReplica = steps.TakeWhile(step => step is not ServerStep.ApplySet { Replicas: > 1 });
         if (beforeSecondReplica.Any(step => ConfigurationChecks.FindUntestedShard(context, step) is not null))
         {
-            yield return $"{context.Words.Validator} from the new image accepts the configuration. The operator checks this in a "
+            yield return $"{context.Messages.Validator} from the new image accepts the configuration. The operator checks this in a "
                 + "temporary pod before it stops the only working replica";
         }
     }

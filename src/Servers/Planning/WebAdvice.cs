@@ -7,15 +7,15 @@ namespace GitOpsOperator.Servers.Planning;
 /// <summary>Warns that clients must be updated when a server changes its path or scheme, or starts to listen only on localhost.</summary>
 internal static class WebAdvice
 {
-    public static IEnumerable<string> List(ServerComparison context)
+    public static IEnumerable<string> ListWarnings(ServerComparison context)
     {
-        var encrypts = WebConfiguration.IsEncrypted(context.Desired.Spec);
+        var usesTls = WebConfiguration.IsEncrypted(context.Desired.Spec);
         var addresses = context.Live.Shards.SelectMany(shard => shard.Replicas, (_, replica) => replica.Address).OfType<ServerAddress>();
         if (addresses.Any(address => address.Root.LocalPath.Trim('/') != context.Desired.RoutePrefix))
         {
-            var path = DisplayText.Quoted($"/{context.Desired.RoutePrefix}");
+            var path = DisplayText.Quote($"/{context.Desired.RoutePrefix}");
             yield return $"after the restart, each replica will serve only under the path {path}. "
-                + $"Set this path in {context.Words.ClientSettings}, and update the URL in other clients";
+                + $"Set this path in {context.Messages.ClientSettings}, and update the URL in other clients";
         }
 
         if (context.Desired.ListensLocally && addresses.Any())
@@ -23,11 +23,11 @@ internal static class WebAdvice
             yield return "after the restart, each replica will listen only on localhost, so clients must connect through a proxy sidecar "
                 + "defined in spec.containers";
         }
-        else if (addresses.Any(address => encrypts != (address.CertificateFile is not null)))
+        else if (addresses.Any(address => usesTls != (address.CertificateFile is not null)))
         {
-            var (protocol, scheme) = encrypts ? ("HTTPS", "https") : ("plain HTTP", "http");
+            var (protocol, scheme) = usesTls ? ("HTTPS", "https") : ("plain HTTP", "http");
             yield return $"after the restart, each replica will serve only {protocol}. Set scheme: {scheme} in "
-                + $"{context.Words.ClientSettings}, and update the URL in other clients";
+                + $"{context.Messages.ClientSettings}, and update the URL in other clients";
         }
     }
 }

@@ -14,13 +14,13 @@ internal static class CheckPod
     /// Admission policies may require the user's labels. The server's own labels are omitted, so that no Service selects the pod. The
     /// replica owns the pod, so Kubernetes eventually deletes the pod even if the change is abandoned.
     /// </summary>
-    /// <param name="inputs">Identifies the manifest and the files that the pod checks.</param>
+    /// <param name="inputsDigest">Identifies the manifest and the files that the pod checks.</param>
     public static V1Pod Render(
         ServersDesired desired,
         V1StatefulSet set,
         ReplicaLive replica,
         IEnumerable<string[]> commands,
-        string inputs
+        string inputsDigest
     )
     {
         var template = set.Spec.Template.Spec;
@@ -41,7 +41,10 @@ internal static class CheckPod
                 {
                     [ObjectLabels.Owner] = set.GetLabel(ObjectLabels.Owner),
                 },
-                Annotations = new Dictionary<string, string>(ReadMetadata("annotations")) { [ObjectLabels.SpecHashAnnotation] = inputs },
+                Annotations = new Dictionary<string, string>(ReadMetadata("annotations"))
+                {
+                    [ObjectLabels.SpecHashAnnotation] = inputsDigest,
+                },
                 OwnerReferences =
                 [
                     new()
@@ -63,7 +66,7 @@ internal static class CheckPod
                 ImagePullSecrets = template.ImagePullSecrets,
                 SecurityContext = template.SecurityContext,
                 NodeSelector = template.NodeSelector,
-                Affinity = template.Affinity?.NodeAffinity is { } nodes ? new() { NodeAffinity = nodes } : null,
+                Affinity = template.Affinity?.NodeAffinity is { } affinity ? new() { NodeAffinity = affinity } : null,
                 Tolerations = template.Tolerations,
                 Volumes = volumes,
                 Containers = [.. commands.Select((command, index) => RenderContainer($"check-{index}", command, server, volumes))],

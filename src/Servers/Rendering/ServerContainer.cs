@@ -12,17 +12,17 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
 {
     private SpecNode Spec => desired.Spec;
 
-    private string DataVolume => StorageFields.ClaimName(Spec["storage"], desired.Names.ClaimTemplate);
+    private string DataVolume => StorageFields.GetClaimName(Spec["storage"], desired.Names.ClaimTemplate);
 
     /// <summary>The web port. Empty if the server listens only on localhost.</summary>
     public IEnumerable<V1ContainerPort> WebPorts =>
-        desired.ListensLocally ? [] : [Port(Spec["portName"].NonEmptyText ?? WebPortNames.Default, server.Port, "TCP")];
+        desired.ListensLocally ? [] : [RenderPort(Spec["portName"].NonEmptyText ?? WebPortNames.Default, server.Port, "TCP")];
 
     /// <summary>The pod's data volume. Empty if the data is stored in a PVC, because the StatefulSet then adds the volume.</summary>
     public IEnumerable<V1Volume> DataVolumes =>
-        StorageFields.HasClaim(Spec["storage"]) ? [] : [StorageFields.Unclaimed(Spec["storage"], DataVolume)];
+        StorageFields.HasClaim(Spec["storage"]) ? [] : [StorageFields.RenderEphemeralVolume(Spec["storage"], DataVolume)];
 
-    public static V1ContainerPort Port(string name, int port, string protocol) =>
+    public static V1ContainerPort RenderPort(string name, int port, string protocol) =>
         new()
         {
             Name = name,
@@ -31,7 +31,7 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
         };
 
     /// <summary>Renders an environment variable that contains a field of the pod.</summary>
-    public static V1EnvVar PodVariable(string name, string fieldPath) =>
+    public static V1EnvVar RenderPodVariable(string name, string fieldPath) =>
         new()
         {
             Name = name,
@@ -47,8 +47,8 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
             ImagePullPolicy = Spec["imagePullPolicy"].NonEmptyText,
             Resources = new V1ResourceRequirements
             {
-                Requests = Quantities(Spec["resources"]["requests"]),
-                Limits = Quantities(Spec["resources"]["limits"]),
+                Requests = ReadQuantities(Spec["resources"]["requests"]),
+                Limits = ReadQuantities(Spec["resources"]["limits"]),
             },
             SecurityContext = new V1SecurityContext
             {
@@ -60,15 +60,15 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
         };
 
     /// <summary>Renders a probe that runs every 5 seconds.</summary>
-    public V1Probe Probe(string path, int failures, int? delay = null) =>
+    public V1Probe RenderProbe(string path, int failures, int? delay = null) =>
         new()
         {
-            Exec = desired.ListensLocally ? new LocalServer(server.Port).CreateProbe(PathOf(path)) : null,
+            Exec = desired.ListensLocally ? new LocalServer(server.Port).CreateProbe(GetUrlPath(path)) : null,
             HttpGet = desired.ListensLocally
                 ? null
                 : new V1HTTPGetAction
                 {
-                    Path = PathOf(path),
+                    Path = GetUrlPath(path),
                     Port = server.Port,
                     Scheme = WebConfiguration.IsEncrypted(Spec) ? "HTTPS" : "HTTP",
                 },
@@ -80,10 +80,10 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
         };
 
     /// <summary>Returns the URL path of an endpoint, including the route prefix.</summary>
-    public string PathOf(string path) => desired.RoutePrefix.Length == 0 ? $"/{path}" : $"/{desired.RoutePrefix}/{path}";
+    public string GetUrlPath(string path) => desired.RoutePrefix.Length == 0 ? $"/{path}" : $"/{desired.RoutePrefix}/{path}";
 
     /// <summary>Renders the mount of the data volume. As in prometheus-operator, a PVC stores the data in a subdirectory.</summary>
-    public V1VolumeMount DataMount(string folder) =>
+    public V1VolumeMount RenderDataMount(string folder) =>
         new()
         {
             Name = DataVolume,

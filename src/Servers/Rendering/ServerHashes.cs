@@ -10,9 +10,9 @@ public abstract record ServerHashes
     protected ServerHashes(Func<ServersDesired, string?, V1Service> service, Func<ServersDesired, int, Workload> workload)
     {
         Service = (desired, existing) => service(desired, existing).GetAnnotation(ObjectLabels.SpecHashAnnotation);
-        StatefulSet = (desired, shard) => workload(desired, shard).StatefulSetHash();
-        Template = (desired, shard) => workload(desired, shard).TemplateHash();
-        DisruptionBudget = (desired, shard) => workload(desired, shard).DisruptionBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation);
+        StatefulSet = (desired, shard) => workload(desired, shard).HashStatefulSet();
+        Template = (desired, shard) => workload(desired, shard).HashTemplate();
+        DisruptionBudget = (desired, shard) => workload(desired, shard).RenderBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation);
     }
 
     /// <summary>Hashes the governing Service. The second argument is the hash of the existing Service, if any.</summary>
@@ -25,5 +25,5 @@ public abstract record ServerHashes
 
     public Func<ServersDesired, int, string> DisruptionBudget { get; init; }
 
-    public Func<ServersDesired, string> Desired { get; init; } = ServerObjects.DesiredHash;
+    public Func<ServersDesired, string> Desired { get; init; } = ServerObjects.ComputeDesiredHash;
 }

@@ -20,7 +20,7 @@ public static class ServerObjects
     /// Returns the hash of the manifest's spec. The hash must remain stable across operator versions, so it omits
     /// <c>retentionPercentage</c>, which older versions drop. That field affects only the configuration file.
     /// </summary>
-    public static string DesiredHash(ServersDesired desired)
+    public static string ComputeDesiredHash(ServersDesired desired)
     {
         var fields = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(desired.Spec.ToString())!;
         fields.Remove("retentionPercentage");
@@ -28,12 +28,13 @@ public static class ServerObjects
     }
 
     /// <summary>Returns the PVC template for the replicas, or null if they use ephemeral storage such as an emptyDir.</summary>
-    public static ClaimTemplate? Claim(ServersDesired desired) =>
-        ClaimTemplate.FromClaim(StorageFields.Claim(desired.Spec["storage"], desired.Names.ClaimTemplate));
+    public static ClaimTemplate? GetClaimTemplate(ServersDesired desired) =>
+        ClaimTemplate.FromClaim(StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate));
 
-    public static string ServiceName(ServersDesired desired) => desired.Spec["serviceName"].NonEmptyText ?? desired.Names.GoverningService;
+    public static string GetServiceName(ServersDesired desired) =>
+        desired.Spec["serviceName"].NonEmptyText ?? desired.Names.GoverningService;
 
-    public static V1ObjectMeta Metadata(ServersDesired desired, string name, string? digest = null)
+    public static V1ObjectMeta RenderMetadata(ServersDesired desired, string name, string? digest = null)
     {
         var annotations = new Dictionary<string, string>
         {
@@ -61,7 +62,7 @@ public static class ServerObjects
         };
     }
 
-    public static V1Secret Secret(V1ObjectMeta metadata, Dictionary<string, byte[]> data) =>
+    public static V1Secret RenderSecret(V1ObjectMeta metadata, Dictionary<string, byte[]> data) =>
         new()
         {
             ApiVersion = "v1",
@@ -72,18 +73,19 @@ public static class ServerObjects
         };
 
     /// <summary>Renders the Secret in which the operator persists its state, such as the last known good configuration.</summary>
-    /// <param name="own">Further annotations. An annotation whose value is null is omitted.</param>
-    public static V1Secret Confirmed(
+    /// <param name="annotations">Further annotations. An annotation whose value is null is omitted.</param>
+    public static V1Secret RenderStateSecret(
         ServersDesired desired,
         ServersLive live,
         Dictionary<string, byte[]> data,
-        params (string Key, string? Value)[] own
+        params (string Key, string? Value)[] annotations
     )
     {
-        var metadata = Metadata(desired, desired.Names.Confirmed, live.Confirmed?.Digest ?? "none");
+        var metadata = RenderMetadata(desired, desired.Names.ConfirmedSecret, live.Confirmed?.Digest ?? "none");
         foreach (
-            var (key, value) in own.Append((HeldChange.Annotation, live.Held?.Write()))
-                .Append((ObjectLabels.DesiredHashAnnotation, live.Reached))
+            var (key, value) in annotations
+                .Append((HeldChange.Annotation, live.HeldChange?.Serialize()))
+                .Append((ObjectLabels.DesiredHashAnnotation, live.ReachedHash))
         )
         {
             if (value is not null)
@@ -92,7 +94,7 @@ public static class ServerObjects
             }
         }
 
-        return Secret(metadata, data);
+        return RenderSecret(metadata, data);
     }
 
     /// <summary>
@@ -100,7 +102,7 @@ public static class ServerObjects
     /// share the Service, so the Service has no instance-specific metadata.
     /// </summary>
     /// <param name="label">The label that prometheus-operator sets on the Service, such as <c>operated-prometheus</c>.</param>
-    public static V1Service GoverningService(ServersDesired desired, string label, IList<V1ServicePort> ports) =>
+    public static V1Service RenderGoverningService(ServersDesired desired, string label, IList<V1ServicePort> ports) =>
         new()
         {
             ApiVersion = "v1",
@@ -125,7 +127,7 @@ public static class ServerObjects
             },
         };
 
-    public static V1ServicePort ServicePort(string name, int port, string protocol, IntOrString target) =>
+    public static V1ServicePort RenderServicePort(string name, int port, string protocol, IntOrString target) =>
         new()
         {
             Name = name,

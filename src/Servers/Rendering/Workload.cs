@@ -13,8 +13,8 @@ namespace GitOpsOperator.Servers.Rendering;
 /// Names, selectors and the PVC template match those of prometheus-operator.
 /// </summary>
 /// <param name="selector">The labels that select the shard's pods.</param>
-/// <param name="pod">Renders the pod. The function is not called for the PodDisruptionBudget, which needs only the selector.</param>
-public sealed class Workload(ServersDesired desired, int shard, Dictionary<string, string> selector, Func<ServerPod> pod)
+/// <param name="renderPod">Renders the pod. The function is not called for the PodDisruptionBudget, which needs only the selector.</param>
+public sealed class Workload(ServersDesired desired, int shard, Dictionary<string, string> selector, Func<ServerPod> renderPod)
 {
     public string PodManagement { get; init; } = "Parallel";
 
@@ -29,35 +29,35 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
     /// replica can take over the work of the next one.
     /// </summary>
     /// <param name="replicas">The replica count. The count is excluded from the hashes, because scaling does not restart pods.</param>
-    public V1StatefulSet StatefulSet(int replicas)
+    public V1StatefulSet RenderStatefulSet(int replicas)
     {
-        var rendered = RenderedHash.WithHash(BareStatefulSet());
-        rendered.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = TemplateHash(rendered.Spec);
-        rendered.Spec.Replicas = replicas;
+        var set = RenderedHash.WithHash(RenderBaseSet());
+        set.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = HashTemplate(set.Spec);
+        set.Spec.Replicas = replicas;
         if (RecordsDesiredHash)
         {
-            rendered.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = ServerObjects.DesiredHash(desired);
+            set.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = ServerObjects.ComputeDesiredHash(desired);
         }
 
-        return rendered;
+        return set;
     }
 
     /// <summary>Returns a hash of the StatefulSet that excludes the replica count and annotations.</summary>
-    public string StatefulSetHash() => RenderedHash.HashOf(BareStatefulSet());
+    public string HashStatefulSet() => RenderedHash.ComputeHash(RenderBaseSet());
 
     /// <summary>
     /// Returns a hash that changes if and only if the pods need a restart. For example, the volume size does not affect the hash.
     /// </summary>
-    public string TemplateHash() => TemplateHash(BareStatefulSet().Spec);
+    public string HashTemplate() => HashTemplate(RenderBaseSet().Spec);
 
     /// <summary>Renders a PodDisruptionBudget that allows one eviction at a time, so that the other replicas keep serving.</summary>
-    public V1PodDisruptionBudget DisruptionBudget() =>
+    public V1PodDisruptionBudget RenderBudget() =>
         RenderedHash.WithHash(
             new V1PodDisruptionBudget
             {
                 ApiVersion = "policy/v1",
                 Kind = "PodDisruptionBudget",
-                Metadata = ServerObjects.Metadata(desired, desired.Names.DisruptionBudget(shard)),
+                Metadata = ServerObjects.RenderMetadata(desired, desired.Names.GetBudgetName(shard)),
                 Spec = new V1PodDisruptionBudgetSpec
                 {
                     MaxUnavailable = 1,
@@ -66,54 +66,56 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
             }
         );
 
-    private string TemplateHash(V1StatefulSetSpec bare)
+    private string HashTemplate(V1StatefulSetSpec spec)
     {
-        var hashed = new V1StatefulSetSpec { ServiceName = RestartsForServiceName ? bare.ServiceName : null, Template = bare.Template };
+        var hashedSpec = new V1StatefulSetSpec { ServiceName = RestartsForServiceName ? spec.ServiceName : null, Template = spec.Template };
 
         // HashOf skips annotations, but the pod's annotations contain files that the server reads at startup.
-        var annotations = bare.Template.Metadata.Annotations.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToDictionary();
-        return RenderedHash.Hash($"{RenderedHash.HashOf(new V1StatefulSet { Spec = hashed })} {KubernetesJson.Serialize(annotations)}");
+        var annotations = spec.Template.Metadata.Annotations.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToDictionary();
+        return RenderedHash.Hash(
+            $"{RenderedHash.ComputeHash(new V1StatefulSet { Spec = hashedSpec })} {KubernetesJson.Serialize(annotations)}"
+        );
     }
 
-    private V1StatefulSet BareStatefulSet() =>
+    private V1StatefulSet RenderBaseSet() =>
         new()
         {
             ApiVersion = "apps/v1",
             Kind = "StatefulSet",
-            Metadata = ServerObjects.Metadata(desired, desired.Names.Shard(shard)),
+            Metadata = ServerObjects.RenderMetadata(desired, desired.Names.GetShardName(shard)),
             Spec = new V1StatefulSetSpec
             {
-                ServiceName = ServerObjects.ServiceName(desired),
+                ServiceName = ServerObjects.GetServiceName(desired),
                 PodManagementPolicy = PodManagement,
                 UpdateStrategy = new V1StatefulSetUpdateStrategy { Type = "OnDelete" },
                 RevisionHistoryLimit = 2,
                 MinReadySeconds = (int?)desired.Spec["minReadySeconds"].WholeNumber,
-                PersistentVolumeClaimRetentionPolicy = Own<V1StatefulSetPersistentVolumeClaimRetentionPolicy>(
+                PersistentVolumeClaimRetentionPolicy = ReadAs<V1StatefulSetPersistentVolumeClaimRetentionPolicy>(
                     desired.Spec["persistentVolumeClaimRetentionPolicy"]
                 ),
                 Selector = new V1LabelSelector { MatchLabels = selector },
-                Template = Template(pod()),
-                VolumeClaimTemplates = StorageFields.Claim(desired.Spec["storage"], desired.Names.ClaimTemplate) is { } claim
+                Template = RenderTemplate(renderPod()),
+                VolumeClaimTemplates = StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate) is { } claim
                     ? [claim]
                     : null,
             },
         };
 
-    private V1PodTemplateSpec Template(ServerPod rendered)
+    private V1PodTemplateSpec RenderTemplate(ServerPod serverPod)
     {
-        var labels = Texts(desired.Spec["podMetadata"]["labels"]);
+        var labels = ReadStrings(desired.Spec["podMetadata"]["labels"]);
         foreach (var (key, value) in selector)
         {
             labels[key] = value;
         }
 
-        labels["app.kubernetes.io/version"] = rendered.Version;
+        labels["app.kubernetes.io/version"] = serverPod.Version;
         labels[ObjectLabels.Cluster] = desired.Cluster.Name;
         labels[ObjectLabels.Owner] = desired.Owner.Label;
-        labels[ObjectLabels.Member] = desired.Names.Shard(shard);
-        var annotations = Texts(desired.Spec["podMetadata"]["annotations"]);
-        annotations["kubectl.kubernetes.io/default-container"] = rendered.Spec.Containers[0].Name;
-        foreach (var file in rendered.Files)
+        labels[ObjectLabels.Member] = desired.Names.GetShardName(shard);
+        var annotations = ReadStrings(desired.Spec["podMetadata"]["annotations"]);
+        annotations["kubectl.kubernetes.io/default-container"] = serverPod.Spec.Containers[0].Name;
+        foreach (var file in serverPod.Files)
         {
             annotations[file.Annotation] = file.Text;
         }
@@ -121,7 +123,7 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
         return new()
         {
             Metadata = new V1ObjectMeta { Labels = labels, Annotations = annotations },
-            Spec = rendered.Spec,
+            Spec = serverPod.Spec,
         };
     }
 }

@@ -6,12 +6,12 @@ namespace GitOpsOperator.Servers.Reporting;
 /// <summary>Formats one line for each selectable resource. The line shows the resource's origin, whether it is selected, and why.</summary>
 public static class SelectionExplanation
 {
-    public static ImmutableArray<string> Lines(RenderingOutcome rendered) =>
+    public static ImmutableArray<string> FormatLines(RenderingOutcome outcome) =>
         [
-            .. rendered.Selection.Select(item =>
-                $"{(item.IsIn ? "+" : "-")} {item.Name} ({item.Place}): {(item.IsIn ? "selected" : "not selected")}: {item.Reason}"
+            .. outcome.Selection.Select(item =>
+                $"{(item.IsIncluded ? "+" : "-")} {item.Name} ({item.Location}): {(item.IsIncluded ? "selected" : "not selected")}: {item.Reason}"
             ),
-            .. rendered.Notes.Select(note => $"! {note}"),
-            .. rendered.Refusal is { } refusal ? new[] { $"! rejected: {refusal}" } : [],
+            .. outcome.Notes.Select(note => $"! {note}"),
+            .. outcome.Refusal is { } refusal ? new[] { $"! rejected: {refusal}" } : [],
         ];
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Servers.Reporting;
 public static class ServerConditions
 {
     /// <summary>The maximum number of items that a message lists. The rest are reported as a count.</summary>
-    private const int MaxNamed = 3;
+    private const int MaxListed = 3;
 
     private const string Unreachable = "ReplicasUnreachable";
 
@@ -21,29 +21,29 @@ public static class ServerConditions
     /// <summary>
     /// The condition is true if a replica is down or unreachable, or if a selected resource is invalid, even if clients are unaffected.
     /// </summary>
-    public static Condition Degraded(ServerComparison context)
+    public static Condition CreateDegraded(ServerComparison context)
     {
         var unverified = ListUnverifiedReplicas(context).ToLookup(entry => entry.State, entry => entry.Text);
         if (unverified.Count > 0)
         {
             var lists = unverified
-                .OrderBy(same => same.Key != Availability.Down)
-                .Select(same =>
-                    $"{(same.Key == Availability.Down ? "Not serving" : "Ready, but unreachable from the operator")}: "
-                    + Abbreviate(", ", [.. same])
+                .OrderBy(group => group.Key != Availability.Down)
+                .Select(group =>
+                    $"{(group.Key == Availability.Down ? "Not serving" : "Ready, but unreachable from the operator")}: "
+                    + Abbreviate(", ", [.. group])
                 );
             return new("Degraded", true, unverified.Contains(Availability.Down) ? "ReplicasDown" : Unreachable, string.Join(". ", lists));
         }
 
-        return DescribeInvalidResources(context.Live.Outcome) is { } invalid
-            ? new("Degraded", true, "ObjectsWithFaults", invalid)
+        return DescribeInvalidResources(context.Live.Outcome) is { } errors
+            ? new("Degraded", true, "ObjectsWithFaults", errors)
             : new("Degraded", false, "AllHealthy", "No replica is down, and all selected resources are valid");
     }
 
-    public static Condition Confirmed(ServerComparison context)
+    public static Condition CreateConfirmed(ServerComparison context)
     {
         // The pods keep their listen address until they restart, so the manifest decides only if no replica serves.
-        var serving = context.Live.Shards.SelectMany(shard => shard.Replicas).Where(ProcessComparison.Serves).ToList();
+        var serving = context.Live.Shards.SelectMany(shard => shard.Replicas).Where(ProcessComparison.IsServing).ToList();
         if (serving.Count == 0 ? context.Desired.ListensLocally : serving.Exists(replica => replica.Server!.IsAssumed))
         {
             return new(
@@ -65,37 +65,37 @@ public static class ServerConditions
             : new("Confirmed", false, "NotYet", "The configuration from Git differs from the last known good configuration");
     }
 
-    public static Condition Accepted(Decision<ServerStep> decision) =>
-        decision is Decision<ServerStep>.Refused { By: var blocker }
+    public static Condition CreateAccepted(Decision<ServerStep> decision) =>
+        decision is Decision<ServerStep>.Refused { Cause: var blocker }
             ? new("Accepted", false, blocker.Rule, blocker.Reason)
             : new("Accepted", true, "Accepted", "The manifest in Git passed all checks");
 
     /// <summary>Lists the errors of the selected resources, or returns null if all selected resources are valid.</summary>
-    public static string? DescribeInvalidResources(RenderingOutcome rendered) =>
-        rendered.LeftOut is { IsEmpty: false } invalid ? Abbreviate("; ", [.. invalid.Select(item => item.Message)]) : null;
+    public static string? DescribeInvalidResources(RenderingOutcome outcome) =>
+        outcome.SkippedResources is { IsEmpty: false } errors ? Abbreviate("; ", [.. errors.Select(item => item.Message)]) : null;
 
     private static string DescribeLoadedReplicas(ServerComparison context)
     {
-        var loaded = context
+        var loadStates = context
             .Live.Shards.SelectMany(shard => shard.Replicas, (shard, replica) => (shard, replica))
-            .Where(entry => ProcessComparison.Serves(entry.replica))
+            .Where(entry => ProcessComparison.IsServing(entry.replica))
             .Select(entry => context.Processes.RunsPublished(entry.shard, entry.replica))
             .ToList();
-        return loaded.Count > 0 && !loaded.Contains(false) && !ListUnverifiedReplicas(context).Any()
+        return loadStates.Count > 0 && !loadStates.Contains(false) && !ListUnverifiedReplicas(context).Any()
             ? "Every replica has loaded the configuration from Git"
-            : $"The configuration from Git is the last known good configuration. Replicas serving with it: {loaded.Count(runs => runs)}";
+            : $"The configuration from Git is the last known good configuration. Replicas serving with it: {loadStates.Count(isLoaded => isLoaded)}";
     }
 
     /// <summary>Lists the expected replicas that are missing, down or unreachable.</summary>
     private static IEnumerable<(Availability State, string Text)> ListUnverifiedReplicas(ServerComparison context) =>
         from shard in context.Pods.ActiveShards
-        let replicas = (context.Live.Shard(shard)?.Replicas ?? []).ToLookup(replica => replica.Ordinal)
-        from ordinal in Enumerable.Range(0, Math.Max(context.Desired.Replicas, context.Live.Shard(shard)?.Set?.Replicas ?? 0))
+        let replicas = (context.Live.FindShard(shard)?.Replicas ?? []).ToLookup(replica => replica.Ordinal)
+        from ordinal in Enumerable.Range(0, Math.Max(context.Desired.Replicas, context.Live.FindShard(shard)?.Set?.Replicas ?? 0))
         let replica = replicas[ordinal].FirstOrDefault()
-        let state = replica is null ? Availability.Down : ProcessComparison.StateOf(replica)
+        let state = replica is null ? Availability.Down : ProcessComparison.GetAvailability(replica)
         where state != Availability.Serving
-        select (state, context.Live.PodOf(shard, ordinal) + (replica?.DescribeDenial() is { } denial ? $" ({denial})" : ""));
+        select (state, context.Live.GetPodName(shard, ordinal) + (replica?.DescribeDenial() is { } denial ? $" ({denial})" : ""));
 
     private static string Abbreviate(string separator, List<string> items) =>
-        string.Join(separator, items.Take(MaxNamed)) + (items.Count > MaxNamed ? $" and {items.Count - MaxNamed} more" : "");
+        string.Join(separator, items.Take(MaxListed)) + (items.Count > MaxListed ? $" and {items.Count - MaxListed} more" : "");
 }

@@ -17,7 +17,7 @@ public sealed class ServerReport(ServerComparison context)
     /// <summary>The most important fields of the spec. The full spec can have thousands of fields and is available in Git.</summary>
     public required JsonObject Spec { get; init; }
 
-    /// <summary>The conditions in display order. The report appends the health checks and <c>Accepted</c>.</summary>
+    /// <summary>The conditions in display order. The report appends the health checks and <c>CreateAccepted</c>.</summary>
     public required ImmutableArray<Condition> Conditions { get; init; }
 
     public required ClusterHealth Health { get; init; }
@@ -32,8 +32,10 @@ public sealed class ServerReport(ServerComparison context)
     public ClusterReport Create(Decision<ServerStep> decision, string? note)
     {
         var (desired, live) = (context.Desired, context.Live);
-        var phase = DecisionReport.Phase(decision, desired.Paused);
-        var ready = live.Shards.Where(shard => shard.Index < desired.Shards).Sum(shard => shard.Replicas.Count(ProcessComparison.IsReady));
+        var phase = DecisionReport.GetPhase(decision, desired.Paused);
+        var readyCount = live
+            .Shards.Where(shard => shard.Index < desired.Shards)
+            .Sum(shard => shard.Replicas.Count(ProcessComparison.IsReady));
         return new()
         {
             Cluster = live.Cluster,
@@ -48,19 +50,19 @@ public sealed class ServerReport(ServerComparison context)
                 ),
             Spec = Spec.ToJsonString(),
             Phase = phase,
-            Summary = $"{ready}/{desired.Shards * desired.Replicas} ready{GetSuffix(phase)}{Health.SummarySuffix}",
+            Summary = $"{readyCount}/{desired.Shards * desired.Replicas} ready{GetSuffix(phase)}{Health.SummarySuffix}",
             Conditions =
             [
                 .. Conditions.Select(IncludeHealth),
                 .. ReportOutage(),
                 .. Health.Conditions,
-                ServerConditions.Accepted(decision),
+                ServerConditions.CreateAccepted(decision),
             ],
             Health = Health.Results,
             Members = [.. live.Shards.SelectMany(shard => shard.Replicas, CreateMember)],
-            CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
+            CurrentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note),
             Blocker = decision.Blocker,
-            LeftOut = live.Outcome.LeftOut,
+            Skipped = live.Outcome.SkippedResources,
             Findings = Truncate([.. desired.SpecOrigin?.Warnings ?? [], .. live.Outcome.Warnings]),
         };
     }
@@ -68,12 +70,12 @@ public sealed class ServerReport(ServerComparison context)
     /// <summary>A shard that is still being created has never served, so it is not an outage.</summary>
     private Condition[] ReportOutage()
     {
-        var established = context.Pods.ActiveShards.Where(index =>
+        var confirmedShards = context.Pods.ActiveShards.Where(index =>
             context.Desired.Replicas > 0 && index < context.Live.Confirmed?.ShardCount
         );
         return Condition.ReportOutage(
             Conditions.First(condition => condition.Type == "Ready"),
-            shouldServe: established.Any(index => context.Live.Shard(index)?.Replicas.Any(ProcessComparison.IsReady) != true)
+            shouldServe: confirmedShards.Any(index => context.Live.FindShard(index)?.Replicas.Any(ProcessComparison.IsReady) != true)
         );
     }
 
@@ -82,7 +84,7 @@ public sealed class ServerReport(ServerComparison context)
 
     private MemberReport CreateMember(ShardLive shard, ReplicaLive replica) =>
         new(
-            context.Replica(shard, replica),
+            context.GetPodName(shard, replica),
             GetRole(shard),
             replica.Server?.Version ?? "unknown",
             ProcessComparison.IsReady(replica),
@@ -93,7 +95,7 @@ public sealed class ServerReport(ServerComparison context)
         replica switch
         {
             { Terminating: true } => "pod is terminating",
-            { IsNodeSilent: true } => "node does not respond",
+            { IsNodeUnresponsive: true } => "node does not respond",
             _ when replica.DescribeDenial() is { } denial => denial,
             { NotReadyReason: { } reason } => reason,
             { Running: false } => "container is not running",

@@ -3,9 +3,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Servers.Selection;
 
 /// <summary>A monitor, rule or AlertmanagerConfig that a server may select.</summary>
-/// <param name="Place">The file and line in Git, or a note that the resource comes from the cluster.</param>
+/// <param name="Location">The file and line in Git, or a note that the resource comes from the cluster.</param>
 /// <param name="Path">The file in Git. Empty for a resource from the cluster. Null if an older release did not record the file.</param>
-public sealed record Candidate(string Kind, ClusterKey Key, string Place, string? Path)
+public sealed record Candidate(string Kind, ClusterKey Key, string Location, string? Path)
 {
     /// <summary>The resource, formatted as <c>KIND NAMESPACE/NAME</c>.</summary>
     public string Name { get; } = $"{Kind} {Key.Namespace}/{Key.Name}";

@@ -12,15 +12,15 @@ namespace GitOpsOperator.Servers.Selection;
 /// <param name="cluster">The resources in the cluster, or null if no cluster is available.</param>
 public sealed class CandidateSources(ClusterDocument server, ISelectableObjects? cluster)
 {
-    private const string Unreadable = "the manifest is invalid or unreadable. See the validation errors";
+    private const string UnreadableError = "the manifest is invalid or unreadable. See the validation errors";
 
-    private readonly SelectableObjects _live = cluster?.Now.For(server) ?? SelectableObjects.None;
+    private readonly SelectableObjects _live = cluster?.Current.FilterByPolicy(server) ?? SelectableObjects.None;
 
     /// <summary>The valid manifests in Git, and the previous versions of invalid manifests that are still in memory.</summary>
-    public required IReadOnlyList<ClusterDocument> InGit { get; init; }
+    public required IReadOnlyList<ClusterDocument> GitManifests { get; init; }
 
     /// <summary>The resources whose manifests in Git are invalid.</summary>
-    public required IReadOnlyList<ClusterKey> Broken { get; init; }
+    public required IReadOnlyList<ClusterKey> InvalidKeys { get; init; }
 
     public required UnreadFiles Unread { get; init; }
 
@@ -46,45 +46,48 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
             return null;
         }
 
-        return _live.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels ? labels : NamespaceLabels.Known(@namespace);
+        return _live.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels
+            ? labels
+            : NamespaceLabels.GetBuiltIn(@namespace);
     }
 
-    public IEnumerable<Candidate> Collect()
+    public IEnumerable<Candidate> CollectCandidates()
     {
-        var broken = Broken.ToHashSet();
-        var unreadable = ListUnreadable(broken).ToLookup(candidate => candidate.Path is not null);
-        var inGit = InGit.Select(document =>
-            Create(document, $"{document.Location.Path}:{document.Location.Line}", document.Location.Path) with
+        var invalidKeys = InvalidKeys.ToHashSet();
+        var unreadable = ListUnreadable(invalidKeys).ToLookup(candidate => candidate.Path is not null);
+        var gitCandidates = GitManifests.Select(document =>
+            CreateCandidate(document, $"{document.Location.Path}:{document.Location.Line}", document.Location.Path) with
             {
-                Error = broken.Contains(document.Key) ? Unreadable : null,
+                Error = invalidKeys.Contains(document.Key) ? UnreadableError : null,
             }
         );
 
         // The first candidate with a key wins. A loaded resource whose file was not recorded may have come from the cluster.
-        return inGit
+        return gitCandidates
             .Concat(unreadable[true])
-            .Concat(ListInCluster().Where(candidate => !broken.Contains(candidate.Key)))
+            .Concat(ListInCluster().Where(candidate => !invalidKeys.Contains(candidate.Key)))
             .Concat(unreadable[false])
             .DistinctBy(candidate => candidate.Key)
             .OrderBy(candidate => candidate.Key);
     }
 
-    internal static string Describe(Finding finding) => finding.Field.Length == 0 ? finding.Message : $"{finding.Field}: {finding.Message}";
+    internal static string DescribeFinding(Finding finding) =>
+        finding.Field.Length == 0 ? finding.Message : $"{finding.Field}: {finding.Message}";
 
     /// <summary>Returns the loaded resources whose manifests are invalid, or may be in an unreadable file.</summary>
-    private IEnumerable<Candidate> ListUnreadable(HashSet<ClusterKey> broken)
+    private IEnumerable<Candidate> ListUnreadable(HashSet<ClusterKey> invalidKeys)
     {
-        if (broken.Count == 0 && Unread.IsEmpty)
+        if (invalidKeys.Count == 0 && Unread.IsEmpty)
         {
             return [];
         }
 
-        var loaded = ListLoaded();
-        var files = loaded.Values.OfType<string>().ToHashSet();
-        return from resource in loaded
-            where FindKind(resource.Key) is not null && (broken.Contains(resource.Key) || Unread.MayContain(resource.Value, files))
-            let place = string.IsNullOrEmpty(resource.Value) ? "in Git" : resource.Value
-            select new Candidate(FindKind(resource.Key)!, resource.Key, place, resource.Value) { Error = Unreadable };
+        var loadedResources = ListLoaded();
+        var files = loadedResources.Values.OfType<string>().ToHashSet();
+        return from resource in loadedResources
+            where FindKind(resource.Key) is not null && (invalidKeys.Contains(resource.Key) || Unread.MayContain(resource.Value, files))
+            let location = string.IsNullOrEmpty(resource.Value) ? "in Git" : resource.Value
+            select new Candidate(FindKind(resource.Key)!, resource.Key, location, resource.Value) { Error = UnreadableError };
     }
 
     private IEnumerable<Candidate> ListInCluster()
@@ -94,12 +97,14 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
             return [];
         }
 
-        var valid = _live.Objects.Where(item => FindKind(item.Key) is not null).Select(item => Create(item, SelectableObjects.Place, ""));
+        var valid = _live
+            .Objects.Where(item => FindKind(item.Key) is not null)
+            .Select(item => CreateCandidate(item, SelectableObjects.LocationText, ""));
         var invalid =
             from finding in _live.Findings
             where finding is { Severity: FindingSeverity.Error, Subject: { } key } && FindKind(key) is not null
-            group Describe(finding) by finding.Subject!.Value into errors
-            select new Candidate(FindKind(errors.Key)!, errors.Key, SelectableObjects.Place, "")
+            group DescribeFinding(finding) by finding.Subject!.Value into errors
+            select new Candidate(FindKind(errors.Key)!, errors.Key, SelectableObjects.LocationText, "")
             {
                 Labels = _live.LabelsOfInvalid.GetValueOrDefault(errors.Key) ?? new Dictionary<string, string>(),
                 Error = errors.First() + (errors.Count() > 1 ? $" (and {errors.Count() - 1} more)" : ""),
@@ -107,6 +112,6 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
         return valid.Concat(invalid);
     }
 
-    private Candidate Create(ClusterDocument document, string place, string path) =>
-        new(FindKind(document.Key)!, document.Key, place, path) { Document = document, Labels = document.Labels };
+    private Candidate CreateCandidate(ClusterDocument document, string location, string path) =>
+        new(FindKind(document.Key)!, document.Key, location, path) { Document = document, Labels = document.Labels };
 }

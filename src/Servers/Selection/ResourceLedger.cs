@@ -29,18 +29,18 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     private readonly OrderedDictionary<string, Entry> _entries = [];
     private readonly List<string> _warnings = [];
 
-    public ImmutableArray<SelectedObject> Selection => [.. _entries.Values.Select(entry => entry.Report())];
+    public ImmutableArray<SelectedObject> Selection => [.. _entries.Values.Select(entry => entry.ToSelectedObject())];
 
     /// <summary>The errors of the selected resources, followed by the warnings.</summary>
-    public ImmutableArray<string> Notes => [.. Selection.Select(item => item.LeftOut?.Message).OfType<string>(), .. _warnings];
+    public ImmutableArray<string> Notes => [.. Selection.Select(item => item.Skipped?.Message).OfType<string>(), .. _warnings];
 
     /// <summary>Lists the resources that have one of the given forms. The result is a snapshot.</summary>
-    public IReadOnlyList<Candidate> List(params ResourceForm[] forms) =>
+    public IReadOnlyList<Candidate> ListResources(params ResourceForm[] forms) =>
         [.. _entries.Values.Where(entry => forms.Contains(entry.Form)).Select(entry => entry.Candidate)];
 
     public ResourceForm GetForm(string name) => _entries.GetValueOrDefault(name)?.Form ?? ResourceForm.NotSelected;
 
-    public void Warn(IEnumerable<string> warnings) => _warnings.AddRange(warnings);
+    public void AddWarnings(IEnumerable<string> warnings) => _warnings.AddRange(warnings);
 
     public void Add(Candidate candidate, SelectionResult selection)
     {
@@ -78,7 +78,7 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     /// <summary>Calls <see cref="Reject"/> with each name and error. Returns false if no resource changed its form.</summary>
     public bool RejectAll(IEnumerable<KeyValuePair<string, string>> errors) =>
-        errors.ToList().Aggregate(false, (isAny, entry) => Reject(entry.Key, entry.Value) || isAny);
+        errors.ToList().Aggregate(false, (hasChanged, entry) => Reject(entry.Key, entry.Value) || hasChanged);
 
     /// <summary>Removes a resource from the configuration without trying its last known good form.</summary>
     public void Skip(string name, string error) => _entries[name] = _entries[name] with { Form = ResourceForm.Skipped, Error = error };
@@ -108,7 +108,7 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     /// <summary>Adds candidates, and the warnings about their selectors and about the selected resources from the cluster.</summary>
     /// <param name="select">Evaluates the selectors for a candidate whose labels are known.</param>
-    protected void AddAll(
+    protected void AddCandidates(
         CandidateSources sources,
         IEnumerable<Candidate> candidates,
         IEnumerable<ResourceSelector> selectors,
@@ -124,12 +124,12 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
             );
         }
 
-        Warn(sources.KnowsNamespaces ? [] : selectors.Select(selector => selector.NamespaceScopeWarning).OfType<string>());
-        var fromCluster = List(ResourceForm.Current).Where(resource => resource.Place == SelectableObjects.Place);
-        Warn(
+        AddWarnings(sources.KnowsNamespaces ? [] : selectors.Select(selector => selector.NamespaceScopeWarning).OfType<string>());
+        var fromCluster = ListResources(ResourceForm.Current).Where(resource => resource.Location == SelectableObjects.LocationText);
+        AddWarnings(
             from finding in sources.ClusterFindings
             join resource in fromCluster on finding.Subject equals resource.Key
-            select $"in-cluster resource {resource.Name}: {CandidateSources.Describe(finding)}"
+            select $"in-cluster resource {resource.Name}: {CandidateSources.DescribeFinding(finding)}"
         );
     }
 
@@ -139,10 +139,10 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
         public bool IsIncluded => Form is ResourceForm.Current or ResourceForm.LastKnownGood;
 
-        public SelectedObject Report()
+        public SelectedObject ToSelectedObject()
         {
             var reason = IsIncluded && Error is not null ? $"using the last known good version: {Error}" : Error;
-            return new(Candidate.Name, Candidate.Place, IsIncluded, reason ?? SelectionReason) { Fault = Error };
+            return new(Candidate.Name, Candidate.Location, IsIncluded, reason ?? SelectionReason) { Error = Error };
         }
     }
 }

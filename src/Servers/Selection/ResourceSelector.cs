@@ -15,8 +15,8 @@ public sealed record SelectionResult(bool IsSelected, string Reason);
 /// <param name="prefix">The prefix of the two selector fields, such as <c>rule</c> for <c>ruleSelector</c>.</param>
 public sealed class ResourceSelector(SpecNode spec, string serverNamespace, string prefix)
 {
-    private readonly SpecNode _byLabels = spec[$"{prefix}Selector"];
-    private readonly SpecNode _byNamespace = spec[$"{prefix}NamespaceSelector"];
+    private readonly SpecNode _labelSelector = spec[$"{prefix}Selector"];
+    private readonly SpecNode _namespaceSelector = spec[$"{prefix}NamespaceSelector"];
 
     /// <summary>A warning for a namespace-scoped operator, or null if the built-in namespace labels are sufficient.</summary>
     public string? NamespaceScopeWarning =>
@@ -25,7 +25,8 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
                 + "Select namespaces by name (kubernetes.io/metadata.name) instead"
             : null;
 
-    private bool NeedsNamespaceLabels => _byNamespace is { Exists: true, IsBlank: false } && !NamespaceLabels.Suffice(new(_byNamespace));
+    private bool NeedsNamespaceLabels =>
+        _namespaceSelector is { Exists: true, IsBlank: false } && !NamespaceLabels.UsesOnlyName(new(_namespaceSelector));
 
     /// <param name="namespaceLabels">The labels of the resource's namespace, or null if only the built-in labels are known.</param>
     public SelectionResult Evaluate(
@@ -34,7 +35,7 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
         IReadOnlyDictionary<string, string>? namespaceLabels
     )
     {
-        if (!_byLabels.Exists)
+        if (!_labelSelector.Exists)
         {
             return new(false, $"{prefix}Selector is not set, so no resources are selected. Set it to {{}} to select all resources");
         }
@@ -44,20 +45,22 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
             return new(false, mismatch);
         }
 
-        if (new LabelSelector(_byLabels).Mismatch(labels) is { } condition)
+        if (new LabelSelector(_labelSelector).FindMismatch(labels) is { } condition)
         {
             return new(false, $"the resource's labels do not match {prefix}Selector ({condition})");
         }
 
         return new(
             true,
-            _byLabels.IsBlank ? $"{prefix}Selector is empty, so it selects all resources" : $"the resource's labels match {prefix}Selector"
+            _labelSelector.IsBlank
+                ? $"{prefix}Selector is empty, so it selects all resources"
+                : $"the resource's labels match {prefix}Selector"
         );
     }
 
     private string? FindNamespaceMismatch(string @namespace, IReadOnlyDictionary<string, string>? labels)
     {
-        if (!_byNamespace.Exists)
+        if (!_namespaceSelector.Exists)
         {
             return @namespace == serverNamespace
                 ? null
@@ -65,7 +68,7 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
                     + $"namespace {serverNamespace} are selected";
         }
 
-        if (_byNamespace.IsBlank)
+        if (_namespaceSelector.IsBlank)
         {
             return null;
         }
@@ -75,7 +78,7 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
             return $"cannot evaluate {prefix}NamespaceSelector, because the labels on namespace {@namespace} cannot be read";
         }
 
-        return new LabelSelector(_byNamespace).Mismatch(labels ?? NamespaceLabels.Known(@namespace)) is { } condition
+        return new LabelSelector(_namespaceSelector).FindMismatch(labels ?? NamespaceLabels.GetBuiltIn(@namespace)) is { } condition
             ? $"the labels on namespace {@namespace} do not match {prefix}NamespaceSelector ({condition})"
             : null;
     }

@@ -16,23 +16,23 @@ public static class AlertDestinationValidator
     private const string SharedService = "alertmanager-operated";
 
     /// <summary>Both manifests get a warning, because a plan shows only the warnings of the manifests that change.</summary>
-    public static IEnumerable<Finding> Check(ClusterDocument manifest, IReadOnlyCollection<ClusterDocument> all) =>
-        from other in all
+    public static IEnumerable<Finding> Check(ClusterDocument manifest, IReadOnlyCollection<ClusterDocument> manifests) =>
+        from other in manifests
         let pair = manifest.Key.Domain == "prometheus" ? (Sender: manifest, Receiver: other) : (Sender: other, Receiver: manifest)
         where pair is ({ Key.Domain: "prometheus" }, { Key.Domain: "alertmanager", AwaitsSpec: false })
-        from mismatch in Compare(pair.Sender, pair.Receiver)
+        from mismatch in FindMismatches(pair.Sender, pair.Receiver)
         select new Finding(
             FindingSeverity.Warning,
             manifest.Location,
             manifest.Key == pair.Sender.Key ? mismatch.SenderField : mismatch.ReceiverField,
             $"{pair.Sender.Key} cannot send alerts to {pair.Receiver.Key}, because their settings differ. In the Prometheus, set "
-                + $"{mismatch.SenderField} to {DisplayText.Quoted(mismatch.Expected)}",
-            ServerRules.ConflictingSettings.Id,
+                + $"{mismatch.SenderField} to {DisplayText.Quote(mismatch.Expected)}",
+            ServerValidationRules.ConflictingSettings.Id,
             manifest.Key
         );
 
     /// <summary>One matching entry is enough, because a Prometheus lists both the old and the new address during a change.</summary>
-    private static List<Mismatch> Compare(ClusterDocument sender, ClusterDocument receiver)
+    private static List<Mismatch> FindMismatches(ClusterDocument sender, ClusterDocument receiver)
     {
         var server = ((IHasSpec)receiver).Spec;
 

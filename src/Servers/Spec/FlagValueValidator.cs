@@ -7,41 +7,41 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Servers.Spec;
 
 /// <summary>Validates free-text fields that become flag values, because the server exits during startup if a value is invalid.</summary>
-/// <param name="read">The spec with the API server's defaults.</param>
+/// <param name="values">The spec with the API server's defaults.</param>
 /// <param name="container">The name of the server container.</param>
 /// <param name="rule">The rule under which errors are reported.</param>
-public sealed partial class FlagValueValidator(Fields spec, SpecNode read, string container, Rule rule)
+public sealed partial class FlagValueValidator(Fields spec, SpecNode values, string container, Rule rule)
 {
     /// <summary>
     /// True if the manifest overrides the container's arguments. In that case, the operator does not convert any field to a command-line
     /// flag.
     /// </summary>
-    private bool AreReplaced => read["containers"].Items.Any(given => given["name"].Text == container && given["args"].Count > 0);
+    private bool OverridesArguments => values["containers"].Items.Any(patch => patch["name"].Text == container && patch["args"].Count > 0);
 
     /// <summary>
     /// Returns false if Go's <c>url.Parse</c> would definitely reject the text. A true result does not guarantee a valid URL.
     /// </summary>
-    public static bool MayBeUrl(string text) => !NoUrl().IsMatch(text);
+    public static bool MayBeUrl(string text) => !InvalidUrlRegex().IsMatch(text);
 
     /// <summary>Reports an error for each value of a string or list field that would prevent the server from starting.</summary>
     /// <param name="path">The dot-separated path of the field below <c>spec</c>.</param>
     /// <param name="remedy">A message that describes a valid value.</param>
-    public void Require(string path, Func<string, bool> isValid, string remedy)
+    public void ValidateField(string path, Func<string, bool> isValid, string remedy)
     {
         var node = path.Split('.').Aggregate((YamlNode?)spec.Mapping, (parent, name) => (parent as YamlMapping)?[name]);
-        var value = path.Split('.').Aggregate(read, (parent, name) => parent[name]);
-        if (node is null || AreReplaced)
+        var value = path.Split('.').Aggregate(values, (parent, name) => parent[name]);
+        if (node is null || OverridesArguments)
         {
             return;
         }
 
         // An empty field produces no command-line flag, but an empty list item produces a flag with an empty value. Values that contain
         // $(NAME) cannot be validated, because Kubernetes expands them from the container's environment.
-        IEnumerable<string> texts = value.NonEmptyText is { } single ? [single] : value.Texts;
+        IEnumerable<string> texts = value.NonEmptyText is { } singleText ? [singleText] : value.Texts;
         foreach (var text in texts.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
         {
-            var message = $"{DisplayText.Quoted(text)} is invalid and would prevent the server from starting. {remedy}";
-            spec.Findings.Error(node.Location, $"spec.{path}", message, rule);
+            var message = $"{DisplayText.Quote(text)} is invalid and would prevent the server from starting. {remedy}";
+            spec.Findings.AddError(node.Location, $"spec.{path}", message, rule);
         }
     }
 
@@ -51,5 +51,5 @@ public sealed partial class FlagValueValidator(Fields spec, SpecNode read, strin
             + @"|\A[a-zA-Z][a-zA-Z0-9+.-]*://[^/?#]* |\A[0-9][^/?#]*:",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex NoUrl();
+    private static partial Regex InvalidUrlRegex();
 }

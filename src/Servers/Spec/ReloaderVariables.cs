@@ -25,8 +25,8 @@ public sealed partial class ReloaderVariables
     private readonly string _namespace;
 
     /// <param name="spec">The spec of a Prometheus, PrometheusAgent or Alertmanager.</param>
-    /// <param name="reserved">The variables that the operator expands separately. Their definitions are ignored.</param>
-    public ReloaderVariables(SpecNode spec, string @namespace, params IReadOnlyCollection<string> reserved)
+    /// <param name="reservedNames">The variables that the operator expands separately. Their definitions are ignored.</param>
+    public ReloaderVariables(SpecNode spec, string @namespace, params IReadOnlyCollection<string> reservedNames)
     {
         _namespace = @namespace;
         var reloaders = spec["initContainers"]
@@ -34,7 +34,7 @@ public sealed partial class ReloaderVariables
             .Concat(spec["containers"].Items.Where(container => container["name"].Text == "config-reloader"));
         foreach (var variable in reloaders.SelectMany(container => container["env"].Items))
         {
-            if (variable["name"].Text is { } name && !reserved.Contains(name))
+            if (variable["name"].Text is { } name && !reservedNames.Contains(name))
             {
                 _definitions[name] = variable;
             }
@@ -53,26 +53,26 @@ public sealed partial class ReloaderVariables
     public static ValueList<LocatedValue> FindReferences(YamlNode? node, string path, params IReadOnlyCollection<string> skippedKeys) =>
         [
             .. YamlScalars
-                .Below(node, path, text => text.Contains("$(", StringComparison.Ordinal), skippedKeys)
-                .SelectMany(found =>
-                    FindNames(found.Scalar.Text).Select(name => new LocatedValue(found.Field, found.Scalar.Location, name))
+                .Find(node, path, text => text.Contains("$(", StringComparison.Ordinal), skippedKeys)
+                .SelectMany(match =>
+                    FindNames(match.Scalar.Text).Select(name => new LocatedValue(match.Field, match.Scalar.Location, name))
                 )
                 .Take(MaxReferences),
         ];
 
     /// <summary>Returns a warning for a reference that is not expanded.</summary>
     /// <param name="problem">The cause and the fix.</param>
-    public static Finding Warn(LocatedValue reference, string problem, ClusterKey? subject = null) =>
+    public static Finding CreateWarning(LocatedValue reference, string problem, ClusterKey? subject = null) =>
         new(
             FindingSeverity.Warning,
             reference.Location,
             reference.Field,
-            Describe(reference.Text, problem),
-            ServerRules.UnexpandedVariable.Id,
+            DescribeProblem(reference.Text, problem),
+            ServerValidationRules.UnexpandedVariable.Id,
             subject
         );
 
-    public static string Describe(string name, string problem) =>
+    public static string DescribeProblem(string name, string problem) =>
         $"variable $({DisplayText.Shorten(name)}) is not expanded, because {problem}";
 
     /// <summary>Returns why a variable is not expanded and how to fix that, or null if the variable is expanded.</summary>
@@ -122,25 +122,25 @@ public sealed partial class ReloaderVariables
         }
 
         var value = definition["value"].ScalarText ?? "";
-        return Reference().IsMatch(value) ? null : value;
+        return ReferenceRegex().IsMatch(value) ? null : value;
     }
 
     internal VariableSource? FindSource(string name)
     {
-        var from = _definitions.GetValueOrDefault(name)["valueFrom"];
-        var isSecret = from["secretKeyRef"].Exists;
-        var selector = from[isSecret ? "secretKeyRef" : "configMapKeyRef"];
+        var valueFrom = _definitions.GetValueOrDefault(name)["valueFrom"];
+        var isSecret = valueFrom["secretKeyRef"].Exists;
+        var selector = valueFrom[isSecret ? "secretKeyRef" : "configMapKeyRef"];
         return selector["name"].NonEmptyText is { } source && selector["key"].NonEmptyText is { } key ? new(isSecret, source, key) : null;
     }
 
     /// <summary>Matches a reference in the same way as prometheus-operator's reloader.</summary>
     [GeneratedRegex(@"\$\((?<name>[A-Za-z0-9_]+)\)", RegexOptions.CultureInvariant)]
-    internal static partial Regex Reference();
+    internal static partial Regex ReferenceRegex();
 
     private static IEnumerable<string> FindNames(string text)
     {
         var isSentence = text.Any(char.IsWhiteSpace);
-        return Reference()
+        return ReferenceRegex()
             .Matches(text)
             .Select(match => match.Groups["name"].Value)
             .Where(name => !isSentence || !name.Any(char.IsAsciiLetterLower))

@@ -16,20 +16,25 @@ public static class Selectors
     /// <param name="restrictions">
     /// The fields that restrict the selected resources. These fields are copied from Git only if a selector changed.
     /// </param>
-    public static SpecNode CopyFromGit(SpecNode former, SpecNode git, IEnumerable<string> prefixes, IEnumerable<string> restrictions)
+    public static SpecNode CopyFromGit(
+        SpecNode previousSpec,
+        SpecNode gitSpec,
+        IEnumerable<string> prefixes,
+        IEnumerable<string> restrictions
+    )
     {
         string[] selectors = [.. prefixes.SelectMany(prefix => new[] { $"{prefix}Selector", $"{prefix}NamespaceSelector" })];
-        if (selectors.All(field => former[field] == git[field]))
+        if (selectors.All(field => previousSpec[field] == gitSpec[field]))
         {
-            return former;
+            return previousSpec;
         }
 
-        var changed = new JsonObject();
-        foreach (var field in selectors.Concat(restrictions).Where(field => former[field] != git[field]))
+        var changedFields = new JsonObject();
+        foreach (var field in selectors.Concat(restrictions).Where(field => previousSpec[field] != gitSpec[field]))
         {
-            changed[field] = git[field].Exists ? JsonNode.Parse(git[field].ToString()) : null;
+            changedFields[field] = gitSpec[field].Exists ? JsonNode.Parse(gitSpec[field].ToString()) : null;
         }
 
-        return former.With(changed);
+        return previousSpec.With(changedFields);
     }
 }

@@ -9,23 +9,26 @@ public abstract partial record ServerStep
     public sealed record ApplyDisruptionBudget(int Shard) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"apply PodDisruptionBudget {before.Names.DisruptionBudget(Shard)} to limit evictions to one replica at a time");
+            DescribeMinorStep(
+                before,
+                $"apply PodDisruptionBudget {before.Names.GetBudgetName(Shard)} to limit evictions to one replica at a time"
+            );
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             await execution.ApplyAsync(
                 execution.Objects.Kinds.DisruptionBudgets,
-                execution.Rendering.DisruptionBudget(Shard),
+                execution.Rendering.RenderBudget(Shard),
                 cancellationToken
             );
             return Done;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.With(
+            ServerModel.WithShard(
                 live,
                 Shard,
-                shard => shard with { DisruptionBudgetHash = model.Compare(live).Pods.DisruptionBudgetHash(Shard) }
+                shard => shard with { DisruptionBudgetHash = model.Compare(live).Pods.GetBudgetHash(Shard) }
             );
     }
 }

@@ -8,7 +8,8 @@ public abstract partial record ServerStep
     /// <summary>Creates or updates the headless Service that governs the StatefulSets.</summary>
     public sealed record ApplyService : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) => Note(before, $"apply Service {before.Names.GoverningService}");
+        public override StepDescription Describe(ServersLive before) =>
+            DescribeMinorStep(before, $"apply Service {before.Names.GoverningService}");
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

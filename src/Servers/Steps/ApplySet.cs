@@ -15,11 +15,11 @@ public abstract partial record ServerStep
             new()
             {
                 Symbol = IsNew ? StepSymbol.Add : StepSymbol.Change,
-                Subject = before.Names.Shard(Shard),
-                Sentence = Sentence(before),
-                ClientImpact = NoteRepair(Impact(before)),
+                Subject = before.Names.GetShardName(Shard),
+                Sentence = DescribeAction(before),
+                ClientImpact = WithRepairNote(DescribeImpact(before)),
                 Risk = RiskClass.None,
-                Undo = IsNew ? $"remove {What}" : "apply the previous StatefulSet",
+                Undo = IsNew ? $"remove {WorkloadNoun}" : "apply the previous StatefulSet",
                 IsMinor = false,
                 IsDisruptive = !IsNew,
             };
@@ -27,44 +27,46 @@ public abstract partial record ServerStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            var rendered = execution.Rendering.StatefulSet(Shard, Replicas);
+            var set = execution.Rendering.RenderStatefulSet(Shard, Replicas);
             await (
                 OnEachNode
-                    ? execution.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(rendered), cancellationToken)
-                    : execution.ApplyAsync(objects.Kinds.StatefulSets, rendered, cancellationToken)
+                    ? execution.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(set), cancellationToken)
+                    : execution.ApplyAsync(objects.Kinds.StatefulSets, set, cancellationToken)
             );
             return Done;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.With(
+            ServerModel.WithShard(
                 live,
                 Shard,
-                shard => shard with { Set = model.Compare(live).Pods.SetAfter(Shard, Replicas, shard.Set?.Uid ?? $"new-{Shard}") }
+                shard => shard with { Set = model.Compare(live).Pods.PredictSet(Shard, Replicas, shard.Set?.Uid ?? $"new-{Shard}") }
             );
 
         /// <summary>
         /// The noun for the newly created workload, such as <c>the shard</c>. The noun appears in the instructions for undoing this step.
         /// </summary>
-        protected abstract string What { get; }
+        protected abstract string WorkloadNoun { get; }
 
         /// <summary>Describes the effect of this step on clients.</summary>
-        protected abstract ClientImpact Impact(ServersLive before);
+        protected abstract ClientImpact DescribeImpact(ServersLive before);
 
-        protected bool HasPods(ServersLive before) => before.Shard(Shard) is { Replicas.IsEmpty: false };
+        protected bool HasPods(ServersLive before) => before.FindShard(Shard) is { Replicas.IsEmpty: false };
 
-        private string Sentence(ServersLive before)
+        private string DescribeAction(ServersLive before)
         {
             var kind = OnEachNode ? NodeSet.Kind : "StatefulSet";
-            var name = before.Names.Shard(Shard);
+            var name = before.Names.GetShardName(Shard);
             if (!IsNew)
             {
-                return $"update {kind} {name} ({Count()})";
+                return $"update {kind} {name} ({DescribeSize()})";
             }
 
-            return HasPods(before) ? $"create {kind} {name} to adopt the existing pods ({Count()})" : $"create {name} with {Count()}";
+            return HasPods(before)
+                ? $"create {kind} {name} to adopt the existing pods ({DescribeSize()})"
+                : $"create {name} with {DescribeSize()}";
         }
 
-        private string Count() => OnEachNode ? "an agent on each node" : $"{Replicas} {(Replicas == 1 ? "replica" : "replicas")}";
+        private string DescribeSize() => OnEachNode ? "an agent on each node" : $"{Replicas} {(Replicas == 1 ? "replica" : "replicas")}";
     }
 }

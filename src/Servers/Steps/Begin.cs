@@ -11,13 +11,13 @@ public abstract partial record ServerStep
     /// </summary>
     public sealed record Begin : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) => Note(before, "record the start of a new rollout");
+        public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, "record the start of a new rollout");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.RememberAsync(MarkStarted(execution.Live), cancellationToken);
+            execution.StoreAsync(MarkStarted(execution.Live), cancellationToken);
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => MarkStarted(live);
 
-        private static ServersLive MarkStarted(ServersLive live) => live with { Reached = null, Held = null };
+        private static ServersLive MarkStarted(ServersLive live) => live with { ReachedHash = null, HeldChange = null };
     }
 }

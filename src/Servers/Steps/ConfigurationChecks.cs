@@ -49,7 +49,7 @@ internal sealed class ConfigurationChecks
             return null;
         }
 
-        var reason = $"{context.Words.Validator} {context.Pods.DesiredVersion} rejects the configuration: {invalid.Error}";
+        var reason = $"{context.Messages.Validator} {context.Pods.DesiredVersion} rejects the configuration: {invalid.Error}";
         var remediation =
             "Correct the configuration, or revert the version. The only working replica keeps running, but may not survive an eviction. "
             + DescribeBypass(context);
@@ -57,7 +57,7 @@ internal sealed class ConfigurationChecks
     }
 
     /// <summary>Returns null if the step may run, or otherwise the reason to wait.</summary>
-    public async Task<StepOutcome?> RunBeforeAsync(ServerStep step, ServerExecution execution, CancellationToken cancellationToken)
+    public async Task<StepOutcome?> CheckBeforeStepAsync(ServerStep step, ServerExecution execution, CancellationToken cancellationToken)
     {
         var context = execution.Context;
         if (FindUntestedShard(context, step) is not { } shard)
@@ -65,23 +65,23 @@ internal sealed class ConfigurationChecks
             return null;
         }
 
-        var result = FindResult(context, shard) ?? await PollAsync(execution, shard, cancellationToken);
+        var result = FindResult(context, shard) ?? await RunCheckPodAsync(execution, shard, cancellationToken);
         if (result is ToolResult.NotChecked pending)
         {
             return new StepOutcome.NotYet(
-                $"{context.Words.Validator} has not checked the configuration yet: {pending.Reason}. {DescribeBypass(context)}"
+                $"{context.Messages.Validator} has not checked the configuration yet: {pending.Reason}. {DescribeBypass(context)}"
             );
         }
 
         _results[(context.Live.Cluster, shard.Index)] = (IdentifyInputs(context), result);
-        return result is ToolResult.Valid ? null : new StepOutcome.NotYet($"{context.Words.Validator} rejects the configuration");
+        return result is ToolResult.Valid ? null : new StepOutcome.NotYet($"{context.Messages.Validator} rejects the configuration");
     }
 
     /// <summary>A replica that does not respond may still work, and its unknown version counts as different.</summary>
     private static ReplicaLive? FindUntestedReplica(ServerComparison context, ShardLive shard)
     {
-        var working = shard.Replicas.RemoveAll(candidate => ProcessComparison.StateOf(candidate) == Availability.Down);
-        if (context.Desired.OnEachNode || working is not [var replica])
+        var workingReplicas = shard.Replicas.RemoveAll(candidate => ProcessComparison.GetAvailability(candidate) == Availability.Down);
+        if (context.Desired.OnEachNode || workingReplicas is not [var replica])
         {
             return null;
         }
@@ -89,7 +89,7 @@ internal sealed class ConfigurationChecks
         var isVersionUntested =
             replica.Server?.Version != context.Pods.DesiredVersion
             && context.Live.Outcome.Validation is not ToolResult.Valid { IsSameRelease: true }
-            && replica.TemplateHash != context.Pods.TemplateHash(shard.Index);
+            && replica.TemplateHash != context.Pods.GetTemplateHash(shard.Index);
         var isUntested = replica.TemplateHash is null || isVersionUntested;
         return isUntested && !context.Desired.Source.Approvals.Contains(ComputeApproval(context)) ? replica : null;
     }
@@ -104,40 +104,40 @@ internal sealed class ConfigurationChecks
         ContentDigest.Compute([context.Pods.DesiredHash, $"{context.Live.PublishedDigest}", $"{context.FilePlan.Desired?.Digest}"]);
 
     private ToolResult? FindResult(ServerComparison context, ShardLive shard) =>
-        _results.TryGetValue((context.Live.Cluster, shard.Index), out var known) && known.Inputs == IdentifyInputs(context)
-            ? known.Result
+        _results.TryGetValue((context.Live.Cluster, shard.Index), out var entry) && entry.Inputs == IdentifyInputs(context)
+            ? entry.Result
             : null;
 
     /// <summary>Creates the pod, or reads its result. Deletes a pod that has finished or has outdated inputs.</summary>
-    private static async Task<ToolResult> PollAsync(ServerExecution execution, ShardLive shard, CancellationToken cancellationToken)
+    private static async Task<ToolResult> RunCheckPodAsync(ServerExecution execution, ShardLive shard, CancellationToken cancellationToken)
     {
         var (context, rendering, objects) = (execution.Context, execution.Rendering, execution.Objects);
         var inputs = IdentifyInputs(context);
         var commands = rendering.ListCheckCommands(context.FilePlan.ToLoad ?? context.FilePlan.Desired!, shard.Index);
-        var rendered = CheckPod.Render(
+        var desiredPod = CheckPod.Render(
             context.Desired,
-            rendering.StatefulSet(shard.Index, 1),
+            rendering.RenderStatefulSet(shard.Index, 1),
             FindUntestedReplica(context, shard)!,
             commands,
             inputs
         );
-        var key = ObjectKey.From(rendered);
+        var key = ObjectKey.From(desiredPod);
         var starting = new ToolResult.NotChecked($"pod {key.Name} is starting");
         if (await OwnedObjects.FindAsync(objects.Kinds.Pods, key, cancellationToken) is not { } pod)
         {
             try
             {
-                await execution.ApplyAsync(objects.Kinds.Pods, rendered, cancellationToken);
+                await execution.ApplyAsync(objects.Kinds.Pods, desiredPod, cancellationToken);
                 return starting;
             }
-            catch (KubernetesCallException error) when (RefusedWrite.By(error, key.Namespace) is not null)
+            catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
             {
-                return new ToolResult.NotChecked(error.Message);
+                return new ToolResult.NotChecked(exception.Message);
             }
         }
 
         var isCurrent = pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) == inputs && pod.DeletionTimestamp() is null;
-        var result = isCurrent ? ReadResult(pod, rendered, output => rendering.Mask(output, shard.Index)) : starting;
+        var result = isCurrent ? ReadResult(pod, desiredPod, output => rendering.MaskSecrets(output, shard.Index)) : starting;
         if (!isCurrent || result is not ToolResult.NotChecked || pod.Status?.Phase == "Failed")
         {
             await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Desired.Owner, pod.Uid(), cancellationToken);
@@ -147,9 +147,9 @@ internal sealed class ConfigurationChecks
     }
 
     /// <summary>Reads the containers instead of the pod's phase, because an injected sidecar never exits.</summary>
-    private static ToolResult ReadResult(V1Pod pod, V1Pod rendered, Func<string, string> mask)
+    private static ToolResult ReadResult(V1Pod pod, V1Pod desiredPod, Func<string, string> mask)
     {
-        var statuses = rendered
+        var statuses = desiredPod
             .Spec.Containers.Select(container => pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container.Name))
             .ToList();
         var exits = statuses.ConvertAll(status => status?.State?.Terminated);
@@ -158,13 +158,13 @@ internal sealed class ConfigurationChecks
         if (exits.Contains(null) || pod.Status.Reason is not null)
         {
             return new ToolResult.NotChecked(
-                $"pod {pod.Name()} has not finished ({PodMessages.NotReadyReason(pod, statuses[0]) ?? "starting"})"
+                $"pod {pod.Name()} has not finished ({PodMessages.FindNotReadyReason(pod, statuses[0]) ?? "starting"})"
             );
         }
 
         if (exits.Find(exit => exit!.ExitCode != 0) is not { } failure)
         {
-            return new ToolResult.Valid(rendered.Spec.Containers[0].Image, IsSameRelease: true);
+            return new ToolResult.Valid(desiredPod.Spec.Containers[0].Image, IsSameRelease: true);
         }
 
         var output = mask(failure.Message ?? $"exit code {failure.ExitCode} ({failure.Reason})");

@@ -13,29 +13,34 @@ public abstract partial record ServerStep
         /// <summary>Whether every replica is responsive and the desired state is fully applied.</summary>
         public bool IsFullyRolledOut { get; init; } = true;
 
-        public override StepDescription Describe(ServersLive before) => Note(before, Sentence(before));
+        public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, DescribeAction(before));
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.RememberAsync(execution.Context.Remember(Files, IsFullyRolledOut, execution.Time.GetUtcNow()), cancellationToken);
+            execution.StoreAsync(
+                execution.Context.BuildConfirmedState(Files, IsFullyRolledOut, execution.Time.GetUtcNow()),
+                cancellationToken
+            );
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            model.Compare(live).Remember(Files, IsFullyRolledOut, DateTimeOffset.UnixEpoch);
+            model.Compare(live).BuildConfirmedState(Files, IsFullyRolledOut, DateTimeOffset.UnixEpoch);
 
-        private string Sentence(ServersLive before)
+        private string DescribeAction(ServersLive before)
         {
-            var observed = before.Shards.SelectMany(shard => shard.Replicas).ToList();
-            if (observed.Count == 0)
+            var liveReplicas = before.Shards.SelectMany(shard => shard.Replicas).ToList();
+            if (liveReplicas.Count == 0)
             {
                 return $"record configuration {Files.Digest} as last known good (unverified, because no replica exists)";
             }
 
-            if (observed.Exists(replica => replica.Server is { IsAssumed: true }))
+            if (liveReplicas.Exists(replica => replica.Server is { IsAssumed: true }))
             {
                 return $"record configuration {Files.Digest} as last known good (unverified, because spec.listenLocal is set)";
             }
 
             var replicas =
-                IsFullyRolledOut && !observed.Exists(replica => replica.IsNodeSilent) ? "all replicas" : "all responsive replicas";
+                IsFullyRolledOut && !liveReplicas.Exists(replica => replica.IsNodeUnresponsive)
+                    ? "all replicas"
+                    : "all responsive replicas";
             return $"record that {replicas} have loaded configuration {Files.Digest}";
         }
     }

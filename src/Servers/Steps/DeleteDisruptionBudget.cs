@@ -9,13 +9,13 @@ public abstract partial record ServerStep
     public sealed record DeleteDisruptionBudget(int Shard) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"delete PodDisruptionBudget {before.Names.DisruptionBudget(Shard)}: {Reason(before)}");
+            DescribeMinorStep(before, $"delete PodDisruptionBudget {before.Names.GetBudgetName(Shard)}: {DescribeReason(before)}");
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.DisruptionBudgets,
-                execution.Key(execution.Names.DisruptionBudget(Shard)),
+                execution.GetKey(execution.Names.GetBudgetName(Shard)),
                 execution.Desired.Owner,
                 uid: null,
                 cancellationToken
@@ -24,14 +24,14 @@ public abstract partial record ServerStep
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.With(live, Shard, shard => shard with { DisruptionBudgetHash = null });
+            ServerModel.WithShard(live, Shard, shard => shard with { DisruptionBudgetHash = null });
 
-        private string Reason(ServersLive before) =>
+        private string DescribeReason(ServersLive before) =>
             before switch
             {
                 { HasOtherBudget: true } =>
                     "another budget already covers these pods, and Kubernetes cannot evict a pod that has two budgets",
-                _ when before.Shard(Shard)?.Set?.Replicas == 1 => "with a single replica, the budget would block node drains",
+                _ when before.FindShard(Shard)?.Set?.Replicas == 1 => "with a single replica, the budget would block node drains",
                 _ => "its replicas are being removed",
             };
     }

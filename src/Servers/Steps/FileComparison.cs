@@ -10,7 +10,7 @@ public abstract class FileComparison
     public abstract FileVariants Variants { get; }
 
     /// <summary>The reason why the manifests in Git cannot be applied, and the remediation. Null if there is no error.</summary>
-    public abstract (string Reason, string Remediation)? RenderingFault { get; }
+    public abstract (string Reason, string Remediation)? RenderingError { get; }
 
     /// <summary>
     /// Returns true if the configuration that is stored in Kubernetes is identical to the given files. Leftover files of removed shards are
@@ -25,7 +25,7 @@ public abstract class FileComparison
     public abstract bool HasPublishedOtherThan(ServerFiles files);
 
     /// <summary>Returns the shards whose published configuration differs from the given files.</summary>
-    public abstract ImmutableArray<int> Differing(ServerFiles files, IEnumerable<int> shards);
+    public abstract ImmutableArray<int> ListChangedShards(ServerFiles files, IEnumerable<int> shards);
 
     /// <summary>
     /// Returns true if a new pod can start with the given configuration without losing data. The configuration may have been rendered for a

@@ -15,12 +15,12 @@ public sealed class FilePlan
         _context = context;
         var files = context.Files;
         (Desired, var forRunningPods, Preferred, Fallback) = files.Variants;
-        Candidates = [.. new[] { Preferred, Desired, forRunningPods }.OfType<ServerFiles>().DistinctBy(one => one.Digest)];
+        Candidates = [.. new[] { Preferred, Desired, forRunningPods }.OfType<ServerFiles>().DistinctBy(variant => variant.Digest)];
         IsRejected = Candidates.Any(WasRejected);
 
-        var next = IsRejected ? Fallback : Preferred;
+        var nextFiles = IsRejected ? Fallback : Preferred;
         var confirmed = context.Live.Confirmed;
-        ToPublish = next is null || WasRejected(next) || !files.CanStartWith(next) ? null : next;
+        ToPublish = nextFiles is null || WasRejected(nextFiles) || !files.CanStartWith(nextFiles) ? null : nextFiles;
         ToRollBackTo = confirmed is not null && files.CanStartWith(confirmed) ? confirmed : null;
         ToLoad = new[] { ToPublish, confirmed }.OfType<ServerFiles>().FirstOrDefault(files.IsPublished);
     }
@@ -54,12 +54,12 @@ public sealed class FilePlan
     /// accepted those files under a previous manifest.
     /// </summary>
     public bool HasNoEarlierFiles =>
-        _context.Live.Confirmed is not { } confirmed || (confirmed.Digest == Preferred?.Digest && !_context.Pods.IsReached);
+        _context.Live.Confirmed is not { } confirmed || (confirmed.Digest == Preferred?.Digest && !_context.Pods.IsRolledOut);
 
     /// <summary>The serving replicas that still have to load <see cref="ToLoad"/> and are able to. Ready pods come first.</summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ToReload =>
         _context
-            .Pods.Readers.Where(entry =>
+            .Pods.ManagedReplicas.Where(entry =>
                 entry.Shard.Index < ToLoad?.ShardCount
                 && entry.Replica.Server is { Ready: true, IsAssumed: false }
                 && !_context.Processes.RunsPublished(entry.Shard, entry.Replica)
@@ -68,7 +68,7 @@ public sealed class FilePlan
             .OrderByDescending(entry => entry.Replica.Ready);
 
     /// <summary>Creates the step that reloads a replica of <see cref="ToReload"/>.</summary>
-    public ServerStep.Reload Reload(ShardLive shard, ReplicaLive replica) =>
+    public ServerStep.Reload CreateReloadStep(ShardLive shard, ReplicaLive replica) =>
         new(shard.Index, replica.Ordinal, replica.PodUid, ToLoad!.Digest)
         {
             MayMountUnsafeFiles = _context.Processes.MayMountUnsafeFiles(replica),
@@ -103,11 +103,11 @@ public sealed class FilePlan
     /// nor the desired pod template is ignored.
     /// </summary>
     public bool WasRejected(ServerFiles files) =>
-        _context.Live.Rejected is { IsDueAgain: false } rejected
-        && (rejected.Digest == files.Digest || rejected.Fallback == files.Digest)
+        _context.Live.Rejected is { IsRetryDue: false } rejected
+        && (rejected.Digest == files.Digest || rejected.FallbackDigest == files.Digest)
         && (
-            rejected.Template is null
-            || _context.Pods.Staying.Any(shard => shard.Set!.TemplateHash == rejected.Template)
-            || _context.Pods.ActiveShards.Any(shard => _context.Pods.TemplateHash(shard) == rejected.Template)
+            rejected.TemplateHash is null
+            || _context.Pods.RetainedShards.Any(shard => shard.Set!.TemplateHash == rejected.TemplateHash)
+            || _context.Pods.ActiveShards.Any(shard => _context.Pods.GetTemplateHash(shard) == rejected.TemplateHash)
         );
 }

@@ -13,8 +13,8 @@ public abstract partial record ServerStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Names.Pod(Shard, Ordinal),
-                Sentence = $"expand {before.Names.Pod(Shard, Ordinal)}'s volume from {From} to {To}",
+                Subject = before.Names.GetPodName(Shard, Ordinal),
+                Sentence = $"expand {before.Names.GetPodName(Shard, Ordinal)}'s volume from {From} to {To}",
                 ClientImpact = ClientImpact.NoneIf("the storage class supports online volume expansion"),
                 Risk = RiskClass.None,
                 Undo = null,
@@ -24,23 +24,23 @@ public abstract partial record ServerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            if (execution.Live.Shard(Shard)?.Set?.Claim is not { } template)
+            if (execution.Live.FindShard(Shard)?.Set?.Claim is not { } template)
             {
                 return new StepOutcome.NotYet("the StatefulSet no longer exists");
             }
 
-            var name = template.ClaimOf(execution.Names.Pod(Shard, Ordinal));
-            await execution.Objects.GrowClaimAsync(execution.Key(name), ClaimUid, To, cancellationToken);
+            var name = template.GetClaimName(execution.Names.GetPodName(Shard, Ordinal));
+            await execution.Objects.ExpandClaimAsync(execution.GetKey(name), ClaimUid, To, cancellationToken);
             return Done;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.With(
+            ServerModel.WithShard(
                 live,
                 Shard,
-                shard => shard with { Claims = [.. shard.Claims.Select(claim => claim.Uid == ClaimUid ? Grown(claim) : claim)] }
+                shard => shard with { Claims = [.. shard.Claims.Select(claim => claim.Uid == ClaimUid ? WithNewSize(claim) : claim)] }
             );
 
-        private ReplicaClaimLive Grown(ReplicaClaimLive claim) => claim with { Size = To, GrowthFault = null };
+        private ReplicaClaimLive WithNewSize(ReplicaClaimLive claim) => claim with { Size = To, ExpansionError = null };
     }
 }

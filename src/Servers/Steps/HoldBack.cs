@@ -9,11 +9,11 @@ public abstract partial record ServerStep
     public sealed record HoldBack(HeldChange Held) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"hold back the change that was reviewed in {Held.Reviewed.ReviewedIn}");
+            DescribeMinorStep(before, $"hold back the change that was reviewed in {Held.Reviewed.ReviewedIn}");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.RememberAsync(execution.Live with { Held = Held }, cancellationToken);
+            execution.StoreAsync(execution.Live with { HeldChange = Held }, cancellationToken);
 
-        public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Held = Held };
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { HeldChange = Held };
     }
 }

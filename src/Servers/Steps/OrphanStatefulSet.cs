@@ -21,9 +21,10 @@ public abstract partial record ServerStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Names.Shard(Shard),
-                Sentence = $"delete StatefulSet {before.Names.Shard(Shard)} so that it can be recreated (the pods and volumes are kept)",
-                ClientImpact = NoteRepair(DescribeKeptPods(before, Shard)),
+                Subject = before.Names.GetShardName(Shard),
+                Sentence =
+                    $"delete StatefulSet {before.Names.GetShardName(Shard)} so that it can be recreated (the pods and volumes are kept)",
+                ClientImpact = WithRepairNote(DescribeKeptPods(before, Shard)),
                 Risk = RiskClass.None,
                 Undo = "recreate the previous StatefulSet",
                 IsMinor = false,
@@ -32,26 +33,26 @@ public abstract partial record ServerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var replicas = execution.Live.Shard(Shard)?.Set?.Replicas ?? 0;
-            await execution.Objects.TryAsync(execution.Rendering.StatefulSet(Shard, replicas), cancellationToken);
+            var replicas = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
+            await execution.Objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicas), cancellationToken);
             for (var ordinal = 0; ordinal < replicas; ordinal++)
             {
-                var pod = execution.Key(execution.Names.Pod(Shard, ordinal));
+                var pod = execution.GetKey(execution.Names.GetPodName(Shard, ordinal));
                 await execution.Objects.ProtectPodAsync(pod, execution.Desired.Owner, cancellationToken);
             }
 
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.StatefulSets,
-                execution.Key(execution.Names.Shard(Shard)),
+                execution.GetKey(execution.Names.GetShardName(Shard)),
                 execution.Desired.Owner,
                 Uid,
                 cancellationToken,
-                leaveDependents: true
+                orphanDependents: true
             );
             return Done;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.With(live, Shard, shard => shard with { Set = null });
+            ServerModel.WithShard(live, Shard, shard => shard with { Set = null });
     }
 }

@@ -11,9 +11,9 @@ namespace GitOpsOperator.Servers.Steps;
 public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
 {
     /// <summary>The maximum time that one step waits for a response. The operator picks up new commits between steps.</summary>
-    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
-    private readonly ConcurrentDictionary<string, Request> _byPod = [];
+    private readonly ConcurrentDictionary<string, Request> _requests = [];
 
     /// <summary>
     /// Starts a reload, or waits for a reload that is already in progress. Returns the server's error message, or null on success.
@@ -22,35 +22,35 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
     /// <exception cref="ServerCallException">The server has not responded yet or is unreachable.</exception>
     public async Task<string?> ReloadAsync(string podUid, ServerAddress server, string digest, CancellationToken cancellationToken)
     {
-        ForgetOutdated();
-        if (!_byPod.TryGetValue(podUid, out var request) || request.Digest != digest)
+        RemoveExpiredRequests();
+        if (!_requests.TryGetValue(podUid, out var request) || request.Digest != digest)
         {
             request = new(digest, time.GetTimestamp(), servers.ReloadAsync(server, CancellationToken.None));
-            _byPod[podUid] = request;
+            _requests[podUid] = request;
         }
 
-        await Task.WhenAny(request.Answer, Task.Delay(LongestWait, time, cancellationToken));
+        await Task.WhenAny(request.Response, Task.Delay(MaxWait, time, cancellationToken));
         cancellationToken.ThrowIfCancellationRequested();
-        if (!request.Answer.IsCompleted)
+        if (!request.Response.IsCompleted)
         {
             throw new ServerCallException("the replica is still loading its configuration");
         }
 
-        _byPod.TryRemove(podUid, out _);
-        return await request.Answer;
+        _requests.TryRemove(podUid, out _);
+        return await request.Response;
     }
 
     /// <summary>
     /// Removes expired reload requests. Some responses are never collected, because the pod was deleted or the operator has already
     /// observed that the reload succeeded.
     /// </summary>
-    private void ForgetOutdated()
+    private void RemoveExpiredRequests()
     {
-        foreach (var entry in _byPod.Where(entry => time.GetElapsedTime(entry.Value.SentAt) > 2 * ServerClient.ReloadDeadline))
+        foreach (var entry in _requests.Where(entry => time.GetElapsedTime(entry.Value.SentAt) > 2 * ServerClient.ReloadDeadline))
         {
-            _byPod.TryRemove(entry);
+            _requests.TryRemove(entry);
         }
     }
 
-    private sealed record Request(string Digest, long SentAt, Task<string?> Answer);
+    private sealed record Request(string Digest, long SentAt, Task<string?> Response);
 }

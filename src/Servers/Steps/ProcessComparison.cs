@@ -22,29 +22,29 @@ public abstract class ProcessComparison
     public virtual bool KeepsTargetsCovered(ShardLive shard, ReplicaLive replica, ServerFiles files) => true;
 
     /// <summary>Returns true if a replica is serving and has run long enough to cover for the other replicas in its shard.</summary>
-    public virtual bool HasCaughtUp(ReplicaLive replica) => Serves(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
+    public virtual bool HasCaughtUp(ReplicaLive replica) => IsServing(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
 
     /// <summary>Describes how an operational replica must still catch up, as an infinitive clause. Returns null if unknown.</summary>
     public virtual string? DescribeLag(ReplicaLive replica) => null;
 
     /// <summary>Returns whether a replica is fully operational, so that the planner does not need to wait for it.</summary>
-    public virtual bool IsOperational(ReplicaLive replica) => Serves(replica);
+    public virtual bool IsOperational(ReplicaLive replica) => IsServing(replica);
 
     /// <summary>
     /// Returns a replica's availability. The server's own status takes precedence over Kubernetes readiness, which can be false because of
     /// a slow probe or another failing container.
     /// </summary>
-    public static Availability StateOf(ReplicaLive replica) =>
+    public static Availability GetAvailability(ReplicaLive replica) =>
         replica switch
         {
             { Terminating: true } => Availability.Down,
             { Server: { } server } => server.Ready ? Availability.Serving : Availability.Down,
-            _ => replica.Ready ? Availability.Silent : Availability.Down,
+            _ => replica.Ready ? Availability.Unresponsive : Availability.Down,
         };
 
     /// <summary>Returns whether a replica is serving, regardless of its pod's readiness.</summary>
-    public static bool Serves(ReplicaLive replica) => replica is { Terminating: false, Server.Ready: true };
+    public static bool IsServing(ReplicaLive replica) => replica is { Terminating: false, Server.Ready: true };
 
     /// <summary>Returns whether a replica is serving and its pod is ready to receive Service traffic.</summary>
-    public static bool IsReady(ReplicaLive replica) => Serves(replica) && replica is { Ready: true, IsPodReady: true };
+    public static bool IsReady(ReplicaLive replica) => IsServing(replica) && replica is { Ready: true, IsPodReady: true };
 }

@@ -14,14 +14,14 @@ public abstract partial record ServerStep
         /// Returns true if the operator must write a file. If the published file already has the same digest, the write is needed only if a
         /// server has loaded a manually edited copy.
         /// </summary>
-        public bool Writes(string? there, string digest) => there != digest || Reason == PublishReason.EditLoaded;
+        public bool NeedsWrite(string? liveDigest, string digest) => liveDigest != digest || Reason == PublishReason.EditLoaded;
 
         public override StepDescription Describe(ServersLive before) =>
             new()
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = Sentence(before),
+                Sentence = DescribeAction(before),
                 ClientImpact = Reason == PublishReason.RollBack ? ClientImpact.None : "",
                 Risk = RiskClass.None,
                 Undo = Reason == PublishReason.RollBack ? "republish the new configuration" : "restore the last known good configuration",
@@ -35,7 +35,7 @@ public abstract partial record ServerStep
             await execution.Rendering.PublishAsync(execution, this, cancellationToken);
             foreach (var replica in execution.Live.Shards.SelectMany(shard => shard.Replicas))
             {
-                execution.Servers.Note(replica.PodUid, null);
+                execution.Servers.RecordReloadResult(replica.PodUid, null);
             }
 
             return Done;
@@ -46,7 +46,7 @@ public abstract partial record ServerStep
         /// </summary>
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
-            var published = model.Publish(live, this);
+            var published = model.SimulatePublish(live, this);
             return published with { Shards = [.. published.Shards.Select(WithoutRefusals)] };
         }
 
@@ -58,11 +58,11 @@ public abstract partial record ServerStep
                 }
                 : shard;
 
-        private string Sentence(ServersLive before) =>
+        private string DescribeAction(ServersLive before) =>
             Reason switch
             {
                 PublishReason.RollBack => "restore the last known good configuration",
-                PublishReason.NewShards => $"write the configuration for {string.Join(", ", Shards.Select(before.Names.Shard))}",
+                PublishReason.NewShards => $"write the configuration for {string.Join(", ", Shards.Select(before.Names.GetShardName))}",
                 PublishReason.Change => $"write configuration {Files.Digest}",
                 PublishReason.EditLoaded => $"rewrite configuration {Files.Digest}, because a replica loaded a manually edited copy",
                 _ => throw new InvalidOperationException($"Unknown publish reason: {Reason}"),

@@ -18,46 +18,46 @@ public sealed class RecentRefusals(TimeProvider time)
     /// </summary>
     internal static readonly TimeSpan KubeletDelay = TimeSpan.FromMinutes(2);
 
-    private readonly ConcurrentDictionary<ClusterKey, Refusal> _last = [];
+    private readonly ConcurrentDictionary<ClusterKey, Refusal> _refusals = [];
 
     /// <summary>
     /// Records a successful reload. If the pod loaded a configuration other than the rejected one, the operator assumes that the pod no
     /// longer has the rejected files.
     /// </summary>
-    public void NoteLoaded(ClusterKey cluster, string podUid, string digest)
+    public void RecordSuccess(ClusterKey cluster, string podUid, string digest)
     {
-        if (!_last.TryGetValue(cluster, out var last) || last.Error.Digest == digest)
+        if (!_refusals.TryGetValue(cluster, out var refusal) || refusal.Error.Digest == digest)
         {
             return;
         }
 
-        var pods = last.Pods.Remove(podUid);
+        var pods = refusal.Pods.Remove(podUid);
         if (pods.IsEmpty)
         {
-            _last.TryRemove(cluster, out _);
+            _refusals.TryRemove(cluster, out _);
             return;
         }
 
-        _last[cluster] = last with { Pods = pods };
+        _refusals[cluster] = refusal with { Pods = pods };
     }
 
     /// <summary>
     /// Records that a server rejected a configuration. Returns false if the error may be caused by previously rejected files that the pod
     /// still has.
     /// </summary>
-    public bool TryNote(ServersLive live, string podUid, ReloadError error)
+    public bool TryRecordRefusal(ServersLive live, string podUid, ReloadError error)
     {
-        if (_last.TryGetValue(live.Cluster, out var last) && last.IsRepeatedBy(podUid, error))
+        if (_refusals.TryGetValue(live.Cluster, out var refusal) && refusal.IsRepeatedBy(podUid, error))
         {
-            var since = last.RepeatedSince ?? time.GetTimestamp();
+            var since = refusal.RepeatedSince ?? time.GetTimestamp();
             if (time.GetElapsedTime(since) < KubeletDelay)
             {
-                _last[live.Cluster] = last with { RepeatedSince = since };
+                _refusals[live.Cluster] = refusal with { RepeatedSince = since };
                 return false;
             }
         }
 
-        _last[live.Cluster] = new(error, [.. live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.PodUid)]);
+        _refusals[live.Cluster] = new(error, [.. live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.PodUid)]);
         return true;
     }
 

@@ -9,13 +9,13 @@ public abstract partial record ServerStep
     public sealed record Reject(RejectedFiles Rejected) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"record that configuration {Rejected.Digest} was rejected: {Rejected.Error}");
+            DescribeMinorStep(before, $"record that configuration {Rejected.Digest} was rejected: {Rejected.Error}");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.RememberAsync(
+            execution.StoreAsync(
                 execution.Live with
                 {
-                    Rejected = Rejected with { At = execution.Time.GetUtcNow() },
+                    Rejected = Rejected with { RejectedAt = execution.Time.GetUtcNow() },
                 },
                 cancellationToken
             );

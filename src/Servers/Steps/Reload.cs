@@ -21,21 +21,21 @@ public abstract partial record ServerStep
         private const int SyncBatch = 10;
 
         /// <summary>The step's time limit, which covers the reload, the status polls and their response times.</summary>
-        private static readonly TimeSpan LongestReload =
-            ReloadSchedule.FirstDelay + PendingReloads.LongestWait + ServerClient.BusyDeadline + TimeSpan.FromSeconds(2 * MaxPolls);
+        private static readonly TimeSpan MaxReloadTime =
+            ReloadSchedule.FirstDelay + PendingReloads.MaxWait + ServerClient.BusyDeadline + TimeSpan.FromSeconds(2 * MaxPolls);
 
         /// <summary>Whether the reload must wait until even a slow kubelet has replaced the pod's earlier files.</summary>
         public bool MayMountUnsafeFiles { get; init; }
 
         /// <inheritdoc/>
-        protected override TimeSpan? Limit => LongestReload;
+        protected override TimeSpan? Limit => MaxReloadTime;
 
         public override StepDescription Describe(ServersLive before) =>
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.PodOf(Shard, Ordinal),
-                Sentence = $"reload {before.PodOf(Shard, Ordinal)} with configuration {Digest}",
+                Subject = before.GetPodName(Shard, Ordinal),
+                Sentence = $"reload {before.GetPodName(Shard, Ordinal)} with configuration {Digest}",
                 ClientImpact = ClientImpact.NoneBecause("no pod is restarted"),
                 Risk = RiskClass.None,
                 Undo = "restore the last known good configuration",
@@ -47,14 +47,15 @@ public abstract partial record ServerStep
         {
             var live = execution.Live;
             if (
-                live.Shard(Shard) is not { } shard
+                live.FindShard(Shard) is not { } shard
                 || shard.Replicas.FirstOrDefault(replica => replica.PodUid == PodUid) is not { Address: { } address } replica
             )
             {
                 return new StepOutcome.NotYet("the pod no longer exists");
             }
 
-            var delivery = execution.Schedule.Find(live.Cluster, PodUid, Digest) ?? await StartDeliveryAsync(execution, cancellationToken);
+            var delivery =
+                execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest) ?? await StartDeliveryAsync(execution, cancellationToken);
             if (MayMountUnsafeFiles && delivery.Age < RecentRefusals.KubeletDelay)
             {
                 return new StepOutcome.NotYet("waiting two minutes for the kubelet, because loading the earlier files could delete data");
@@ -78,7 +79,7 @@ public abstract partial record ServerStep
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.With(
+            ServerModel.WithShard(
                 live,
                 Shard,
                 shard =>
@@ -86,7 +87,9 @@ public abstract partial record ServerStep
                     {
                         Replicas =
                         [
-                            .. shard.Replicas.Select(replica => replica.PodUid == PodUid ? model.Loaded(live, shard, replica) : replica),
+                            .. shard.Replicas.Select(replica =>
+                                replica.PodUid == PodUid ? model.SimulateReload(live, shard, replica) : replica
+                            ),
                         ],
                     }
             );
@@ -97,18 +100,18 @@ public abstract partial record ServerStep
             var live = execution.Live;
             var pods = execution
                 .Context.FilePlan.ToReload.Select(entry => (Shard: entry.Shard.Index, entry.Replica.Ordinal, entry.Replica.PodUid))
-                .Where(pod => pod.PodUid != PodUid && execution.Schedule.Find(live.Cluster, pod.PodUid, Digest) is null)
+                .Where(pod => pod.PodUid != PodUid && execution.Schedule.FindDelivery(live.Cluster, pod.PodUid, Digest) is null)
                 .Prepend((Shard, Ordinal, PodUid))
                 .Take(SyncBatch)
                 .ToList();
             foreach (var (shard, ordinal, uid) in pods)
             {
-                var key = execution.Key(live.PodOf(shard, ordinal));
-                var error = await execution.Volumes.RequestAsync(key, execution.Desired.Owner, execution.Generation, cancellationToken);
-                execution.Schedule.Start(live.Cluster, uid, Digest, error);
+                var key = execution.GetKey(live.GetPodName(shard, ordinal));
+                var error = await execution.Volumes.RequestSyncAsync(key, execution.Desired.Owner, execution.Generation, cancellationToken);
+                execution.Schedule.StartDelivery(live.Cluster, uid, Digest, error);
             }
 
-            return execution.Schedule.Find(live.Cluster, PodUid, Digest)!;
+            return execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest)!;
         }
 
         private async Task<StepOutcome> ReloadAsync(
@@ -120,27 +123,27 @@ public abstract partial record ServerStep
         )
         {
             execution.Leadership.EnsureLeader();
-            if (await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken) is { } words)
+            if (await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken) is { } message)
             {
-                return NoteRefusal(execution, words);
+                return RecordRefusal(execution, message);
             }
 
-            execution.Refusals.NoteLoaded(execution.Live.Cluster, PodUid, Digest);
-            execution.Servers.Note(PodUid, null);
-            return await IsRunningAsync(execution, shard, replica, address, cancellationToken)
+            execution.Refusals.RecordSuccess(execution.Live.Cluster, PodUid, Digest);
+            execution.Servers.RecordReloadResult(PodUid, null);
+            return await WaitUntilLoadedAsync(execution, shard, replica, address, cancellationToken)
                 ? Done
                 : new StepOutcome.NotYet("the replica reloaded, but the kubelet has not delivered the new files yet");
         }
 
-        private StepOutcome NoteRefusal(ServerExecution execution, string words)
+        private StepOutcome RecordRefusal(ServerExecution execution, string message)
         {
-            var error = new ReloadError(Digest, execution.Rendering.Mask(words, Shard));
-            if (!execution.Refusals.TryNote(execution.Live, PodUid, error))
+            var error = new ReloadError(Digest, execution.Rendering.MaskSecrets(message, Shard));
+            if (!execution.Refusals.TryRecordRefusal(execution.Live, PodUid, error))
             {
                 return new StepOutcome.NotYet("the pod may still have the configuration files that were rejected earlier");
             }
 
-            execution.Servers.Note(PodUid, error);
+            execution.Servers.RecordReloadResult(PodUid, error);
 
             // Retry if the server rejected the last known good configuration. If the server rejected a new configuration, the planner
             // handles the error.
@@ -151,7 +154,7 @@ public abstract partial record ServerStep
         /// Polls the server to verify that it runs the published configuration. HTTP 200 from a reload does not prove this, because the
         /// kubelet may not have delivered the new files yet.
         /// </summary>
-        private static async Task<bool> IsRunningAsync(
+        private static async Task<bool> WaitUntilLoadedAsync(
             ServerExecution execution,
             ShardLive shard,
             ReplicaLive replica,
@@ -159,15 +162,15 @@ public abstract partial record ServerStep
             CancellationToken cancellationToken
         )
         {
-            for (var looks = 0; ; looks++)
+            for (var polls = 0; ; polls++)
             {
-                var asked = replica with { Server = await execution.Servers.StatusAsync(address, cancellationToken) };
-                if (execution.Context.Processes.RunsPublished(shard, asked))
+                var polledReplica = replica with { Server = await execution.Servers.GetStatusAsync(address, cancellationToken) };
+                if (execution.Context.Processes.RunsPublished(shard, polledReplica))
                 {
                     return true;
                 }
 
-                if (looks == MaxPolls || !execution.Context.Processes.IsLoading(shard, asked))
+                if (polls == MaxPolls || !execution.Context.Processes.IsLoading(shard, polledReplica))
                 {
                     return false;
                 }

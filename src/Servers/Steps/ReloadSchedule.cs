@@ -26,11 +26,11 @@ public sealed class ReloadSchedule(TimeProvider time)
         }
     }
 
-    internal Delivery? Find(ClusterKey cluster, string podUid, string digest) =>
+    internal Delivery? FindDelivery(ClusterKey cluster, string podUid, string digest) =>
         _deliveries.TryGetValue((cluster, podUid), out var delivery) && delivery.Digest == digest ? delivery : null;
 
     /// <param name="syncError">The reason why the kubelet could not be prompted to deliver the files, or null.</param>
-    internal void Start(ClusterKey cluster, string podUid, string digest, string? syncError) =>
+    internal void StartDelivery(ClusterKey cluster, string podUid, string digest, string? syncError) =>
         _deliveries[(cluster, podUid)] = new(digest, syncError, time);
 
     /// <summary>The delivery of one configuration to one pod.</summary>

@@ -13,11 +13,11 @@ public abstract partial record ServerStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.PodOf(Shard, Ordinal),
-                Sentence = $"restart {before.PodOf(Shard, Ordinal)}",
-                ClientImpact = NoteRepair(Impact(before)),
-                Risk = Risk(before),
-                Undo = Risk(before) == RiskClass.Data ? null : "restart the replica with the previous pod template",
+                Subject = before.GetPodName(Shard, Ordinal),
+                Sentence = $"restart {before.GetPodName(Shard, Ordinal)}",
+                ClientImpact = WithRepairNote(DescribeImpact(before)),
+                Risk = GetRisk(before),
+                Undo = GetRisk(before) == RiskClass.Data ? null : "restart the replica with the previous pod template",
                 IsMinor = false,
                 IsDisruptive = true,
             };
@@ -26,7 +26,7 @@ public abstract partial record ServerStep
         {
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Pods,
-                execution.Key(execution.Live.PodOf(Shard, Ordinal)),
+                execution.GetKey(execution.Live.GetPodName(Shard, Ordinal)),
                 execution.Desired.Owner,
                 PodUid,
                 cancellationToken
@@ -35,20 +35,28 @@ public abstract partial record ServerStep
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.With(live, Shard, shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) });
+            ServerModel.WithShard(
+                live,
+                Shard,
+                shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) }
+            );
 
         /// <summary>Describes the effect of this step on clients.</summary>
-        protected abstract string Impact(ServersLive before);
+        protected abstract string DescribeImpact(ServersLive before);
 
-        protected abstract RiskClass Risk(ServersLive before);
+        protected abstract RiskClass GetRisk(ServersLive before);
 
         /// <summary>Returns the best availability among the shard's other replicas, or null if the shard has no other replica.</summary>
-        protected Availability? StateOfOthers(ServersLive before) =>
-            before.Shard(Shard)!.Replicas.Where(one => one.PodUid != PodUid).Max(one => (Availability?)ProcessComparison.StateOf(one));
+        protected Availability? GetPeerAvailability(ServersLive before) =>
+            before
+                .FindShard(Shard)!
+                .Replicas.Where(replica => replica.PodUid != PodUid)
+                .Max(replica => (Availability?)ProcessComparison.GetAvailability(replica));
 
         /// <summary>Returns true if deleting the pod deletes data, because the pod has run without a persistent volume.</summary>
-        protected bool DeletesData(ServersLive before) => before.Shard(Shard)!.Replicas.Any(one => one.PodUid == PodUid && one.HoldsData);
+        protected bool DeletesData(ServersLive before) =>
+            before.FindShard(Shard)!.Replicas.Any(replica => replica.PodUid == PodUid && replica.HoldsData);
 
-        protected bool HasOthers(ServersLive before) => before.Shard(Shard)!.Replicas.Length > 1;
+        protected bool HasPeers(ServersLive before) => before.FindShard(Shard)!.Replicas.Length > 1;
     }
 }

@@ -25,8 +25,8 @@ public abstract partial record ServerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var generation = HasOtherFiles(execution.Live) ? execution.Generation : null;
-            if (execution.Rendering.Reverted(execution.Context, Target, generation) is not { } rendered)
+            var generation = HasEditedFiles(execution.Live) ? execution.Generation : null;
+            if (execution.Rendering.RenderRevertTarget(execution.Context, Target, generation) is not { } rendered)
             {
                 return new StepOutcome.NotYet($"{Target} no longer exists");
             }
@@ -42,7 +42,7 @@ public abstract partial record ServerStep
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            Reverted(
+            SimulateRevert(
                 live with
                 {
                     Shards = live.MarkForRestart(fact => fact.Workload == Target, replica => replica.IsRestartDue),
@@ -57,29 +57,31 @@ public abstract partial record ServerStep
         /// Returns the simulated state after the revert. If the operator reverts any field of a StatefulSet, the StatefulSet's replica
         /// count is restored too.
         /// </summary>
-        private ServersLive Reverted(ServersLive live, ServerModel model)
+        private ServersLive SimulateRevert(ServersLive live, ServerModel model)
         {
-            if (HasOtherFiles(live))
+            if (HasEditedFiles(live))
             {
-                return model.InNextGeneration(live, Target);
+                return model.WithNextGeneration(live, Target);
             }
 
             if (
-                live.Shards.FirstOrDefault(shard => shard.Set is not null && Target == $"StatefulSet/{live.Names.Shard(shard.Index)}")
-                is not { } changed
+                live.Shards.FirstOrDefault(shard =>
+                    shard.Set is not null && Target == $"StatefulSet/{live.Names.GetShardName(shard.Index)}"
+                )
+                is not { } driftedShard
             )
             {
                 return live;
             }
 
             var context = model.Compare(live);
-            var replicas = context.Pods.ReplicasOf(changed);
+            var replicas = context.Pods.GetReplicaCount(driftedShard);
 
             // If an older operator version rendered the pod template, the revert keeps that template.
             var isOlder = live.Drifts.Any(fact => fact.Target == Target && fact.IsOlderRendering);
-            return ServerModel.With(
+            return ServerModel.WithShard(
                 live,
-                changed.Index,
+                driftedShard.Index,
                 shard =>
                     shard with
                     {
@@ -88,7 +90,7 @@ public abstract partial record ServerStep
                             {
                                 Replicas = replicas,
                             }
-                            : context.Pods.SetAfter(shard.Index, replicas, shard.Set!.Uid),
+                            : context.Pods.PredictSet(shard.Index, replicas, shard.Set!.Uid),
                     }
             );
         }
@@ -97,6 +99,6 @@ public abstract partial record ServerStep
         /// Returns true if a user edited the data of the Secret or ConfigMap. A server may have loaded the edited files. The restored files
         /// therefore get a new generation ID, which makes the operator reload all servers.
         /// </summary>
-        private bool HasOtherFiles(ServersLive live) => live.Drifts.Any(fact => fact.Target == Target && fact.Path == "data");
+        private bool HasEditedFiles(ServersLive live) => live.Drifts.Any(fact => fact.Target == Target && fact.Path == "data");
     }
 }

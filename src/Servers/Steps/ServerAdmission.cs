@@ -10,11 +10,11 @@ public static class ServerAdmission
     /// Classifies a step. If the cluster still has a serving replica, a repair first requests the slot of a planned change, so that a
     /// rollout that starts inside a window also finishes. If that request is denied, the repair runs as an urgent step.
     /// </summary>
-    /// <returns>The values of <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasBegun"/> for the step.</returns>
-    public static (bool Urgent, bool? HasBegun) Classify(ServersLive live, ServerStep step)
+    /// <returns>The values of <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasStarted"/> for the step.</returns>
+    public static (bool Urgent, bool? HasStarted) Classify(ServersLive live, ServerStep step)
     {
-        var continues = step is ServerStep.Restart || step.Purpose == StepPurpose.Continuation;
-        return (IsUrgent(live, step), continues ? null : false);
+        var isContinuation = step is ServerStep.Restart || step.Purpose == StepPurpose.Continuation;
+        return (IsUrgent(live, step), isContinuation ? null : false);
     }
 
     /// <summary>
@@ -24,5 +24,5 @@ public static class ServerAdmission
     public static bool EndsRollout(ServersLive live, ServerStep step) => step is not ServerStep.Restart && IsUrgent(live, step);
 
     private static bool IsUrgent(ServersLive live, ServerStep step) =>
-        step.IsUrgent || (step.Purpose == StepPurpose.Repair && !live.Shards.Any(shard => shard.Replicas.Any(ProcessComparison.Serves)));
+        step.IsUrgent || (step.Purpose == StepPurpose.Repair && !live.Shards.Any(shard => shard.Replicas.Any(ProcessComparison.IsServing)));
 }

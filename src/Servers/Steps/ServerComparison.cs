@@ -17,7 +17,7 @@ public abstract class ServerComparison
 
     public virtual ServerNames Names => Live.Names;
 
-    public abstract ServerMessages Words { get; }
+    public abstract ServerMessages Messages { get; }
 
     public abstract FileComparison Files { get; }
 
@@ -30,35 +30,35 @@ public abstract class ServerComparison
     public TakeoverComparison Takeover => field ??= new(this);
 
     /// <summary>The blocker to report while prometheus-operator still manages the cluster, otherwise null.</summary>
-    public Blocker? OtherOperatorBlocker => UpstreamSets.Blocks(Live);
+    public Blocker? OtherOperatorBlocker => UpstreamSets.FindBlocker(Live);
 
     /// <summary>The permanent data losses that the desired change would cause.</summary>
     public virtual ImmutableArray<DataEffect> Losses => [];
 
     public string ComputeApproval(ImmutableArray<DataEffect> losses) =>
-        ApprovalDigest.Compute(Desired.Cluster, Pods.Running.Select(shard => shard.Set!.Uid), losses, Live.Approval.Used);
+        ApprovalDigest.Compute(Desired.Cluster, Pods.RunningShards.Select(shard => shard.Set!.Uid), losses, Live.Approval.UsedCount);
 
     /// <summary>Returns a blocker that describes the data losses and explains how to approve them.</summary>
-    public virtual Blocker NeedsApproval(ImmutableArray<DataEffect> losses, string digest) =>
-        ApprovalRules.Needed(Desired.Source, losses, digest);
+    public virtual Blocker CreateApprovalBlocker(ImmutableArray<DataEffect> losses, string digest) =>
+        ApprovalRules.CreateBlocker(Desired.Source, losses, digest);
 
     /// <summary>
     /// True if the desired state is fully applied, and the operator has stored the configuration and related state as last known good.
     /// </summary>
-    public bool IsConfirmed => Live.Confirmed?.Digest == FilePlan.Desired!.Digest && Pods.IsReached && !IsMoreToRemember;
+    public bool IsConfirmed => Live.Confirmed?.Digest == FilePlan.Desired!.Digest && Pods.IsRolledOut && !HasUnstoredState;
 
     /// <summary>
     /// True if the subclass has Prometheus-specific or Alertmanager-specific state that still has to be stored. This can happen even if the
     /// configuration is already stored as last known good.
     /// </summary>
-    protected virtual bool IsMoreToRemember => false;
+    protected virtual bool HasUnstoredState => false;
 
     /// <summary>Returns the state to store after the replicas have loaded a configuration.</summary>
     /// <param name="isFullyRolledOut">Whether every replica is responsive and the desired state is fully applied.</param>
-    public virtual ServersLive Remember(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
+    public virtual ServersLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
     {
-        var loaded = Live with { Confirmed = files, Rejected = FilePlan.IsRejected ? Live.Rejected : null };
-        return isFullyRolledOut ? loaded with { Held = null, Reached = Pods.DesiredHash } : loaded;
+        var state = Live with { Confirmed = files, Rejected = FilePlan.IsRejected ? Live.Rejected : null };
+        return isFullyRolledOut ? state with { HeldChange = null, ReachedHash = Pods.DesiredHash } : state;
     }
 
     /// <summary>Summarizes the desired state, for example as <c>2 shards with 2 replicas each, version 3.5.0</c>.</summary>
@@ -69,5 +69,5 @@ public abstract class ServerComparison
         return $"{(Desired.OnEachNode ? "one agent per node" : size)}, version {Pods.DesiredVersion}";
     }
 
-    public string Replica(ShardLive shard, ReplicaLive replica) => replica.PodName ?? Names.Pod(shard.Index, replica.Ordinal);
+    public string GetPodName(ShardLive shard, ReplicaLive replica) => replica.PodName ?? Names.GetPodName(shard.Index, replica.Ordinal);
 }

@@ -32,16 +32,16 @@ public sealed record ServerExecution(
 
     public ServerNames Names => Live.Names;
 
-    public ObjectKey Key(string name) => new(Desired.Cluster.Namespace, name);
+    public ObjectKey GetKey(string name) => new(Desired.Cluster.Namespace, name);
 
     /// <summary>Applies an object of the cluster, together with the annotations that protect it from Argo CD.</summary>
     public Task ApplyAsync<T>(WritableKind<T> kind, T rendered, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> => Objects.ApplyAsync(kind, PruneProtection.Protect(rendered), cancellationToken);
 
     /// <summary>Stores the state that must survive an operator restart.</summary>
-    public async Task<StepOutcome> RememberAsync(ServersLive remembered, CancellationToken cancellationToken)
+    public async Task<StepOutcome> StoreAsync(ServersLive state, CancellationToken cancellationToken)
     {
-        foreach (var secret in Rendering.Remembered(remembered, name => View.Secrets?.Find(Desired.Cluster.Namespace, name)))
+        foreach (var secret in Rendering.RenderStateSecrets(state, name => View.Secrets?.Find(Desired.Cluster.Namespace, name)))
         {
             await ApplyAsync(Objects.Kinds.Secrets, secret, cancellationToken);
         }

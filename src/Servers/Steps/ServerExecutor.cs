@@ -50,11 +50,12 @@ public sealed class ServerExecutor(
                 time,
                 generation
             );
-            return await Checks.RunBeforeAsync(step, execution, cancellationToken) ?? await step.ExecuteAsync(execution, cancellationToken);
+            return await Checks.CheckBeforeStepAsync(step, execution, cancellationToken)
+                ?? await step.ExecuteAsync(execution, cancellationToken);
         }
-        catch (Exception e) when (TransientWriteError.IsNotYet(e) || e is ServerCallException)
+        catch (Exception exception) when (TransientWriteError.IsRetryable(exception) || exception is ServerCallException)
         {
-            return new StepOutcome.NotYet(e.Message);
+            return new StepOutcome.NotYet(exception.Message);
         }
     }
 }

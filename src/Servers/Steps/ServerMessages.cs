@@ -20,7 +20,7 @@ public sealed record ServerMessages(string Name, int Port)
     public required string Items { get; init; }
 
     /// <summary>Advice on how to keep those items during a takeover, without a final period.</summary>
-    public required string ToKeepItems { get; init; }
+    public required string KeepItemsAdvice { get; init; }
 
     /// <summary>The blocker for a manifest that sets <c>spec.paused: true</c>.</summary>
     public required BlockerRule Paused { get; init; }
@@ -42,8 +42,8 @@ public sealed record ServerMessages(string Name, int Port)
     /// The phrase that status messages use when the operator waits for replicas, such as <c>to be ready</c>. For example, the operator
     /// waits for the other replicas before it stops a replica.
     /// </summary>
-    public string ToCatchUp { get; init; } = "to start serving";
+    public string CatchUpPhrase { get; init; } = "to start serving";
 
     /// <summary>The phrase that names the object to fix after a server rejects a configuration, such as <c>the manifest</c>.</summary>
-    public string ToFix { get; init; } = "the manifest";
+    public string FixTarget { get; init; } = "the manifest";
 }

@@ -15,10 +15,10 @@ public abstract class ServerModel
     public abstract ServerComparison Compare(ServersLive live);
 
     /// <summary>Returns the state after the configuration is published.</summary>
-    public abstract ServersLive Publish(ServersLive live, ServerStep.Publish step);
+    public abstract ServersLive SimulatePublish(ServersLive live, ServerStep.Publish step);
 
     /// <summary>Returns the state after the files in a Secret or ConfigMap are rewritten with a new generation ID.</summary>
-    public virtual ServersLive InNextGeneration(ServersLive live, string target) => live;
+    public virtual ServersLive WithNextGeneration(ServersLive live, string target) => live;
 
     /// <summary>Returns the simulated status of a server that runs its shard's published configuration.</summary>
     protected abstract ServerLive SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica);
@@ -27,7 +27,7 @@ public abstract class ServerModel
     protected abstract ServerLive SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica);
 
     /// <summary>Simulates the progress that depends on the other replicas of a shard, such as peer discovery.</summary>
-    protected virtual IEnumerable<ReplicaLive> Meet(ImmutableArray<ReplicaLive> replicas) => replicas;
+    protected virtual IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas) => replicas;
 
     public ServersLive Apply(ServersLive live, ServerStep step) => step.ApplyTo(live, this);
 
@@ -41,15 +41,17 @@ public abstract class ServerModel
         {
             if (shard.Set!.Terminating)
             {
-                return With(live, shard.Index, before => before with { Set = null });
+                return WithShard(live, shard.Index, before => before with { Set = null });
             }
 
-            var replicas = Meet([.. Staying(live, shard).Concat(Missing(live, shard)).OrderBy(replica => replica.Ordinal)])
+            var replicas = SimulatePeers([
+                    .. AdvanceReplicas(live, shard).Concat(CreateMissingReplicas(live, shard)).OrderBy(replica => replica.Ordinal),
+                ])
                 .ToImmutableArray();
-            var claims = ClaimsOf(shard).Select(Expand).ToImmutableArray();
+            var claims = SimulateClaims(shard).Select(ExpandClaim).ToImmutableArray();
             if (!replicas.SequenceEqual(shard.Replicas) || !claims.SequenceEqual(shard.Claims))
             {
-                return With(live, shard.Index, before => before with { Replicas = replicas, Claims = claims });
+                return WithShard(live, shard.Index, before => before with { Replicas = replicas, Claims = claims });
             }
         }
 
@@ -57,29 +59,29 @@ public abstract class ServerModel
     }
 
     /// <summary>Returns the simulated replica after it has started serving with its shard's published configuration.</summary>
-    public ReplicaLive Serving(ServersLive live, ShardLive shard, ReplicaLive replica) =>
-        Up(replica with { PodIp = replica.PodIp ?? $"pod-{shard.Index}-{replica.Ordinal}" }, SimulateStatus(live, shard, replica));
+    public ReplicaLive SimulateServing(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+        ToServing(replica with { PodIp = replica.PodIp ?? $"pod-{shard.Index}-{replica.Ordinal}" }, SimulateStatus(live, shard, replica));
 
     /// <summary>Returns the simulated replica after it has reloaded the published configuration.</summary>
-    public ReplicaLive Loaded(ServersLive live, ShardLive shard, ReplicaLive replica) =>
-        Up(replica, replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica));
+    public ReplicaLive SimulateReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+        ToServing(replica, replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica));
 
-    public static T With<T>(T live, int index, Func<ShardLive, ShardLive> change)
+    public static T WithShard<T>(T live, int index, Func<ShardLive, ShardLive> change)
         where T : ServersLive
     {
-        var changed = change(live.Shard(index) ?? new(index));
-        return live with { Shards = [.. live.Shards.Where(shard => shard.Index != index).Append(changed).OrderBy(shard => shard.Index)] };
+        var newShard = change(live.FindShard(index) ?? new(index));
+        return live with { Shards = [.. live.Shards.Where(shard => shard.Index != index).Append(newShard).OrderBy(shard => shard.Index)] };
     }
 
-    private IEnumerable<ReplicaLive> Staying(ServersLive live, ShardLive shard)
+    private IEnumerable<ReplicaLive> AdvanceReplicas(ServersLive live, ShardLive shard)
     {
         foreach (var replica in shard.Replicas.Where(replica => replica.Ordinal < shard.Set!.Replicas && !replica.Terminating))
         {
-            if (Compare(live).Pods.IsPassedOver(replica))
+            if (Compare(live).Pods.IsIgnoredAgent(replica))
             {
                 yield return replica;
             }
-            else if (ProcessComparison.Serves(replica) && !LoadsByItself(live, shard, replica))
+            else if (ProcessComparison.IsServing(replica) && !AwaitsAutoReload(live, shard, replica))
             {
                 var health = replica.Server!.Health;
                 var isPending = health.Any(result => result.IsPending);
@@ -100,18 +102,18 @@ public abstract class ServerModel
             }
             else
             {
-                yield return Serving(live, shard, replica);
+                yield return SimulateServing(live, shard, replica);
             }
         }
     }
 
-    private IEnumerable<ReplicaLive> Missing(ServersLive live, ShardLive shard) =>
+    private IEnumerable<ReplicaLive> CreateMissingReplicas(ServersLive live, ShardLive shard) =>
         Enumerable
-            .Range(0, shard.Replicas.Where(shard.Set!.StopsAt).Select(replica => replica.Ordinal).Append(shard.Set.Replicas).Min())
+            .Range(0, shard.Replicas.Where(shard.Set!.IsBlockedBy).Select(replica => replica.Ordinal).Append(shard.Set.Replicas).Min())
             .Where(ordinal => !shard.Replicas.Any(replica => replica.Ordinal == ordinal && !replica.Terminating))
-            .Select(ordinal => Serving(live, shard, Made(shard, ordinal)));
+            .Select(ordinal => SimulateServing(live, shard, CreateReplica(shard, ordinal)));
 
-    private static ReplicaLive Made(ShardLive shard, int ordinal) =>
+    private static ReplicaLive CreateReplica(ShardLive shard, int ordinal) =>
         new(
             ordinal,
             $"made-{shard.Index}-{ordinal}-{shard.Set!.TemplateHash}",
@@ -126,7 +128,7 @@ public abstract class ServerModel
             Arguments = shard.Set.Arguments,
         };
 
-    private static ImmutableArray<ReplicaClaimLive> ClaimsOf(ShardLive shard) =>
+    private static ImmutableArray<ReplicaClaimLive> SimulateClaims(ShardLive shard) =>
         shard.Set!.Claim is not { } template
             ? shard.Claims
             : shard.Claims.AddRange(
@@ -136,20 +138,20 @@ public abstract class ServerModel
                     .Select(ordinal => new ReplicaClaimLive(ordinal, $"claim-{shard.Index}-{ordinal}", template.Size))
             );
 
-    private static ReplicaClaimLive Expand(ReplicaClaimLive claim) =>
-        claim.GrowthFault is null && claim.Capacity < claim.Size ? claim with { Capacity = claim.Size } : claim;
+    private static ReplicaClaimLive ExpandClaim(ReplicaClaimLive claim) =>
+        claim.ExpansionError is null && claim.Capacity < claim.Size ? claim with { Capacity = claim.Size } : claim;
 
-    private bool LoadsByItself(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+    private bool AwaitsAutoReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         replica.Server is { IsAssumed: true } && !Compare(live).Processes.RunsPublished(shard, replica);
 
-    private static ReplicaLive Up(ReplicaLive replica, ServerLive server) =>
+    private static ReplicaLive ToServing(ReplicaLive replica, ServerLive server) =>
         replica with
         {
             Running = true,
             Ready = true,
             IsPodReady = true,
             HasBeenReady = true,
-            IsNodeSilent = false,
+            IsNodeUnresponsive = false,
             IsFailing = false,
             HasNeverStarted = false,
             Terminating = false,

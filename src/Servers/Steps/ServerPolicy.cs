@@ -13,9 +13,9 @@ public static class ServerPolicy
     /// operator may still update the configuration of running servers.
     /// </summary>
     public static Finding? FindViolation(PolicyViolations violations, ServerStep step) =>
-        violations.Cluster ?? (LeadsToPod(step) ? violations.Pods : null);
+        violations.Cluster ?? (MayCreatePod(step) ? violations.Pods : null);
 
-    private static bool LeadsToPod(ServerStep step) =>
+    private static bool MayCreatePod(ServerStep step) =>
         step switch
         {
             ServerStep.Begin or ServerStep.ApplySet or ServerStep.Restart or ServerStep.TakeOver or ServerStep.OrphanStatefulSet => true,

@@ -30,25 +30,26 @@ public abstract partial record ServerStep : IStep<ServersLive>
     public abstract ServersLive ApplyTo(ServersLive live, ServerModel model);
 
     /// <summary>Returns the client impact of a disruptive step, with a note if the step is a repair.</summary>
-    protected ClientImpact NoteRepair(ClientImpact impact)
+    protected ClientImpact WithRepairNote(ClientImpact impact)
     {
         if (Purpose != StepPurpose.Repair)
         {
             return impact;
         }
 
-        const string Repair = "repairs a failing replica";
-        return impact.Text.Length == 0 ? Repair : impact with { Text = $"{impact.Text} ({Repair})" };
+        const string RepairNote = "repairs a failing replica";
+        return impact.Text.Length == 0 ? RepairNote : impact with { Text = $"{impact.Text} ({RepairNote})" };
     }
 
     /// <summary>Returns the client impact of a step that replaces a shard's workload and leaves its pods alone.</summary>
     protected static ClientImpact DescribeKeptPods(ServersLive before, int shard) =>
-        before.Shard(shard) is { Replicas: { IsEmpty: false } pods } && pods.All(pod => pod is { Running: true, IsNodeSilent: false })
+        before.FindShard(shard) is { Replicas: { IsEmpty: false } pods }
+        && pods.All(pod => pod is { Running: true, IsNodeUnresponsive: false })
             ? ClientImpact.NoneBecause("the pods keep running")
             : ClientImpact.NoneBecause("no pod is restarted");
 
     /// <summary>Describes a minor bookkeeping step that does not need to be shown to users.</summary>
-    protected static StepDescription Note(ServersLive before, string sentence) =>
+    protected static StepDescription DescribeMinorStep(ServersLive before, string sentence) =>
         new()
         {
             Symbol = StepSymbol.Change,

@@ -6,25 +6,27 @@ namespace GitOpsOperator.Servers.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>Records which selected resources keep their last known good version after a server rejected the configuration.</summary>
-    /// <param name="Why">The description that is shown to users.</param>
-    public sealed record Suspect(SuspectResources Parts, string Why) : ServerStep
+    /// <param name="Description">The description that is shown to users.</param>
+    public sealed record Suspect(SuspectResources Resources, string Description) : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) => Note(before, Why);
+        public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, Description);
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var now = execution.Time.GetUtcNow();
-            var known = execution.Live.Suspects.ByName;
-            var dated = Parts.ByName.Where(part => known.GetValueOrDefault(part.Key) != part.Value);
-            return execution.RememberAsync(
+            var storedSuspects = execution.Live.Suspects.ByName;
+            var newSuspects = Resources.ByName.Where(suspect => storedSuspects.GetValueOrDefault(suspect.Key) != suspect.Value);
+            return execution.StoreAsync(
                 execution.Live with
                 {
-                    Suspects = Parts.With(dated.Select(part => KeyValuePair.Create(part.Key, part.Value with { At = now }))),
+                    Suspects = Resources.With(
+                        newSuspects.Select(suspect => KeyValuePair.Create(suspect.Key, suspect.Value with { RejectedAt = now }))
+                    ),
                 },
                 cancellationToken
             );
         }
 
-        public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Suspects = Parts };
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Suspects = Resources };
     }
 }

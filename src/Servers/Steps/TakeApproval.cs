@@ -10,10 +10,10 @@ public abstract partial record ServerStep
     public sealed record TakeApproval(ApprovalLive Approval, string? Digest) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, Digest is { } digest ? $"record approval {digest}" : "mark the approval as used");
+            DescribeMinorStep(before, Digest is { } digest ? $"record approval {digest}" : "mark the approval as used");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.RememberAsync(execution.Live with { Approval = Approval }, cancellationToken);
+            execution.StoreAsync(execution.Live with { Approval = Approval }, cancellationToken);
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Approval = Approval };
     }

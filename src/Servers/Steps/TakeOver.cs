@@ -19,13 +19,13 @@ public abstract partial record ServerStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = before.Names.Shard(Shard),
-                Sentence = $"take over {before.Names.Shard(Shard)}'s {What(before)} from prometheus-operator",
-                ClientImpact = NoteRepair(DescribeKeptPods(before, Shard)),
+                Subject = before.Names.GetShardName(Shard),
+                Sentence = $"take over {before.Names.GetShardName(Shard)}'s {DescribeAdopted(before)} from prometheus-operator",
+                ClientImpact = WithRepairNote(DescribeKeptPods(before, Shard)),
                 Risk = RiskClass.None,
                 Undo =
                     $"let prometheus-operator recreate its {(OnEachNode ? NodeSet.Kind : "StatefulSet")}, which adopts the same "
-                    + What(before),
+                    + DescribeAdopted(before),
                 IsMinor = false,
 
                 // Adopted pods receive no configuration updates until they restart. The takeover therefore counts as disruptive, so that it
@@ -35,7 +35,7 @@ public abstract partial record ServerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var name = execution.Names.Shard(Shard);
+            var name = execution.Names.GetShardName(Shard);
             var labels = new Dictionary<string, string>
             {
                 [ObjectLabels.Cluster] = execution.Desired.Cluster.Name,
@@ -43,27 +43,27 @@ public abstract partial record ServerStep
                 [ObjectLabels.Member] = name,
             };
             var objects = execution.Objects;
-            var key = execution.Key(name);
+            var key = execution.GetKey(name);
             if (!OnEachNode)
             {
-                var replicas = execution.Live.Shard(Shard)?.Set?.Replicas ?? 0;
-                await objects.TryAsync(execution.Rendering.StatefulSet(Shard, replicas), cancellationToken);
+                var replicas = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
+                await objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicas), cancellationToken);
             }
 
             await (
                 OnEachNode
-                    ? objects.TakePodsAsync(objects.Kinds.DaemonSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
-                    : objects.TakePodsAsync(objects.Kinds.StatefulSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
+                    ? objects.AdoptPodsAsync(objects.Kinds.DaemonSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
+                    : objects.AdoptPodsAsync(objects.Kinds.StatefulSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
             );
             return Done;
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
-            var taken = ServerModel.With(live, Shard, shard => shard with { Set = null });
-            return taken.Shards.Any(shard => shard.Set is { IsOthers: true }) ? taken : taken with { OtherOperator = null };
+            var after = ServerModel.WithShard(live, Shard, shard => shard with { Set = null });
+            return after.Shards.Any(shard => shard.Set is { IsUpstream: true }) ? after : after with { OtherOperator = null };
         }
 
-        private string What(ServersLive before) => before.Shard(Shard)?.Set?.Claim is null ? "pods" : "pods and volumes";
+        private string DescribeAdopted(ServersLive before) => before.FindShard(Shard)?.Set?.Claim is null ? "pods" : "pods and volumes";
     }
 }

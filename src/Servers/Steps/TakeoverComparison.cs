@@ -23,20 +23,20 @@ public sealed class TakeoverComparison
     private const int MaxNameLength = 200;
 
     private readonly ServerComparison _context;
-    private readonly ImmutableArray<(ShardLive Shard, ReplicaLive Replica)> _old;
+    private readonly ImmutableArray<(ShardLive Shard, ReplicaLive Replica)> _oldReplicas;
 
     internal TakeoverComparison(ServerComparison context)
     {
         _context = context;
-        _old =
+        _oldReplicas =
         [
             .. from shard in context.Live.Shards
             from replica in shard.Replicas
-            where context.Live.FilesApart && replica is { TemplateHash: null, Terminating: false }
+            where context.Live.UsesSeparateFileNames && replica is { TemplateHash: null, Terminating: false }
             select (shard, replica),
         ];
-        var running = _old.Where(entry => HasReported(entry.Replica)).Select(entry => entry.Replica.Server!.Items).ToList();
-        if (running.Count == 0 || context.FilePlan.Desired is not { } files)
+        var runningItems = _oldReplicas.Where(entry => HasReported(entry.Replica)).Select(entry => entry.Replica.Server!.Items).ToList();
+        if (runningItems.Count == 0 || context.FilePlan.Desired is not { } files)
         {
             return;
         }
@@ -44,9 +44,9 @@ public sealed class TakeoverComparison
         var desired = context.Files.ListItems(files);
         Lost =
         [
-            .. running
+            .. runningItems
                 .SelectMany(items => FindMissing(items, desired))
-                .DistinctBy(KeyOf)
+                .DistinctBy(GetKey)
                 .OrderBy(item => item.Kind)
                 .ThenBy(item => item.Name, StringComparer.Ordinal)
                 .ThenBy(item => item.Source, StringComparer.Ordinal),
@@ -61,7 +61,7 @@ public sealed class TakeoverComparison
     /// <summary>prometheus-operator may be newer than this operator, so an unknown field may be what protects the data.</summary>
     private IEnumerable<DataEffect> IgnoredFields =>
         from path in _context.Desired.Source.UnknownFields
-        where _context.Live.Shards.Any(shard => shard.Set is { IsOthers: true })
+        where _context.Live.Shards.Any(shard => shard.Set is { IsUpstream: true })
         select new DataEffect(
             $"ignore {ContentDigest.Compute([path])}",
             "running",
@@ -73,7 +73,7 @@ public sealed class TakeoverComparison
     /// names are hashed, because the operator stores the approved losses in an annotation of limited size.
     /// </summary>
     private ImmutableArray<DataEffect> LostItems =>
-        NeedsBlindApproval
+        NeedsUnverifiedApproval
             ? [new("unverified takeover", "running", DescribeUnverified())]
             :
             [
@@ -84,7 +84,7 @@ public sealed class TakeoverComparison
             ];
 
     /// <summary>The lines that list the lost items in a plan.</summary>
-    public IEnumerable<string> Changes => Lost.Select(item => $"{NounOf(item.Kind)} removed: {Describe(item)}");
+    public IEnumerable<string> Changes => Lost.Select(item => $"{GetNoun(item.Kind)} removed: {DescribeItem(item)}");
 
     public IEnumerable<string> Warnings => IsUnverified ? [DescribeUnverified()] : [];
 
@@ -92,27 +92,29 @@ public sealed class TakeoverComparison
     /// True if no old replica has reported its configuration before the takeover. One report is enough, because all shards have the same
     /// jobs and rules. After the takeover has started, the check has already passed.
     /// </summary>
-    private bool IsUnverified => _old.Any(entry => entry.Shard.Set is { IsOthers: true }) && !_old.Any(entry => HasReported(entry.Replica));
+    private bool IsUnverified =>
+        _oldReplicas.Any(entry => entry.Shard.Set is { IsUpstream: true }) && !_oldReplicas.Any(entry => HasReported(entry.Replica));
 
     /// <summary>
     /// True if the takeover would replace working replicas unchecked. A failing replica runs nothing that could be lost. A ready replica
     /// that does not respond blocks the takeover until it is reachable.
     /// </summary>
-    private bool NeedsBlindApproval =>
+    private bool NeedsUnverifiedApproval =>
         IsUnverified
-        && !_old.All(entry => entry.Replica.IsFailing)
-        && !_old.Any(entry => ProcessComparison.StateOf(entry.Replica) == Availability.Silent);
+        && !_oldReplicas.All(entry => entry.Replica.IsFailing)
+        && !_oldReplicas.Any(entry => ProcessComparison.GetAvailability(entry.Replica) == Availability.Unresponsive);
 
     /// <summary>Adds the ways to avoid the losses to a blocker that requests their approval.</summary>
     public Blocker AddAdvice(Blocker blocker)
     {
-        if (NeedsBlindApproval)
+        if (NeedsUnverifiedApproval)
         {
-            var advice = $"If the replicas are starting, wait for them. Otherwise, compare their {_context.Words.Items} with Git yourself";
-            return blocker with { Remediation = $"{advice}. {_context.Words.ToKeepItems}. {blocker.Remediation}" };
+            var advice =
+                $"If the replicas are starting, wait for them. Otherwise, compare their {_context.Messages.Items} with Git yourself";
+            return blocker with { Remediation = $"{advice}. {_context.Messages.KeepItemsAdvice}. {blocker.Remediation}" };
         }
 
-        return LostItems.IsEmpty ? blocker : blocker with { Remediation = $"{_context.Words.ToKeepItems}. {blocker.Remediation}" };
+        return LostItems.IsEmpty ? blocker : blocker with { Remediation = $"{_context.Messages.KeepItemsAdvice}. {blocker.Remediation}" };
     }
 
     private bool IsApprovedByName(ConfiguredItem item) =>
@@ -122,42 +124,44 @@ public sealed class TakeoverComparison
 
     private static bool HasReported(ReplicaLive replica) => replica.Server is { Ready: true, IsAssumed: false };
 
-    private static (ConfiguredKind, string, string) KeyOf(ConfiguredItem item) => (item.Kind, item.Source, item.Name);
+    private static (ConfiguredKind, string, string) GetKey(ConfiguredItem item) => (item.Kind, item.Source, item.Name);
 
     /// <summary>
     /// Pairs each running item with one desired item, and returns the rest. Group names are unique only within a PrometheusRule. A group
     /// therefore counts as moved to another PrometheusRule only if an unpaired group has the same name and all of its rules.
     /// </summary>
-    private static List<ConfiguredItem> FindMissing(ImmutableArray<ConfiguredItem> running, ImmutableArray<ConfiguredItem> desired)
+    private static List<ConfiguredItem> FindMissing(ImmutableArray<ConfiguredItem> runningItems, ImmutableArray<ConfiguredItem> desired)
     {
-        var unpaired = desired.GroupBy(item => (item.Kind, item.Name)).ToDictionary(same => same.Key, same => same.ToList());
-        var elsewhere = running.Where(item => !Pair(item, other => other.Source == item.Source)).ToList();
-        return elsewhere.FindAll(item => !Pair(item, other => item.Rules.All(other.Rules.Contains)));
+        var unpaired = desired.GroupBy(item => (item.Kind, item.Name)).ToDictionary(group => group.Key, group => group.ToList());
+        var unmatched = runningItems.Where(item => !TryPair(item, other => other.Source == item.Source)).ToList();
+        return unmatched.FindAll(item => !TryPair(item, other => item.Rules.All(other.Rules.Contains)));
 
-        bool Pair(ConfiguredItem item, Predicate<ConfiguredItem> matches) =>
-            unpaired.TryGetValue((item.Kind, item.Name), out var named) && named.Find(matches) is { } found && named.Remove(found);
+        bool TryPair(ConfiguredItem item, Predicate<ConfiguredItem> matches) =>
+            unpaired.TryGetValue((item.Kind, item.Name), out var candidates)
+            && candidates.Find(matches) is { } match
+            && candidates.Remove(match);
     }
 
     private string DescribeUnverified()
     {
-        var cause = _old.Any(entry => entry.Replica.Server is { IsAssumed: true })
+        var cause = _oldReplicas.Any(entry => entry.Replica.Server is { IsAssumed: true })
             ? "the operator cannot query servers that listen only on localhost or use TLS settings that it cannot read"
             : "none of them responds";
-        return $"cannot check which {_context.Words.Items} of the existing replicas the takeover removes, because {cause}";
+        return $"cannot check which {_context.Messages.Items} of the existing replicas the takeover removes, because {cause}";
     }
 
     private static string DescribeLoss(List<ConfiguredItem> items)
     {
-        var names = string.Join(", ", items.Take(MaxNamesInMessage).Select(Describe));
-        var more = items.Count > MaxNamesInMessage ? $" and {items.Count - MaxNamesInMessage} more" : "";
-        return $"the takeover removes {items.Count} active {NounOf(items[0].Kind)}{(items.Count == 1 ? "" : "s")}: {names}{more}";
+        var names = string.Join(", ", items.Take(MaxNamesInMessage).Select(DescribeItem));
+        var suffix = items.Count > MaxNamesInMessage ? $" and {items.Count - MaxNamesInMessage} more" : "";
+        return $"the takeover removes {items.Count} active {GetNoun(items[0].Kind)}{(items.Count == 1 ? "" : "s")}: {names}{suffix}";
     }
 
-    private static string Describe(ConfiguredItem item) =>
+    private static string DescribeItem(ConfiguredItem item) =>
         $"\"{DisplayText.Shorten(item.Name, MaxNameLength)}\""
         + (item.Source.Length == 0 ? "" : $" in {DisplayText.Shorten(item.Source, MaxNameLength)}");
 
-    private static string NounOf(ConfiguredKind kind) =>
+    private static string GetNoun(ConfiguredKind kind) =>
         kind switch
         {
             ConfiguredKind.Job => "job",

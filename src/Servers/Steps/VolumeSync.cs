@@ -16,9 +16,9 @@ public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeaders
     public const string Annotation = "gitops-operator.dev/files-generation";
 
     /// <summary>Annotates a pod. Returns the reason for a failure, in which case the kubelet's periodic sync delivers the files.</summary>
-    public async Task<string?> RequestAsync(ObjectKey key, OwnerId owner, string generation, CancellationToken cancellationToken)
+    public async Task<string?> RequestSyncAsync(ObjectKey key, OwnerId owner, string generation, CancellationToken cancellationToken)
     {
-        if (view.Pods.Find(key.Namespace, key.Name) is not { } pod || !Ownership.IsOurs(pod.Metadata, owner))
+        if (view.Pods.Find(key.Namespace, key.Name) is not { } pod || !Ownership.IsOwned(pod.Metadata, owner))
         {
             return null;
         }
@@ -36,9 +36,9 @@ public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeaders
             await PatchAsync(dryRun: null);
             return null;
         }
-        catch (HttpOperationException error)
+        catch (HttpOperationException exception)
         {
-            var failure = new KubernetesCallException($"annotate Pod/{key} to speed up the delivery", error);
+            var failure = new KubernetesCallException($"annotate Pod/{key} to speed up the delivery", exception);
             return failure.Message;
         }
 

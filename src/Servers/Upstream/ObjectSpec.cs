@@ -16,7 +16,7 @@ public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Findin
     {
         var spec = JsonNode.Parse(specJson ?? "{}") as JsonObject ?? [];
         spec.Remove("paused");
-        if (manifest.IsSwitchedOff)
+        if (manifest.IsSuspended)
         {
             spec["paused"] = true;
         }
@@ -28,12 +28,12 @@ public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Findin
         };
         var state = new DocumentReader([kind], policy: manifest.Policy).Read([new("object.yaml", "", CustomObjectYaml.Write(kind, item))]);
         return new(
-            state.Documents is [var parsed] ? manifest.WithSpecOf(parsed) : null,
+            state.Documents is [var parsed] ? manifest.WithSpecFrom(parsed) : null,
             [.. state.Findings.Select(finding => finding with { Location = manifest.Location, Subject = manifest.Key })]
         );
     }
 
-    public IEnumerable<string> Describe(FindingSeverity severity) =>
+    public IEnumerable<string> DescribeFindings(FindingSeverity severity) =>
         from finding in Findings
         where finding.Severity == severity
         select $"{finding.Field}: {finding.Message}";

@@ -21,35 +21,35 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
 
     /// <param name="readAcceptedSpec">Returns the JSON of the spec that the operator last stored, or null.</param>
     /// <exception cref="MissingSpecException">Neither the object nor the stored spec is usable.</exception>
-    public async Task<ServersDesired> CompleteAsync(
+    public async Task<ServersDesired> ResolveSpecAsync(
         ServersDesired declared,
         Func<string?> readAcceptedSpec,
         CancellationToken cancellationToken
     )
     {
-        var (item, error) = await ReadAsync(declared, cancellationToken);
+        var (item, error) = await ReadObjectAsync(declared, cancellationToken);
         var version = $"{item?.Uid()} {item?.Generation()} {item?.GetLabel("chart")} {error}";
-        if (_results.TryGetValue(declared, out var known) && known.Version == version)
+        if (_results.TryGetValue(declared, out var cacheEntry) && cacheEntry.Version == version)
         {
-            return known.Desired;
+            return cacheEntry.Desired;
         }
 
         var spec = item is null ? null : ObjectSpec.Read(kind, declared.Source, item.Spec?.ToJsonString());
-        var complete = spec?.Manifest is { } manifest
+        var desired = spec?.Manifest is { } manifest
             ? declared.WithManifest(manifest)
-            : KeepAccepted(declared, readAcceptedSpec(), error ?? spec!.Describe(FindingSeverity.Error).First());
+            : UseAcceptedSpec(declared, readAcceptedSpec(), error ?? spec!.DescribeFindings(FindingSeverity.Error).First());
 
         // A review of the manifest in Git says nothing about later changes of the object.
-        complete = complete with
+        desired = desired with
         {
             Reviewed = null,
-            SpecOrigin = new(item?.GetLabel("chart"), item?.Generation(), [.. spec?.Describe(FindingSeverity.Warning) ?? []]),
+            SpecOrigin = new(item?.GetLabel("chart"), item?.Generation(), [.. spec?.DescribeFindings(FindingSeverity.Warning) ?? []]),
         };
-        _results.AddOrUpdate(declared, new(version, complete));
-        return complete;
+        _results.AddOrUpdate(declared, new(version, desired));
+        return desired;
     }
 
-    private ServersDesired KeepAccepted(ServersDesired declared, string? acceptedSpec, string error)
+    private ServersDesired UseAcceptedSpec(ServersDesired declared, string? acceptedSpec, string error)
     {
         var rejection = new Blocker(
             ReconcileBlockers.DocumentUnusable,
@@ -59,15 +59,15 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         {
             RefusesDocument = true,
         };
-        return acceptedSpec is not null && ObjectSpec.Read(kind, declared.Source, acceptedSpec).Manifest is { } accepted
-            ? declared.WithManifest(accepted) with
+        return acceptedSpec is not null && ObjectSpec.Read(kind, declared.Source, acceptedSpec).Manifest is { } manifest
+            ? declared.WithManifest(manifest) with
             {
                 SpecRejection = rejection,
             }
             : throw new MissingSpecException(rejection);
     }
 
-    private async Task<(CustomObject? Item, string? Error)> ReadAsync(ServersDesired declared, CancellationToken cancellationToken)
+    private async Task<(CustomObject? Item, string? Error)> ReadObjectAsync(ServersDesired declared, CancellationToken cancellationToken)
     {
         var (upstream, cluster) = (declared.Names.Upstream, declared.Cluster);
         try
@@ -75,13 +75,13 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
             var item = await upstream.ReadResourceAsync(client, cluster.Namespace, cluster.Name, cancellationToken);
             return (item, item is null ? "the object does not exist" : null);
         }
-        catch (HttpOperationException error) when (error.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             return (null, $"missing permission to get {upstream.Plural} in API group {upstream.Group}");
         }
-        catch (HttpOperationException error)
+        catch (HttpOperationException exception)
         {
-            throw new KubernetesCallException($"read {kind.Name} {cluster.Namespace}/{cluster.Name}", error);
+            throw new KubernetesCallException($"read {kind.Name} {cluster.Namespace}/{cluster.Name}", exception);
         }
     }
 

@@ -36,13 +36,13 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
     private static JsonObject CountReplicas(ServerComparison context, IReadOnlyCollection<ShardLive> shards)
     {
         var replicas = shards.SelectMany(shard => shard.Replicas).ToList();
-        var ready = replicas.Count(ProcessComparison.IsReady);
+        var readyCount = replicas.Count(ProcessComparison.IsReady);
         return new()
         {
             ["replicas"] = replicas.Count,
-            ["availableReplicas"] = ready,
-            ["unavailableReplicas"] = replicas.Count - ready,
-            ["updatedReplicas"] = context.Pods.Current.Count(entry =>
+            ["availableReplicas"] = readyCount,
+            ["unavailableReplicas"] = replicas.Count - readyCount,
+            ["updatedReplicas"] = context.Pods.CurrentReplicas.Count(entry =>
                 shards.Contains(entry.Shard) && context.Pods.IsTemplateAsDesired(entry.Shard)
             ),
         };
@@ -51,7 +51,7 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
     private JsonObject RenderAvailable(ServerComparison? context, ClusterReport report)
     {
         var fewestReady = context?.Pods.ActiveShards.Min(index =>
-            context.Live.Shard(index)?.Replicas.Count(ProcessComparison.IsReady) ?? 0
+            context.Live.FindShard(index)?.Replicas.Count(ProcessComparison.IsReady) ?? 0
         );
         var isUnknown = context is null || report.Conditions.Any(condition => condition is { Type: "Ready", Status: null });
         return fewestReady switch
@@ -83,12 +83,17 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
             return RenderCondition("Reconciled", "False", "SpecIgnored", message);
         }
 
-        if (report.Phase == ClusterPhase.Converged && desired.Source.UnknownFields is [_, ..] unknown)
+        if (report.Phase == ClusterPhase.Converged && desired.Source.UnknownFields is [_, ..] unknownFields)
         {
-            return RenderCondition("Reconciled", "False", "SpecIgnored", $"The operator does not support {string.Join(", ", unknown)}");
+            return RenderCondition(
+                "Reconciled",
+                "False",
+                "SpecIgnored",
+                $"The operator does not support {string.Join(", ", unknownFields)}"
+            );
         }
 
-        return RenderCondition("Reconciled", report.Phase == ClusterPhase.Converged ? "True" : "False", $"{report.Phase}", report.Doing);
+        return RenderCondition("Reconciled", report.Phase == ClusterPhase.Converged ? "True" : "False", $"{report.Phase}", report.Activity);
     }
 
     private string[] ListIgnoredFields()
@@ -105,7 +110,7 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
 
     private JsonObject RenderCondition(string type, string status, string reason, string message)
     {
-        var unchanged = (item.Status?["conditions"] as JsonArray)
+        var sameCondition = (item.Status?["conditions"] as JsonArray)
             ?.OfType<JsonObject>()
             .FirstOrDefault(condition => $"{condition["type"]}" == type && $"{condition["status"]}" == status);
         return new()
@@ -116,7 +121,7 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
             ["message"] = message,
             ["observedGeneration"] = desired.SpecOrigin?.Generation ?? item.Generation(),
             ["lastTransitionTime"] =
-                unchanged?["lastTransitionTime"]?.DeepClone() ?? now.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z",
+                sameCondition?["lastTransitionTime"]?.DeepClone() ?? now.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z",
         };
     }
 }

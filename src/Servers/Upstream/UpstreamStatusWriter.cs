@@ -25,13 +25,13 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
     private readonly ILogger _logger = services.Loggers.CreateLogger<UpstreamStatusWriter>();
 
     /// <summary>The response to the last write for each cluster.</summary>
-    private readonly ConcurrentDictionary<ClusterKey, CustomObject> _written = [];
+    private readonly ConcurrentDictionary<ClusterKey, CustomObject> _lastWrites = [];
 
     private readonly ConcurrentDictionary<ClusterKey, string> _loggedErrors = [];
 
-    public void Forget(ClusterKey cluster)
+    public void RemoveCluster(ClusterKey cluster)
     {
-        _written.TryRemove(cluster, out _);
+        _lastWrites.TryRemove(cluster, out _);
         _loggedErrors.TryRemove(cluster, out _);
     }
 
@@ -46,8 +46,8 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
         var cluster = desired.Cluster;
         var mayHaveObject =
             desired.Source.Annotations.ContainsKey(ClusterDocument.SpecFromAnnotation)
-            || context?.Live.FilesApart == true
-            || _written.ContainsKey(cluster);
+            || context?.Live.UsesSeparateFileNames == true
+            || _lastWrites.ContainsKey(cluster);
         if (!mayHaveObject || services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null)
         {
             return;
@@ -70,12 +70,12 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
             _loggedErrors.TryRemove(cluster, out _);
         }
 #pragma warning disable CA1031 // The status is only a copy, so no failure may end the reconcile loop.
-        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
             // The write may have succeeded, so a different status no longer proves that another controller wrote it.
-            _written.TryRemove(cluster, out _);
-            var cause = (error as HttpOperationException)?.Response.Content ?? error.Message;
+            _lastWrites.TryRemove(cluster, out _);
+            var cause = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
             if (_loggedErrors.GetValueOrDefault(cluster) != cause)
             {
                 LogFailed(cluster, kind.Name, _loggedErrors[cluster] = cause);
@@ -86,7 +86,7 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
     /// <summary>prometheus-operator also writes the status of a paused object. If it overwrites ours, the two must not compete.</summary>
     private bool IsOnlyWriter(ClusterKey cluster, CustomObject item, ServerComparison? context)
     {
-        if (context?.Live.Foreign is { IsEmpty: false })
+        if (context?.Live.ForeignObjects is { IsEmpty: false })
         {
             return false;
         }
@@ -96,9 +96,9 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
             return true;
         }
 
-        if (_written.TryGetValue(cluster, out var last) && last.Uid() == item.Uid())
+        if (_lastWrites.TryGetValue(cluster, out var lastWrite) && lastWrite.Uid() == item.Uid())
         {
-            return JsonNode.DeepEquals(last.Status, item.Status);
+            return JsonNode.DeepEquals(lastWrite.Status, item.Status);
         }
 
         return context is { Live.OtherOperator: null or OtherOperatorState.Released };
@@ -123,7 +123,7 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
             );
         }
 
-        _written[desired.Cluster] = item;
+        _lastWrites[desired.Cluster] = item;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot update the status of the {Kind} object: {Cause}")]

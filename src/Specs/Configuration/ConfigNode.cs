@@ -71,21 +71,21 @@ public sealed class ConfigMapping : ConfigNode, IEnumerable<KeyValuePair<string,
     /// <summary>Returns a copy with a new value for the key. An existing key keeps its position, and a new key is appended.</summary>
     public ConfigMapping With(string key, ConfigNode value)
     {
-        var changed = new ConfigMapping();
-        changed._entries.AddRange(_entries.Select(entry => entry.Key == key ? new(key, value) : entry));
+        var copy = new ConfigMapping();
+        copy._entries.AddRange(_entries.Select(entry => entry.Key == key ? new(key, value) : entry));
         if (this[key] is null)
         {
-            changed.Add(key, value);
+            copy.Add(key, value);
         }
 
-        return changed;
+        return copy;
     }
 
     public ConfigMapping Without(string key)
     {
-        var rest = new ConfigMapping();
-        rest._entries.AddRange(_entries.Where(entry => entry.Key != key));
-        return rest;
+        var copy = new ConfigMapping();
+        copy._entries.AddRange(_entries.Where(entry => entry.Key != key));
+        return copy;
     }
 
     public IEnumerator<KeyValuePair<string, ConfigNode>> GetEnumerator() => _entries.GetEnumerator();

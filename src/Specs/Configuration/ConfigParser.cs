@@ -20,7 +20,7 @@ public static class ConfigParser
         var document = YamlDocument.ReadConfiguration("", text, Limits);
         if (document.Findings.HasErrors)
         {
-            throw new InvalidDataException(Describe(document.Findings.Take(null, limit: 1).First()));
+            throw new InvalidDataException(Describe(document.Findings.ListFindings(null, limit: 1).First()));
         }
 
         return document.Root is { } root ? Convert(root) : null;
@@ -64,7 +64,7 @@ public static class ConfigParser
     /// </summary>
     private static bool IsOneToken(string text) =>
         text.Length < 32
-        && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '+' or '~' or '_' or ':')
+        && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '+' or '~' or '_' or ':')
         && text[^1] != ':'
         && text is not "-";
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Specs.Configuration;
 public static partial class ConfigWriter
 {
     /// <summary>YAML parsers reject a longer key unless it starts with the explicit key indicator <c>?</c>.</summary>
-    private const int LongestImplicitKey = 1024;
+    private const int MaxImplicitKeyLength = 1024;
 
     public static string Write(ConfigMapping configuration)
     {
@@ -23,16 +23,16 @@ public static partial class ConfigWriter
     {
         foreach (var (key, value) in mapping)
         {
-            text.Append(' ', startsInLine ? 0 : indent).Append(Key(key, indent)).Append(':');
+            text.Append(' ', startsInLine ? 0 : indent).Append(FormatKey(key, indent)).Append(':');
             startsInLine = false;
             WriteValue(text, value, indent);
         }
     }
 
-    private static string Key(string key, int indent)
+    private static string FormatKey(string key, int indent)
     {
-        var scalar = Scalar(key);
-        return scalar.Length <= LongestImplicitKey ? scalar : $"? {scalar}\n{new string(' ', indent)}";
+        var scalar = FormatScalar(key);
+        return scalar.Length <= MaxImplicitKeyLength ? scalar : $"? {scalar}\n{new string(' ', indent)}";
     }
 
     /// <summary>Writes the value that follows <c>key:</c>. List items have the same indentation as their key.</summary>
@@ -49,7 +49,7 @@ public static partial class ConfigWriter
                 WriteSequence(text, sequence, indent, startsInLine: false);
                 break;
             default:
-                text.Append(' ').Append(Inline(value)).Append('\n');
+                text.Append(' ').Append(FormatInline(value)).Append('\n');
                 break;
         }
     }
@@ -69,45 +69,45 @@ public static partial class ConfigWriter
                     WriteSequence(text, nested, indent + 2, startsInLine: true);
                     break;
                 default:
-                    text.Append(Inline(item)).Append('\n');
+                    text.Append(FormatInline(item)).Append('\n');
                     break;
             }
         }
     }
 
-    private static string Inline(ConfigNode value) =>
+    private static string FormatInline(ConfigNode value) =>
         value switch
         {
-            ConfigScalar { IsText: true } scalar => Scalar(scalar.Text),
+            ConfigScalar { IsText: true } scalar => FormatScalar(scalar.Text),
             ConfigScalar scalar => scalar.Text,
             ConfigMapping => "{}",
             _ => "[]",
         };
 
-    private static string Scalar(string text) => IsPlain(text) ? text : Quoted(text);
+    private static string FormatScalar(string text) => IsPlain(text) ? text : Quote(text);
 
     private static bool IsPlain(string text) =>
-        Plain().IsMatch(text)
+        PlainRegex().IsMatch(text)
         && !text.Contains(": ", StringComparison.Ordinal)
         && !text.Contains(" #", StringComparison.Ordinal)
         && text[^1] is not (':' or ' ')
-        && !OtherType().IsMatch(text);
+        && !NonStringRegex().IsMatch(text);
 
-    private static string Quoted(string text)
+    private static string Quote(string text)
     {
         var quoted = new StringBuilder("\"");
-        foreach (var letter in text)
+        foreach (var character in text)
         {
             quoted.Append(
-                letter switch
+                character switch
                 {
                     '"' => "\\\"",
                     '\\' => "\\\\",
                     '\n' => "\\n",
                     '\r' => "\\r",
                     '\t' => "\\t",
-                    < ' ' or (>= '\u007f' and < '\u00a0') or '\u2028' or '\u2029' or '\ufeff' => $"\\u{(int)letter:X4}",
-                    _ => letter.ToString(),
+                    < ' ' or (>= '\u007f' and < '\u00a0') or '\u2028' or '\u2029' or '\ufeff' => $"\\u{(int)character:X4}",
+                    _ => character.ToString(),
                 }
             );
         }
@@ -117,7 +117,7 @@ public static partial class ConfigWriter
 
     /// <summary>Matches printable ASCII text that does not start with a YAML indicator character.</summary>
     [GeneratedRegex(@"\A[A-Za-z0-9_./$(+\\;^~<=-][\x20-\x7e]*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Plain();
+    private static partial Regex PlainRegex();
 
     /// <summary>
     /// Matches text that YAML 1.1 or 1.2 could read as null, a boolean, a number, a timestamp or an operator. The pattern is deliberately
@@ -129,5 +129,5 @@ public static partial class ConfigWriter
             + @"|[-+]?[.0-9][0-9_.:eExXoObBa-fA-F+-]*(?:[Tt ][0-9:.Zz+ -]*)?)\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex OtherType();
+    private static partial Regex NonStringRegex();
 }

@@ -46,7 +46,7 @@ public static class CopiedFields
     {
         if (value.Text is { } text)
         {
-            target.Add(key, Lower(text));
+            target.Add(key, ToLower(text));
         }
     }
 
@@ -56,6 +56,6 @@ public static class CopiedFields
         && (value.IsMapping || value.IsList ? value.Count > 0 : value.Text != "" && value.WholeNumber != 0 && value.Boolean != false);
 
 #pragma warning disable CA1308 // Configuration files use lowercase values.
-    public static string Lower(string text) => text.ToLowerInvariant();
+    public static string ToLower(string text) => text.ToLowerInvariant();
 #pragma warning restore CA1308
 }

@@ -12,7 +12,7 @@ internal static class ClaimValidator
     /// Returns the severity of a structure error. An invalid PVC template of a StatefulSet is only a warning, because Kubernetes tolerates
     /// such a template in an existing StatefulSet, and does not use it if the PVCs already exist.
     /// </summary>
-    public static FindingSeverity SeverityAt(string path) =>
+    public static FindingSeverity GetSeverity(string path) =>
         path.StartsWith("spec.storage.volumeClaimTemplate.", StringComparison.Ordinal) ? FindingSeverity.Warning : FindingSeverity.Error;
 
     /// <summary>Validates the PVC template in <c>spec.storage</c> of a prometheus-operator kind.</summary>
@@ -31,9 +31,9 @@ internal static class ClaimValidator
 
         return
         [
-            .. Below("volumeClaimTemplate", ValidateClaimSize(template)),
-            .. spec["accessModes"] is YamlSequence ? Below("volumeClaimTemplate", ValidateAccessModes(template)) : [],
-            .. template["metadata"] is YamlMapping metadata ? Below("volumeClaimTemplate.metadata", ValidatePairs(metadata)) : [],
+            .. WithParent("volumeClaimTemplate", ValidateClaimSize(template)),
+            .. spec["accessModes"] is YamlSequence ? WithParent("volumeClaimTemplate", ValidateAccessModes(template)) : [],
+            .. template["metadata"] is YamlMapping metadata ? WithParent("volumeClaimTemplate.metadata", ValidatePairs(metadata)) : [],
         ];
     }
 
@@ -42,12 +42,12 @@ internal static class ClaimValidator
 
     private static bool IsBlank(YamlNode node) => node is YamlMapping && node.GetSetEntries().All(entry => IsBlank(entry.Value));
 
-    private static IEnumerable<StructureError> Below(string parent, IEnumerable<StructureError> errors) =>
+    private static IEnumerable<StructureError> WithParent(string parent, IEnumerable<StructureError> errors) =>
         errors.Select(error => error with { Parent = parent });
 
     private static IEnumerable<StructureError> ValidateClaimSize(YamlMapping template) =>
-        template["spec"] is YamlMapping spec && GetRequests(spec)?["storage"].TextOf() is null
-            ? [StructureError.Value(template, "spec", "resources.requests.storage is missing. Set a size such as 50Gi")]
+        template["spec"] is YamlMapping spec && GetRequests(spec)?["storage"].GetText() is null
+            ? [StructureError.ForValue(template, "spec", "resources.requests.storage is missing. Set a size such as 50Gi")]
             : [];
 
     private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
@@ -55,14 +55,14 @@ internal static class ClaimValidator
     /// <summary>Reports missing access modes. The operator adds a default only if a StatefulSet's template omits the field.</summary>
     private static IEnumerable<StructureError> ValidateAccessModes(YamlMapping template) =>
         template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
-            ? [StructureError.Value(template, "spec", "accessModes is missing. Set accessModes: [ReadWriteOnce]")]
+            ? [StructureError.ForValue(template, "spec", "accessModes is missing. Set accessModes: [ReadWriteOnce]")]
             : [];
 
     public static IEnumerable<StructureError> ValidateEphemeralMetadata(YamlMapping metadata)
     {
-        foreach (var field in ((string[])["name", "namespace"]).Where(field => metadata[field].TextOf() is { Length: > 0 }))
+        foreach (var field in ((string[])["name", "namespace"]).Where(field => metadata[field].GetText() is { Length: > 0 }))
         {
-            yield return StructureError.Value(
+            yield return StructureError.ForValue(
                 metadata,
                 field,
                 "cannot be set, because Kubernetes derives the value from the pod. Remove the field"
@@ -79,12 +79,12 @@ internal static class ClaimValidator
     {
         foreach (var (key, value) in metadata["labels"].GetSetEntries())
         {
-            if (!KubernetesText.IsLabelKey(key.Text) || !KubernetesText.IsLabelValue(value.TextOf() ?? ""))
+            if (!KubernetesText.IsLabelKey(key.Text) || !KubernetesText.IsLabelValue(value.GetText() ?? ""))
             {
                 yield return new(
                     "labels",
                     key,
-                    $"invalid label {DisplayText.Quoted(key.Text)}. Limit the name and value to 63 letters, digits, '-', '_' and '.' each",
+                    $"invalid label {DisplayText.Quote(key.Text)}. Limit the name and value to 63 letters, digits, '-', '_' and '.' each",
                     DocumentRules.FieldValue
                 );
             }
@@ -99,7 +99,7 @@ internal static class ClaimValidator
             yield return new(
                 "annotations",
                 key,
-                $"invalid annotation key {DisplayText.Quoted(key.Text)}. Use a key such as example.com/team",
+                $"invalid annotation key {DisplayText.Quote(key.Text)}. Use a key such as example.com/team",
                 DocumentRules.FieldValue
             );
         }
@@ -107,39 +107,39 @@ internal static class ClaimValidator
 
     public static IEnumerable<StructureError> ValidateSpec(YamlMapping spec)
     {
-        var modes = ((spec["accessModes"] as YamlSequence)?.Items ?? []).Select(mode => mode.TextOf()).ToHashSet();
+        var modes = ((spec["accessModes"] as YamlSequence)?.Items ?? []).Select(mode => mode.GetText()).ToHashSet();
         if (modes.Contains("ReadWriteOncePod") && modes.Count > 1)
         {
-            yield return StructureError.Value(
+            yield return StructureError.ForValue(
                 spec,
                 "accessModes",
                 "cannot combine ReadWriteOncePod with other modes. Remove either ReadWriteOncePod or the other modes"
             );
         }
 
-        if (Quantity.TryParse(GetRequests(spec)?["storage"].TextOf(), out var size) && size.Approximate == 0)
+        if (Quantity.TryParse(GetRequests(spec)?["storage"].GetText(), out var size) && size.Approximate == 0)
         {
-            yield return StructureError.Value(spec, "resources", "requests.storage must be greater than zero. Set a size such as 50Gi");
+            yield return StructureError.ForValue(spec, "resources", "requests.storage must be greater than zero. Set a size such as 50Gi");
         }
 
-        if (spec["dataSource"] is YamlMapping source && spec["dataSourceRef"] is YamlMapping reference && !IsSame(source, reference))
+        if (spec["dataSource"] is YamlMapping source && spec["dataSourceRef"] is YamlMapping reference && !IsSameSource(source, reference))
         {
-            yield return StructureError.Value(spec, "dataSource", "must match dataSourceRef. Remove one of the two fields");
+            yield return StructureError.ForValue(spec, "dataSource", "must match dataSourceRef. Remove one of the two fields");
         }
 
-        var names = ValidateText(spec, "storageClassName", KubernetesText.IsHost, "StorageClass name", NameFix)
+        var nameErrors = ValidateText(spec, "storageClassName", KubernetesText.IsHost, "StorageClass name", NameFix)
             .Concat(ValidateText(spec, "volumeAttributesClassName", KubernetesText.IsHost, "VolumeAttributesClass name", NameFix));
-        foreach (var error in names)
+        foreach (var error in nameErrors)
         {
             yield return error;
         }
     }
 
-    private static bool IsSame(YamlMapping source, YamlMapping reference) =>
-        ((string[])["apiGroup", "kind", "name"]).All(field => source[field].TextOf() == reference[field].TextOf());
+    private static bool IsSameSource(YamlMapping source, YamlMapping reference) =>
+        ((string[])["apiGroup", "kind", "name"]).All(field => source[field].GetText() == reference[field].GetText());
 
     public static IEnumerable<StructureError> ValidateDataSource(YamlMapping source) =>
-        source["apiGroup"].TextOf() is null or ""
+        source["apiGroup"].GetText() is null or ""
             ? ValidateText(
                 source,
                 "kind",

@@ -11,25 +11,25 @@ public sealed record FieldDetails
 {
     public static readonly FieldDetails None = new();
 
-    public string? About { get; init; }
+    public string? Description { get; init; }
 
     public string? Advice { get; init; }
 
-    public string? Fault { get; init; }
+    public string? ErrorText { get; init; }
 
     public string? RuleId { get; init; }
 
-    public (string Least, string Most)? Range { get; init; }
+    public (string Min, string Max)? Range { get; init; }
 
     public bool ShowsRange { get; init; }
 
-    public int MostItems { get; init; } = int.MaxValue;
+    public int MaxItems { get; init; } = int.MaxValue;
 
     public (string Value, string Message)? Refused { get; init; }
 
     public bool RefusesNull { get; init; }
 
-    public bool TakesNull { get; init; }
+    public bool AllowsNull { get; init; }
 
     public bool IsSensitive { get; init; }
 
@@ -46,25 +46,25 @@ public sealed record FieldDetails
     /// <summary>
     /// Parses one line of a field table, such as <c>range 1..9</c>, and returns a copy of this record with that setting applied.
     /// </summary>
-    internal FieldDetails With(string line) =>
+    internal FieldDetails WithSetting(string line) =>
         line.Split(' ', 2) switch
         {
-            ["about", var text] => this with { About = text },
+            ["about", var text] => this with { Description = text },
             ["advice", var text] => this with { Advice = text },
-            ["fault", var text] => this with { Fault = text },
+            ["fault", var text] => this with { ErrorText = text },
             ["rule", var id] => this with { RuleId = id },
-            ["range", var text] when text.Split("..") is [var least, var most] => this with { Range = (least, most) },
+            ["range", var text] when text.Split("..") is [var min, var max] => this with { Range = (min, max) },
             ["shows-range"] => this with { ShowsRange = true },
-            ["most", var count] => this with { MostItems = int.Parse(count, CultureInfo.InvariantCulture) },
+            ["most", var count] => this with { MaxItems = int.Parse(count, CultureInfo.InvariantCulture) },
             ["refuses", var text] when text.Split(' ', 2) is [var value, var message] => this with { Refused = (value, message) },
             ["refuses-null"] => this with { RefusesNull = true },
             ["sensitive"] => this with { IsSensitive = true },
-            ["takes-null"] => this with { TakesNull = true },
-            ["unless", var text] when text.Split(" but ") is [var other, var texts] => this with
+            ["takes-null"] => this with { AllowsNull = true },
+            ["unless", var text] when text.Split(" but ") is [var otherField, var texts] => this with
             {
-                Unless = (other, [.. texts.Split('|')]),
+                Unless = (otherField, [.. texts.Split('|')]),
             },
-            ["unless", var other] => this with { Unless = (other, []) },
+            ["unless", var otherField] => this with { Unless = (otherField, []) },
             ["kubernetes"] => this with { IsKubernetes = true },
             ["patch"] => this with { IsPatch = true },
             ["schema", var yaml] => this with { Schema = yaml },

@@ -10,7 +10,7 @@ public sealed class FieldTable
 {
     private const string DetailIndent = "    ";
 
-    private static readonly Lazy<FieldTable> KubernetesTable = new(() => Embedded(typeof(FieldTable), "fields.txt"));
+    private static readonly Lazy<FieldTable> KubernetesTable = new(() => LoadEmbedded(typeof(FieldTable), "fields.txt"));
 
     private readonly ImmutableDictionary<string, ImmutableArray<FieldDefinition>> _types;
 
@@ -21,37 +21,42 @@ public sealed class FieldTable
 
     public ImmutableArray<FieldDefinition> GetFields(string type) => _types[type];
 
-    public bool Has(string type) => _types.ContainsKey(type);
+    public bool HasType(string type) => _types.ContainsKey(type);
 
     public IEnumerable<string> Names => _types.Keys;
 
     /// <summary>Loads a table from an embedded resource in the assembly of <paramref name="owner"/>.</summary>
-    /// <param name="below">The base table to extend, or null for a standalone table.</param>
+    /// <param name="baseTable">The base table to extend, or null for a standalone table.</param>
     /// <param name="formats">The string formats that the table can use in addition to the Kubernetes formats.</param>
-    public static FieldTable Embedded(Type owner, string resource, FieldTable? below = null, params ReadOnlySpan<TextFormat> formats)
+    public static FieldTable LoadEmbedded(
+        Type owner,
+        string resource,
+        FieldTable? baseTable = null,
+        params ReadOnlySpan<TextFormat> formats
+    )
     {
         using var stream =
             owner.Assembly.GetManifestResourceStream(resource)
             ?? throw new InvalidOperationException($"{owner.Assembly.GetName().Name} was built without {resource}");
         using var reader = new StreamReader(stream);
-        return Read(reader, below, [.. formats, .. KubernetesText.Formats]);
+        return Read(reader, baseTable, [.. formats, .. KubernetesText.Formats]);
     }
 
-    private static FieldTable Read(StreamReader reader, FieldTable? below, ImmutableArray<TextFormat> formats)
+    private static FieldTable Read(StreamReader reader, FieldTable? baseTable, ImmutableArray<TextFormat> formats)
     {
         var types = ImmutableDictionary.CreateBuilder<string, ImmutableArray<FieldDefinition>>(StringComparer.Ordinal);
-        types.AddRange(below?._types ?? ImmutableDictionary<string, ImmutableArray<FieldDefinition>>.Empty);
+        types.AddRange(baseTable?._types ?? ImmutableDictionary<string, ImmutableArray<FieldDefinition>>.Empty);
         var name = "";
         var fields = ImmutableArray.CreateBuilder<FieldDefinition>();
-        foreach (var line in JoinContinued(reader.ReadToEnd()))
+        foreach (var line in SplitLogicalLines(reader.ReadToEnd()))
         {
             if (line.StartsWith(DetailIndent, StringComparison.Ordinal))
             {
-                fields[^1] = fields[^1] with { Details = fields[^1].Details.With(line.Trim()) };
+                fields[^1] = fields[^1] with { Details = fields[^1].Details.WithSetting(line.Trim()) };
             }
             else if (line.StartsWith(' '))
             {
-                fields.Add(Field(line.Trim(), formats));
+                fields.Add(ParseField(line.Trim(), formats));
             }
             else if (line.Length == 0 && name.Length > 0)
             {
@@ -69,24 +74,24 @@ public sealed class FieldTable
     }
 
     /// <summary>Splits a table into logical lines. A line that is indented by six or more spaces continues the previous line.</summary>
-    private static string[] JoinContinued(string table) =>
+    private static string[] SplitLogicalLines(string table) =>
         table.ReplaceLineEndings("\n").TrimEnd().Replace($"\n{DetailIndent}  ", " ", StringComparison.Ordinal).Split('\n');
 
-    private static FieldDefinition Field(string line, ImmutableArray<TextFormat> formats)
+    private static FieldDefinition ParseField(string line, ImmutableArray<TextFormat> formats)
     {
         var afterName = line.IndexOf(' ', StringComparison.Ordinal);
         var name = line[..afterName];
-        var rest = line[(afterName + 1)..];
-        var equals = rest.IndexOf(" = ", StringComparison.Ordinal);
-        var type = TypeOf(equals < 0 ? rest : rest[..equals], formats);
-        return new(name.TrimEnd('!'), type, name.EndsWith('!'), equals < 0 ? null : rest[(equals + 3)..]);
+        var declaration = line[(afterName + 1)..];
+        var equalsIndex = declaration.IndexOf(" = ", StringComparison.Ordinal);
+        var type = ParseType(equalsIndex < 0 ? declaration : declaration[..equalsIndex], formats);
+        return new(name.TrimEnd('!'), type, name.EndsWith('!'), equalsIndex < 0 ? null : declaration[(equalsIndex + 3)..]);
     }
 
-    private static FieldType TypeOf(string text, ImmutableArray<TextFormat> formats) =>
+    private static FieldType ParseType(string text, ImmutableArray<TextFormat> formats) =>
         text switch
         {
-            ['[', ']', .. var item] => new FieldType.ListOf(TypeOf(item, formats)),
-            ['{', '}', .. var value] => new FieldType.MapOf(TypeOf(value, formats)),
+            ['[', ']', .. var item] => new FieldType.ListType(ParseType(item, formats)),
+            ['{', '}', .. var value] => new FieldType.MapType(ParseType(value, formats)),
             "text" => new FieldType.Text([]),
             _ when text.StartsWith("text ", StringComparison.Ordinal) => new FieldType.Text([.. text[5..].Split('|')]),
             _ when char.IsAsciiLetterUpper(text[0]) => new FieldType.Structure(text),

@@ -16,9 +16,9 @@ public abstract record FieldType
     /// <summary>A primitive value, such as a number or a boolean.</summary>
     public sealed record Simple(SimpleType Type) : FieldType;
 
-    public sealed record ListOf(FieldType Item) : FieldType;
+    public sealed record ListType(FieldType Item) : FieldType;
 
-    public sealed record MapOf(FieldType Value) : FieldType;
+    public sealed record MapType(FieldType Value) : FieldType;
 
     /// <param name="Name">The name of a type in a <see cref="FieldTable"/>.</param>
     public sealed record Structure(string Name) : FieldType;
@@ -54,20 +54,20 @@ public enum SimpleType
 /// <summary>A string format that field tables can use as a type.</summary>
 /// <param name="Name">The name of the format in field tables.</param>
 /// <param name="IsValid">Returns whether a string has this format.</param>
-/// <param name="Allowed">The fix for an invalid value, as an imperative: <c>give a duration such as 30s</c>.</param>
-public sealed record TextFormat(string Name, Func<string, bool> IsValid, string Allowed)
+/// <param name="Advice">The fix for an invalid value, as an imperative: <c>give a duration such as 30s</c>.</param>
+public sealed record TextFormat(string Name, Func<string, bool> IsValid, string Advice)
 {
     /// <summary>True if an empty string is accepted. Kubernetes treats an empty string in an optional field as absent.</summary>
-    public bool TakesEmpty { get; init; } = true;
+    public bool AllowsEmpty { get; init; } = true;
 
     /// <summary>
     /// True if an unquoted number is also accepted. The number is read as a string, exactly as written. Supported only in fields that this
     /// operator defines.
     /// </summary>
-    public bool TakesNumbers { get; init; }
+    public bool AllowsNumbers { get; init; }
 
     /// <summary>
-    /// Builds the error message from the invalid value and the field's suggested fix. If null, <see cref="FieldDetails.Fault"/> is used.
+    /// Builds the error message from the invalid value and the field's suggested fix. If null, <see cref="FieldDetails.ErrorText"/> is used.
     /// </summary>
     public Func<string, string, string>? Explain { get; init; }
 }
@@ -80,7 +80,7 @@ public sealed record FieldDefinition(string Name, FieldType Type, bool IsRequire
     /// <summary>
     /// The fix to suggest for an invalid value, phrased as an instruction. Only fields that this operator defines use this text.
     /// </summary>
-    public string Advice => Details.Advice ?? (Type as FieldType.Formatted)?.Format.Allowed ?? "";
+    public string Advice => Details.Advice ?? (Type as FieldType.Formatted)?.Format.Advice ?? "";
 }
 
 /// <summary>The warning or error to report when a manifest sets a field that the operator ignores.</summary>

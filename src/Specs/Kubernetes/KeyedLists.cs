@@ -22,17 +22,17 @@ internal static class KeyedLists
 
     /// <summary>Returns each entry that repeats the key of an earlier entry, together with the names of the key fields.</summary>
     /// <param name="path">The field path of the list.</param>
-    public static IEnumerable<(int Index, YamlNode Entry, string Key)> Repeated(YamlSequence list, string path)
+    public static IEnumerable<(int Index, YamlNode Entry, string Key)> FindDuplicates(YamlSequence list, string path)
     {
         if (!Keys.TryGetValue(path[(path.LastIndexOf('.') + 1)..], out var fields))
         {
             yield break;
         }
 
-        var known = new HashSet<string>(StringComparer.Ordinal);
+        var seenKeys = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, entry) in list.Items.Index())
         {
-            if (entry is YamlMapping mapping && !known.Add(string.Join('\n', fields.Select(field => mapping[field].TextOf()))))
+            if (entry is YamlMapping mapping && !seenKeys.Add(string.Join('\n', fields.Select(field => mapping[field].GetText()))))
             {
                 yield return (index, entry, string.Join(" and ", fields));
             }

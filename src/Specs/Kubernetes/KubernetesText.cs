@@ -9,33 +9,37 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>The string formats that Kubernetes requires in its built-in types.</summary>
 internal static partial class KubernetesText
 {
-    private const string HostAllowed =
+    private const string HostAdvice =
         "use at most 253 lowercase letters, digits, hyphens and dots, with a letter or digit on both sides of each dot";
 
     /// <summary>
     /// The maximum length of a ConfigMap or Secret key. Kubernetes allows 253 characters, but the operator adds five characters to the
     /// names of some files.
     /// </summary>
-    private const int LongestKey = 253 - 5;
+    private const int MaxKeyLength = 253 - 5;
 
     public static readonly ImmutableArray<TextFormat> Formats =
     [
-        new("address", IsAddress, "specify an IP address such as 10.0.0.1 or 2001:db8::1") { TakesEmpty = false },
+        new("address", IsAddress, "specify an IP address such as 10.0.0.1 or 2001:db8::1") { AllowsEmpty = false },
         new("image", text => !text.Any(char.IsWhiteSpace), "specify an image name without spaces"),
-        new("range", text => TryReadRange(text, out _, out _), "specify a CIDR range such as 10.0.0.0/8 or 2001:db8::/32")
+        new("range", text => TryParseCidr(text, out _, out _), "specify a CIDR range such as 10.0.0.0/8 or 2001:db8::/32")
         {
-            TakesEmpty = false,
+            AllowsEmpty = false,
         },
-        new("host", IsHost, HostAllowed),
-        new("object", IsHost, HostAllowed) { TakesEmpty = false },
-        new("key", text => text.Length <= LongestKey && Key().IsMatch(text), $"use at most {LongestKey} letters, digits, '-', '_' and '.'"),
-        new("namespace", IsDnsLabel, "specify a valid namespace name") { TakesEmpty = false },
+        new("host", IsHost, HostAdvice),
+        new("object", IsHost, HostAdvice) { AllowsEmpty = false },
+        new(
+            "key",
+            text => text.Length <= MaxKeyLength && KeyRegex().IsMatch(text),
+            $"use at most {MaxKeyLength} letters, digits, '-', '_' and '.'"
+        ),
+        new("namespace", IsDnsLabel, "specify a valid namespace name") { AllowsEmpty = false },
         new("label", IsLabelKey, "specify a label key, such as disk or example.com/disk"),
-        new("search", IsSearchDomain, "specify a domain such as svc.cluster.local") { TakesEmpty = false },
+        new("search", IsSearchDomain, "specify a domain such as svc.cluster.local") { AllowsEmpty = false },
     ];
 
     /// <summary>Parses a CIDR range (<c>ADDRESS/BITS</c>). The address may have bits set beyond the prefix.</summary>
-    public static bool TryReadRange(string text, out IPAddress address, out int bits)
+    public static bool TryParseCidr(string text, out IPAddress address, out int bits)
     {
         address = IPAddress.None;
         bits = 0;
@@ -52,12 +56,12 @@ internal static partial class KubernetesText
 
     public static bool IsDnsLabel(string text) => text.Length <= 63 && IsHost(text) && !text.Contains('.', StringComparison.Ordinal);
 
-    public static bool IsLabelValue(string text) => text.Length == 0 || (text.Length <= 63 && LabelName().IsMatch(text));
+    public static bool IsLabelValue(string text) => text.Length == 0 || (text.Length <= 63 && LabelNameRegex().IsMatch(text));
 
     public static bool IsLabelKey(string text)
     {
         var name = text[(text.IndexOf('/', StringComparison.Ordinal) + 1)..];
-        return name.Length <= 63 && LabelName().IsMatch(name) && (name.Length == text.Length || IsHost(text[..^(name.Length + 1)]));
+        return name.Length <= 63 && LabelNameRegex().IsMatch(name) && (name.Length == text.Length || IsHost(text[..^(name.Length + 1)]));
     }
 
     /// <summary>Returns true if the path is relative and cannot leave its base directory.</summary>
@@ -67,24 +71,24 @@ internal static partial class KubernetesText
     private static bool IsAddress(string text) =>
         IPAddress.TryParse(text, out var address)
         && !text.Contains('%', StringComparison.Ordinal)
-        && (address.AddressFamily == AddressFamily.InterNetworkV6 || FourNumbers().IsMatch(text));
+        && (address.AddressFamily == AddressFamily.InterNetworkV6 || Ipv4Regex().IsMatch(text));
 
-    public static bool IsHost(string text) => text.Length <= 253 && Host().IsMatch(text);
+    public static bool IsHost(string text) => text.Length <= 253 && HostRegex().IsMatch(text);
 
-    private static bool IsSearchDomain(string text) => text == "." || (text.Length <= 253 && SearchDomain().IsMatch(text));
+    private static bool IsSearchDomain(string text) => text == "." || (text.Length <= 253 && SearchDomainRegex().IsMatch(text));
 
     [GeneratedRegex(@"^[0-9]+(\.[0-9]+){3}\z")]
-    private static partial Regex FourNumbers();
+    private static partial Regex Ipv4Regex();
 
     [GeneratedRegex(@"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*\z")]
-    private static partial Regex Host();
+    private static partial Regex HostRegex();
 
     [GeneratedRegex(@"^[-._a-zA-Z0-9]+\z")]
-    private static partial Regex Key();
+    private static partial Regex KeyRegex();
 
     [GeneratedRegex(@"^[A-Za-z0-9]([-._A-Za-z0-9]*[A-Za-z0-9])?\z")]
-    private static partial Regex LabelName();
+    private static partial Regex LabelNameRegex();
 
     [GeneratedRegex(@"^[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*\.?\z")]
-    private static partial Regex SearchDomain();
+    private static partial Regex SearchDomainRegex();
 }

@@ -16,7 +16,7 @@ public readonly record struct LabelSelector(SpecNode Selector)
     /// <summary>
     /// Describes the first selector condition that the labels do not satisfy. Returns null if the labels match the selector.
     /// </summary>
-    public string? Mismatch(IReadOnlyDictionary<string, string> labels)
+    public string? FindMismatch(IReadOnlyDictionary<string, string> labels)
     {
         foreach (var (label, desired) in Selector["matchLabels"].SortedFields)
         {

@@ -8,10 +8,11 @@ public static class NamespaceLabels
 {
     public const string Name = "kubernetes.io/metadata.name";
 
-    public static IReadOnlyDictionary<string, string> Known(string @namespace) => new Dictionary<string, string> { [Name] = @namespace };
+    public static IReadOnlyDictionary<string, string> GetBuiltIn(string @namespace) =>
+        new Dictionary<string, string> { [Name] = @namespace };
 
     /// <summary>Returns true if the name of a namespace is sufficient to evaluate the selector.</summary>
-    public static bool Suffice(LabelSelector selector) => selector.Labels.All(label => label == Name);
+    public static bool UsesOnlyName(LabelSelector selector) => selector.Labels.All(label => label == Name);
 
     /// <summary>Returns the namespaces that a namespace selector selects by name.</summary>
     public static IEnumerable<string> ListNamed(SpecNode selector) =>

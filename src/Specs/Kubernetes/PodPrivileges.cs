@@ -65,7 +65,7 @@ public static class PodPrivileges
     private static readonly ImmutableArray<string> ContainerLists = ["containers", "initContainers"];
 
     /// <summary>The probe and lifecycle hook handlers that have a <c>host</c> field.</summary>
-    private static readonly ImmutableArray<string> Ways = ["httpGet", "tcpSocket"];
+    private static readonly ImmutableArray<string> Handlers = ["httpGet", "tcpSocket"];
 
     /// <summary>The probes and lifecycle hooks of a container.</summary>
     private static readonly ImmutableArray<string> Hooks =
@@ -98,15 +98,17 @@ public static class PodPrivileges
     /// <param name="path">The path of the mapping in the manifest.</param>
     public static IEnumerable<PodPrivilege> Find(SpecNode pod, string path) =>
         [
-            .. HostNamespaces.SelectMany(field => IfTrue("hostNamespaces", pod[field], $"{path}.{field}")),
+            .. HostNamespaces.SelectMany(field => FindIfTrue("hostNamespaces", pod[field], $"{path}.{field}")),
             .. FindInSecurityContext(pod["securityContext"], $"{path}.securityContext"),
             .. pod["securityContext"]
                 ["sysctls"]
                 .Items.SelectMany(
-                    (setting, index) => Unless("sysctls", setting["name"], Sysctls, $"{path}.securityContext.sysctls[{index}].name")
+                    (setting, index) => FindUnsafe("sysctls", setting["name"], Sysctls, $"{path}.securityContext.sysctls[{index}].name")
                 ),
             .. pod["volumes"]
-                .Items.SelectMany((volume, index) => IfGiven("hostPath", volume["hostPath"]["path"], $"{path}.volumes[{index}].hostPath")),
+                .Items.SelectMany(
+                    (volume, index) => FindIfSet("hostPath", volume["hostPath"]["path"], $"{path}.volumes[{index}].hostPath")
+                ),
             .. pod["priorityClassName"].Text is { } priority && priority.StartsWith("system-", StringComparison.Ordinal)
                 ? [new PodPrivilege("systemPriority", $"{path}.priorityClassName", priority)]
                 : Array.Empty<PodPrivilege>(),
@@ -134,26 +136,27 @@ public static class PodPrivileges
         return
         [
             .. FindInSecurityContext(context, $"{path}.securityContext"),
-            .. IfTrue("privileged", context["privileged"], $"{path}.securityContext.privileged"),
+            .. FindIfTrue("privileged", context["privileged"], $"{path}.securityContext.privileged"),
             .. context["capabilities"]
                 ["add"]
                 .Items.SelectMany(
-                    (added, index) => Unless("capabilities", added, Capabilities, $"{path}.securityContext.capabilities.add[{index}]")
+                    (capability, index) =>
+                        FindUnsafe("capabilities", capability, Capabilities, $"{path}.securityContext.capabilities.add[{index}]")
                 ),
-            .. Unless("procMount", context["procMount"], ["Default"], $"{path}.securityContext.procMount"),
+            .. FindUnsafe("procMount", context["procMount"], ["Default"], $"{path}.securityContext.procMount"),
             .. container["ports"]
                 .Items.SelectMany(
                     (port, index) =>
                         port["hostPort"].WholeNumber is not (null or 0)
-                            ? IfGiven("hostPorts", port["hostPort"], $"{path}.ports[{index}].hostPort")
+                            ? FindIfSet("hostPorts", port["hostPort"], $"{path}.ports[{index}].hostPort")
                             : []
                 ),
             .. Hooks.SelectMany(hook =>
-                Ways.SelectMany(way =>
-                    IfGiven(
+                Handlers.SelectMany(handler =>
+                    FindIfSet(
                         "hostProbes",
-                        hook.Split('.').Append(way).Append("host").Aggregate(container, (node, field) => node[field]),
-                        $"{path}.{hook}.{way}.host"
+                        hook.Split('.').Append(handler).Append("host").Aggregate(container, (node, field) => node[field]),
+                        $"{path}.{hook}.{handler}.host"
                     )
                 )
             ),
@@ -163,21 +166,21 @@ public static class PodPrivileges
     /// <summary>Checks the fields that pod and container security contexts have in common.</summary>
     private static IEnumerable<PodPrivilege> FindInSecurityContext(SpecNode context, string path) =>
         [
-            .. IfTrue("privileged", context["windowsOptions"]["hostProcess"], $"{path}.windowsOptions.hostProcess"),
-            .. Unless("appArmor", context["appArmorProfile"]["type"], Profiles, $"{path}.appArmorProfile.type"),
-            .. Unless("seccomp", context["seccompProfile"]["type"], Profiles, $"{path}.seccompProfile.type"),
-            .. Unless("seLinux", context["seLinuxOptions"]["type"], SeLinuxTypes, $"{path}.seLinuxOptions.type"),
-            .. IfGiven("seLinux", context["seLinuxOptions"]["user"], $"{path}.seLinuxOptions.user"),
-            .. IfGiven("seLinux", context["seLinuxOptions"]["role"], $"{path}.seLinuxOptions.role"),
+            .. FindIfTrue("privileged", context["windowsOptions"]["hostProcess"], $"{path}.windowsOptions.hostProcess"),
+            .. FindUnsafe("appArmor", context["appArmorProfile"]["type"], Profiles, $"{path}.appArmorProfile.type"),
+            .. FindUnsafe("seccomp", context["seccompProfile"]["type"], Profiles, $"{path}.seccompProfile.type"),
+            .. FindUnsafe("seLinux", context["seLinuxOptions"]["type"], SeLinuxTypes, $"{path}.seLinuxOptions.type"),
+            .. FindIfSet("seLinux", context["seLinuxOptions"]["user"], $"{path}.seLinuxOptions.user"),
+            .. FindIfSet("seLinux", context["seLinuxOptions"]["role"], $"{path}.seLinuxOptions.role"),
         ];
 
-    private static IEnumerable<PodPrivilege> IfTrue(string name, SpecNode node, string path) =>
+    private static IEnumerable<PodPrivilege> FindIfTrue(string name, SpecNode node, string path) =>
         node.Boolean == true ? [new(name, path, "true")] : [];
 
     /// <summary>Reports the privilege if the field is set. An empty string counts as not set.</summary>
-    private static IEnumerable<PodPrivilege> IfGiven(string name, SpecNode node, string path) =>
+    private static IEnumerable<PodPrivilege> FindIfSet(string name, SpecNode node, string path) =>
         node.ScalarText is { Length: > 0 } text ? [new(name, path, text)] : [];
 
-    private static IEnumerable<PodPrivilege> Unless(string name, SpecNode node, ImmutableHashSet<string> harmless, string path) =>
-        node.ScalarText is { Length: > 0 } text && !harmless.Contains(text) ? [new(name, path, text)] : [];
+    private static IEnumerable<PodPrivilege> FindUnsafe(string name, SpecNode node, ImmutableHashSet<string> safeValues, string path) =>
+        node.ScalarText is { Length: > 0 } text && !safeValues.Contains(text) ? [new(name, path, text)] : [];
 }

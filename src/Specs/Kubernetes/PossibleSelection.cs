@@ -9,36 +9,38 @@ namespace GitOpsOperator.Specs.Kubernetes;
 public static class PossibleSelection
 {
     /// <param name="selector">The label selector for resources. An absent selector matches no resources.</param>
-    /// <param name="namespaces">The label selector for namespaces. An absent selector matches only <paramref name="home"/>.</param>
-    /// <param name="home">The cluster's own namespace.</param>
-    public static bool Includes(SpecNode selector, SpecNode namespaces, string home, ClusterDocument document)
+    /// <param name="namespaces">The label selector for namespaces. An absent selector matches only <paramref name="ownNamespace"/>.</param>
+    /// <param name="ownNamespace">The cluster's own namespace.</param>
+    public static bool Includes(SpecNode selector, SpecNode namespaces, string ownNamespace, ClusterDocument document)
     {
-        if (!selector.Exists || new LabelSelector(selector).Mismatch(document.Labels) is not null)
+        if (!selector.Exists || new LabelSelector(selector).FindMismatch(document.Labels) is not null)
         {
             return false;
         }
 
         if (!namespaces.Exists)
         {
-            return document.Key.Namespace == home;
+            return document.Key.Namespace == ownNamespace;
         }
 
-        var byNamespace = new LabelSelector(namespaces);
-        return !NamespaceLabels.Suffice(byNamespace) || byNamespace.Mismatch(NamespaceLabels.Known(document.Key.Namespace)) is null;
+        var namespaceSelector = new LabelSelector(namespaces);
+        return !NamespaceLabels.UsesOnlyName(namespaceSelector)
+            || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltIn(document.Key.Namespace)) is null;
     }
 
     /// <summary>
     /// Combines the fields of a cluster's manifest with the fields of the resources that the cluster selects. The field paths of each
     /// resource are prefixed with the resource's kind and name.
     /// </summary>
-    /// <param name="parts">The selected resources, keyed by kind and name, such as <c>PrometheusRule monitoring/main</c>.</param>
-    public static ImmutableSortedDictionary<string, string> Join(
-        ImmutableSortedDictionary<string, string> own,
-        IEnumerable<KeyValuePair<string, ClusterDocument>> parts
+    /// <param name="resources">The selected resources, keyed by kind and name, such as <c>PrometheusRule monitoring/main</c>.</param>
+    public static ImmutableSortedDictionary<string, string> MergeFields(
+        ImmutableSortedDictionary<string, string> ownFields,
+        IEnumerable<KeyValuePair<string, ClusterDocument>> resources
     ) =>
-        own.Concat(
-                parts.SelectMany(part =>
-                    part.Value.DesiredFields.Select(field => KeyValuePair.Create($"{part.Key} {field.Key}", field.Value))
+        ownFields
+            .Concat(
+                resources.SelectMany(resource =>
+                    resource.Value.DesiredFields.Select(field => KeyValuePair.Create($"{resource.Key} {field.Key}", field.Value))
                 )
             )
             .ToImmutableSortedDictionary(StringComparer.Ordinal);

@@ -7,22 +7,22 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>Reads Kubernetes quantities and the <c>resources</c> field of a container.</summary>
 public static class ResourcesReader
 {
-    private static readonly string[] Known = ["cpu", "memory", "ephemeral-storage"];
+    private static readonly string[] StandardResources = ["cpu", "memory", "ephemeral-storage"];
 
-    /// <param name="ofBytes">
+    /// <param name="isBytes">
     /// True if the quantity is a number of bytes. Byte quantities with a fractional suffix, such as <c>100m</c> instead of <c>100Mi</c>,
     /// are reported as typos.
     /// </param>
-    internal static Quantity? ReadQuantity(Fields fields, string name, bool ofBytes, bool zeroAllowed)
+    internal static Quantity? ReadQuantity(Fields fields, string name, bool isBytes, bool zeroAllowed)
     {
-        if (fields.NumberOrText(name, QuantityValidator.Allowed) is not { } text)
+        if (fields.ReadNumberOrText(name, QuantityValidator.Advice) is not { } text)
         {
             return null;
         }
 
-        if (QuantityValidator.Find(text, ofBytes, zeroAllowed, out var quantity) is var (message, rule))
+        if (QuantityValidator.FindError(text, isBytes, zeroAllowed, out var quantity) is var (message, rule))
         {
-            fields.Error(name, message, rule);
+            fields.AddError(name, message, rule);
             return null;
         }
 
@@ -42,7 +42,7 @@ public static class ResourcesReader
         {
             if (limits.TryGetValue(name, out var limit) && QuantityValidator.ValidateRequest(name, request, limit) is var (message, rule))
             {
-                resources.Error("requests", message, rule);
+                resources.AddError("requests", message, rule);
             }
         }
 
@@ -51,28 +51,28 @@ public static class ResourcesReader
 
     private static ImmutableSortedDictionary<string, Quantity> ReadList(SpecSection resources, string field)
     {
-        var read = ImmutableSortedDictionary.CreateBuilder<string, Quantity>(StringComparer.Ordinal);
+        var quantities = ImmutableSortedDictionary.CreateBuilder<string, Quantity>(StringComparer.Ordinal);
         if (resources.GetEntries(field) is { } list)
         {
             foreach (var name in list.Mapping.Entries.Select(entry => entry.Key.Text))
             {
                 if (!IsResource(name))
                 {
-                    list.Findings.Error(
-                        list.LocationOf(name),
-                        list.PathOf(name),
-                        $"unknown container resource. {DisplayText.AsSentence(NearestName.Hint(name, Known))}",
+                    list.Findings.AddError(
+                        list.GetLocation(name),
+                        list.GetPath(name),
+                        $"unknown container resource. {DisplayText.AsSentence(NearestName.FormatHint(name, StandardResources))}",
                         DocumentRules.ResourceName
                     );
                 }
-                else if (ReadQuantity(list, name, ofBytes: name is "memory" or "ephemeral-storage", zeroAllowed: true) is { } quantity)
+                else if (ReadQuantity(list, name, isBytes: name is "memory" or "ephemeral-storage", zeroAllowed: true) is { } quantity)
                 {
-                    read[name] = quantity;
+                    quantities[name] = quantity;
                 }
             }
         }
 
-        return read.ToImmutable();
+        return quantities.ToImmutable();
     }
 
     /// <summary>
@@ -80,5 +80,7 @@ public static class ResourcesReader
     /// (<c>hugepages-SIZE</c>).
     /// </summary>
     private static bool IsResource(string name) =>
-        Known.Contains(name) || name.Contains('/', StringComparison.Ordinal) || name.StartsWith("hugepages-", StringComparison.Ordinal);
+        StandardResources.Contains(name)
+        || name.Contains('/', StringComparison.Ordinal)
+        || name.StartsWith("hugepages-", StringComparison.Ordinal);
 }

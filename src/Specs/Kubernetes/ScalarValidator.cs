@@ -20,7 +20,7 @@ internal static class ScalarValidator
         {
             case FieldType.Simple { Type: SimpleType.Boolean }:
                 json.WriteRawValue(
-                    fields.Boolean(field.Name) switch
+                    fields.ReadBoolean(field.Name) switch
                     {
                         true => "true",
                         false => "false",
@@ -35,8 +35,8 @@ internal static class ScalarValidator
                 json.WriteStringValue(ReadDuration(fields, field, rule));
                 break;
             case FieldType.Simple { Type: SimpleType.Bytes }:
-                var quantity = ResourcesReader.ReadQuantity(fields, field.Name, ofBytes: true, zeroAllowed: false);
-                json.WriteStringValue(quantity is null ? null : fields.Mapping[field.Name].TextOf());
+                var quantity = ResourcesReader.ReadQuantity(fields, field.Name, isBytes: true, zeroAllowed: false);
+                json.WriteStringValue(quantity is null ? null : fields.Mapping[field.Name].GetText());
                 break;
             default:
                 json.WriteStringValue(ReadText(fields, field, rule));
@@ -46,20 +46,20 @@ internal static class ScalarValidator
 
     private static string? ReadInteger(Fields fields, FieldDefinition field, Rule rule)
     {
-        if (fields.Integer(field.Name, field.Advice) is not { } number)
+        if (fields.ReadInteger(field.Name, field.Advice) is not { } number)
         {
             return null;
         }
 
         var text = number.ToString(CultureInfo.InvariantCulture);
-        var (least, most) = GetRange(field);
-        if (number >= long.Parse(least, CultureInfo.InvariantCulture) && number <= long.Parse(most, CultureInfo.InvariantCulture))
+        var (min, max) = GetRange(field);
+        if (number >= long.Parse(min, CultureInfo.InvariantCulture) && number <= long.Parse(max, CultureInfo.InvariantCulture))
         {
             return text;
         }
 
-        var advice = field.Details.ShowsRange ? $"{field.Advice}, from {least} to {most}" : field.Advice;
-        fields.Error(
+        var advice = field.Details.ShowsRange ? $"{field.Advice}, from {min} to {max}" : field.Advice;
+        fields.AddError(
             field.Name,
             FindRefusal(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}",
             rule
@@ -69,28 +69,29 @@ internal static class ScalarValidator
 
     private static string? ReadDuration(Fields fields, FieldDefinition field, Rule rule)
     {
-        if (fields.Text(field.Name, field.Advice) is not { } text)
+        if (fields.ReadText(field.Name, field.Advice) is not { } text)
         {
             return null;
         }
 
-        var (least, most) = GetRange(field);
-        if (Duration.TryParse(text, out var duration) && duration >= ParseBound(least) && duration <= ParseBound(most))
+        var (min, max) = GetRange(field);
+        if (Duration.TryParse(text, out var duration) && duration >= ParseBound(min) && duration <= ParseBound(max))
         {
             return text;
         }
 
-        fields.Error(field.Name, $"invalid duration {DisplayText.Quoted(text)}. {DisplayText.AsSentence(field.Advice)}", rule);
+        fields.AddError(field.Name, $"invalid duration {DisplayText.Quote(text)}. {DisplayText.AsSentence(field.Advice)}", rule);
         return null;
     }
 
     private static string? ReadText(Fields fields, FieldDefinition field, Rule rule)
     {
-        var takesNumbers = field.Type is FieldType.Simple { Type: SimpleType.Scalar } or FieldType.Formatted { Format.TakesNumbers: true };
-        var text = takesNumbers ? fields.NumberOrText(field.Name, field.Advice) : fields.Text(field.Name, field.Advice);
+        var allowsNumbers =
+            field.Type is FieldType.Simple { Type: SimpleType.Scalar } or FieldType.Formatted { Format.AllowsNumbers: true };
+        var text = allowsNumbers ? fields.ReadNumberOrText(field.Name, field.Advice) : fields.ReadText(field.Name, field.Advice);
         if (text is not null && (FindRefusal(field, text) ?? FindError(field, text)) is { } message)
         {
-            fields.Error(field.Name, message, rule);
+            fields.AddError(field.Name, message, rule);
         }
 
         return text;
@@ -105,14 +106,14 @@ internal static class ScalarValidator
         {
             FieldType.Formatted { Format: var format } when !format.IsValid(text) => format.Explain?.Invoke(text, field.Advice)
                 ?? Describe(),
-            FieldType.Text { Allowed: var allowed } when field.Details.Fault is not null && !allowed.Contains(text) => Describe(),
+            FieldType.Text { Allowed: var allowed } when field.Details.ErrorText is not null && !allowed.Contains(text) => Describe(),
             _ => null,
         };
 
-        string Describe() => $"{DisplayText.Quoted(text)} {field.Details.Fault}. {DisplayText.AsSentence(field.Advice)}";
+        string Describe() => $"{DisplayText.Quote(text)} {field.Details.ErrorText}. {DisplayText.AsSentence(field.Advice)}";
     }
 
-    private static (string Least, string Most) GetRange(FieldDefinition field) =>
+    private static (string Min, string Max) GetRange(FieldDefinition field) =>
         field.Details.Range ?? throw new InvalidOperationException($"missing range for {field.Name} in the field table");
 
     private static TimeSpan ParseBound(string text) =>

@@ -7,11 +7,11 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static class SchedulingValidator
 {
     /// <returns>The validation errors, or null if this class does not handle the type.</returns>
-    public static IEnumerable<StructureError>? Find(string type, YamlMapping structure, string path) =>
+    public static IEnumerable<StructureError>? Validate(string type, YamlMapping structure, string path) =>
         type switch
         {
             "MatchExpression" => ValidateRequirement(structure, path),
-            "LabelSelector" when IsOfKubernetes(path) => ValidateSelector(structure),
+            "LabelSelector" when IsKubernetesSelector(path) => ValidateSelector(structure),
             "NetworkPolicyPeer" => ValidatePeer(structure),
             "IPBlock" => ValidateExceptRanges(structure),
             "PodAffinityTerm" => ValidateLabelKeys(structure).Concat(StructureValidator.ValidateFieldsNotEmpty(type, structure)),
@@ -29,7 +29,7 @@ internal static class SchedulingValidator
     /// Returns true if the API server validates the selector at this path. Selectors such as <c>serviceMonitorSelector</c> and
     /// <c>ruleSelector</c> never reach the API server, because the operator evaluates them.
     /// </summary>
-    private static bool IsOfKubernetes(string path) =>
+    private static bool IsKubernetesSelector(string path) =>
         path.Contains("ffinity", StringComparison.Ordinal)
         || path.Contains("volumeClaimTemplate", StringComparison.Ordinal)
         || path.Contains("networkPolicy", StringComparison.Ordinal)
@@ -37,53 +37,53 @@ internal static class SchedulingValidator
 
     private static IEnumerable<StructureError> ValidateRequirement(YamlMapping condition, string path)
     {
-        if (condition["operator"].TextOf() is not { } comparison)
+        if (condition["operator"].GetText() is not { } comparison)
         {
             yield break;
         }
 
-        var isOfNodes = path.Contains("nodeAffinity", StringComparison.Ordinal);
-        var values = ItemsOf(condition["values"]);
-        var fault = comparison switch
+        var isNodeAffinity = path.Contains("nodeAffinity", StringComparison.Ordinal);
+        var values = GetItems(condition["values"]);
+        var operatorError = comparison switch
         {
             _ when path.Contains("matchFields", StringComparison.Ordinal) => comparison is "In" or "NotIn"
             && values.Count == 1
-            && condition["key"].TextOf() == "metadata.name"
+            && condition["key"].GetText() == "metadata.name"
                 ? default(StructureError?)
-                : StructureError.Value(
+                : StructureError.ForValue(
                     condition,
                     "key",
                     "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"
                 ),
-            "In" or "NotIn" when values.Count == 0 => StructureError.Value(
+            "In" or "NotIn" when values.Count == 0 => StructureError.ForValue(
                 condition,
                 "values",
                 $"operator {comparison} requires at least one value. To check only whether the label is set, use Exists or DoesNotExist"
             ),
-            "Exists" or "DoesNotExist" when values.Count > 0 => StructureError.Value(
+            "Exists" or "DoesNotExist" when values.Count > 0 => StructureError.ForValue(
                 condition,
                 "values",
                 $"must be empty if operator is {comparison}. To match specific values, use In or NotIn"
             ),
-            "Gt" or "Lt" when !isOfNodes => StructureError.Value(
+            "Gt" or "Lt" when !isNodeAffinity => StructureError.ForValue(
                 condition,
                 "operator",
                 $"{comparison} is valid only for node labels. Use one of In, NotIn, Exists, DoesNotExist"
             ),
-            "Gt" or "Lt" when values.Count != 1 => StructureError.Value(
+            "Gt" or "Lt" when values.Count != 1 => StructureError.ForValue(
                 condition,
                 "values",
                 $"operator {comparison} requires a list with exactly one number, such as [\"4\"]"
             ),
             _ => null,
         };
-        if (fault is { } found)
+        if (operatorError is { } failure)
         {
-            yield return found;
+            yield return failure;
         }
 
-        var keys = IsOfKubernetes(path) && condition["key"] is { } key ? ValidateKeys("key", [key]) : [];
-        foreach (var error in keys.Concat(ValidateValues("values", isOfNodes ? values : [])))
+        var keyErrors = IsKubernetesSelector(path) && condition["key"] is { } key ? ValidateKeys("key", [key]) : [];
+        foreach (var error in keyErrors.Concat(ValidateValues("values", isNodeAffinity ? values : [])))
         {
             yield return error;
         }
@@ -91,8 +91,8 @@ internal static class SchedulingValidator
 
     private static IEnumerable<StructureError> ValidateSelector(YamlMapping selector)
     {
-        var compared = ItemsOf(selector["matchExpressions"]).OfType<YamlMapping>().SelectMany(condition => ItemsOf(condition["values"]));
-        return ValidateLabels("matchLabels", selector["matchLabels"]).Concat(ValidateValues("matchExpressions", compared));
+        var values = GetItems(selector["matchExpressions"]).OfType<YamlMapping>().SelectMany(condition => GetItems(condition["values"]));
+        return ValidateLabels("matchLabels", selector["matchLabels"]).Concat(ValidateValues("matchExpressions", values));
     }
 
     /// <summary>Validates a field that maps label keys to label values.</summary>
@@ -103,68 +103,71 @@ internal static class SchedulingValidator
     }
 
     private static IEnumerable<StructureError> ValidateKeys(string field, IEnumerable<YamlNode> keys) =>
-        keys.Where(key => key.TextOf() is { } text && !KubernetesText.IsLabelKey(text))
+        keys.Where(key => key.GetText() is { } text && !KubernetesText.IsLabelKey(text))
             .Select(key => new StructureError(
                 field,
                 key,
-                $"invalid label key {DisplayText.Quoted(key.TextOf()!)}. Use a key such as disk or example.com/disk",
+                $"invalid label key {DisplayText.Quote(key.GetText()!)}. Use a key such as disk or example.com/disk",
                 DocumentRules.FieldValue
             ));
 
     private static IEnumerable<StructureError> ValidateValues(string field, IEnumerable<YamlNode> values) =>
         values
-            .Where(value => value.TextOf() is { } text && !KubernetesText.IsLabelValue(text))
+            .Where(value => value.GetText() is { } text && !KubernetesText.IsLabelValue(text))
             .Select(value => new StructureError(
                 field,
                 value,
-                $"invalid label value {DisplayText.Quoted(value.TextOf()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                $"invalid label value {DisplayText.Quote(value.GetText()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
                     + "starting and ending with a letter or digit",
                 DocumentRules.FieldValue
             ));
 
-    private static List<YamlNode> ItemsOf(YamlNode? list) => (list as YamlSequence)?.Items ?? [];
+    private static List<YamlNode> GetItems(YamlNode? list) => (list as YamlSequence)?.Items ?? [];
 
     private static IEnumerable<StructureError> ValidatePeer(YamlMapping peer)
     {
-        var fields = peer.GetSetEntries().Count();
-        if (fields == 0)
+        var fieldCount = peer.GetSetEntries().Count();
+        if (fieldCount == 0)
         {
-            return [StructureError.Value(peer, "podSelector", "the peer is empty. Specify a selector ({} matches all pods) or an ipBlock")];
+            return
+            [
+                StructureError.ForValue(peer, "podSelector", "the peer is empty. Specify a selector ({} matches all pods) or an ipBlock"),
+            ];
         }
 
-        return peer["ipBlock"] is YamlMapping && fields > 1
-            ? [StructureError.Value(peer, "ipBlock", "cannot be combined with a selector. Move the selector to a separate list item")]
+        return peer["ipBlock"] is YamlMapping && fieldCount > 1
+            ? [StructureError.ForValue(peer, "ipBlock", "cannot be combined with a selector. Move the selector to a separate list item")]
             : [];
     }
 
     /// <summary>Checks that each <c>except</c> range of an IP block is inside the block's CIDR range.</summary>
     private static IEnumerable<StructureError> ValidateExceptRanges(YamlMapping block)
     {
-        if (block["cidr"].TextOf() is not { } cidr || !KubernetesText.TryReadRange(cidr, out var address, out var bits))
+        if (block["cidr"].GetText() is not { } cidr || !KubernetesText.TryParseCidr(cidr, out var address, out var bits))
         {
             return [];
         }
 
-        return ItemsOf(block["except"])
+        return GetItems(block["except"])
             .Where(item =>
-                item.TextOf() is { } text
-                && KubernetesText.TryReadRange(text, out var except, out var narrower)
-                && (narrower <= bits || !IsWithin(except, address, bits))
+                item.GetText() is { } text
+                && KubernetesText.TryParseCidr(text, out var except, out var exceptBits)
+                && (exceptBits <= bits || !IsWithin(except, address, bits))
             )
             .Select(item => new StructureError(
                 "except",
                 item,
-                $"{DisplayText.Quoted(item.TextOf()!)} must be a strict subset of {cidr}",
+                $"{DisplayText.Quote(item.GetText()!)} must be a strict subset of {cidr}",
                 DocumentRules.FieldValue
             ));
     }
 
-    private static bool IsWithin(IPAddress address, IPAddress of, int bits)
+    private static bool IsWithin(IPAddress address, IPAddress network, int bits)
     {
-        var left = address.GetAddressBytes();
-        var right = of.GetAddressBytes();
-        return left.Length == right.Length
-            && Enumerable.Range(0, bits).All(bit => ((left[bit / 8] ^ right[bit / 8]) & (0x80 >> (bit % 8))) == 0);
+        var addressBytes = address.GetAddressBytes();
+        var networkBytes = network.GetAddressBytes();
+        return addressBytes.Length == networkBytes.Length
+            && Enumerable.Range(0, bits).All(bit => ((addressBytes[bit / 8] ^ networkBytes[bit / 8]) & (0x80 >> (bit % 8))) == 0);
     }
 
     private static IEnumerable<StructureError> ValidateLabelKeys(YamlMapping term)
@@ -172,28 +175,28 @@ internal static class SchedulingValidator
         var fields = ((string[])["matchLabelKeys", "mismatchLabelKeys"]).Where(field => term[field].HasItems());
         if (term["labelSelector"] is not YamlMapping)
         {
-            return fields.Select(field => StructureError.Value(term, field, "requires labelSelector, which is not set"));
+            return fields.Select(field => StructureError.ForValue(term, field, "requires labelSelector, which is not set"));
         }
 
-        var matched = ItemsOf(term["matchLabelKeys"]).Select(key => key.TextOf());
-        var contradictions = ItemsOf(term["mismatchLabelKeys"])
-            .Where(key => key.TextOf() is { } text && matched.Contains(text))
+        var matchKeys = GetItems(term["matchLabelKeys"]).Select(key => key.GetText());
+        var contradictions = GetItems(term["mismatchLabelKeys"])
+            .Where(key => key.GetText() is { } text && matchKeys.Contains(text))
             .Select(key => new StructureError(
                 "mismatchLabelKeys",
                 key,
-                $"{DisplayText.Quoted(key.TextOf()!)} is also in matchLabelKeys. Remove the key from one of the two lists",
+                $"{DisplayText.Quote(key.GetText()!)} is also in matchLabelKeys. Remove the key from one of the two lists",
                 DocumentRules.FieldValue
             ));
-        return fields.SelectMany(field => ValidateKeys(field, ItemsOf(term[field]))).Concat(contradictions);
+        return fields.SelectMany(field => ValidateKeys(field, GetItems(term[field]))).Concat(contradictions);
     }
 
     private static IEnumerable<StructureError> ValidateToleration(YamlMapping toleration)
     {
-        var comparison = toleration["operator"].TextOf();
-        var value = toleration["value"].TextOf() ?? "";
-        if (toleration["key"].TextOf() is null or "" && comparison != "Exists")
+        var comparison = toleration["operator"].GetText();
+        var value = toleration["value"].GetText() ?? "";
+        if (toleration["key"].GetText() is null or "" && comparison != "Exists")
         {
-            yield return StructureError.Value(
+            yield return StructureError.ForValue(
                 toleration,
                 "operator",
                 "must be Exists if the toleration has no key. Set key, or set operator: Exists to tolerate every taint"
@@ -202,7 +205,7 @@ internal static class SchedulingValidator
 
         if (comparison == "Exists" && value.Length > 0)
         {
-            yield return StructureError.Value(
+            yield return StructureError.ForValue(
                 toleration,
                 "value",
                 "must be empty if operator is Exists. To match a value, set operator: Equal"
@@ -211,12 +214,12 @@ internal static class SchedulingValidator
 
         if (!KubernetesText.IsLabelValue(value))
         {
-            yield return StructureError.Value(toleration, "value", $"invalid taint value {DisplayText.Quoted(value)}");
+            yield return StructureError.ForValue(toleration, "value", $"invalid taint value {DisplayText.Quote(value)}");
         }
 
-        if (toleration["tolerationSeconds"].TextOf() is not null && toleration["effect"].TextOf() != "NoExecute")
+        if (toleration["tolerationSeconds"].GetText() is not null && toleration["effect"].GetText() != "NoExecute")
         {
-            yield return StructureError.Value(toleration, "tolerationSeconds", "can be set only if effect is NoExecute");
+            yield return StructureError.ForValue(toleration, "tolerationSeconds", "can be set only if effect is NoExecute");
         }
     }
 }

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>Validates the security contexts of pods and containers as the API server does.</summary>
 internal static partial class SecurityContextValidator
 {
-    private const int LongestAppArmorProfile = 4095;
-    private const int LongestCredentialSpec = 64 * 1024;
+    private const int MaxAppArmorProfileBytes = 4095;
+    private const int MaxCredentialSpecBytes = 64 * 1024;
 
     public static IEnumerable<StructureError> ValidateContext(YamlMapping context) =>
         [
@@ -31,14 +31,14 @@ internal static partial class SecurityContextValidator
             .. ValidateText(
                 options,
                 "gmsaCredentialSpec",
-                text => Encoding.UTF8.GetByteCount(text) <= LongestCredentialSpec,
+                text => Encoding.UTF8.GetByteCount(text) <= MaxCredentialSpecBytes,
                 "credential spec",
                 "use at most 64 KiB"
             ),
             .. ValidateText(
                 options,
                 "runAsUserName",
-                WindowsUser().IsMatch,
+                WindowsUserRegex().IsMatch,
                 "Windows user",
                 @"use USER or DOMAIN\USER, where USER has at most 104 characters and no special characters"
             ),
@@ -48,9 +48,9 @@ internal static partial class SecurityContextValidator
     public static IEnumerable<StructureError> ValidateProfile(YamlMapping profile, string path)
     {
         const string Field = "localhostProfile";
-        if ((profile["type"].TextOf() == "Localhost") != profile[Field].TextOf() is { Length: > 0 })
+        if ((profile["type"].GetText() == "Localhost") != profile[Field].GetText() is { Length: > 0 })
         {
-            return [StructureError.Value(profile, Field, "must be set if type is Localhost, and must not be set for other types")];
+            return [StructureError.ForValue(profile, Field, "must be set if type is Localhost, and must not be set for other types")];
         }
 
         return path.EndsWith(".seccompProfile", StringComparison.Ordinal)
@@ -64,9 +64,9 @@ internal static partial class SecurityContextValidator
             : ValidateText(
                 profile,
                 Field,
-                name => name == name.Trim() && Encoding.UTF8.GetByteCount(name) <= LongestAppArmorProfile,
+                name => name == name.Trim() && Encoding.UTF8.GetByteCount(name) <= MaxAppArmorProfileBytes,
                 "profile name",
-                $"use at most {LongestAppArmorProfile} bytes, without leading or trailing spaces"
+                $"use at most {MaxAppArmorProfileBytes} bytes, without leading or trailing spaces"
             );
     }
 
@@ -76,7 +76,7 @@ internal static partial class SecurityContextValidator
             .Select(group => new StructureError(
                 "supplementalGroups",
                 group,
-                $"invalid group ID {group.TextOf()}. Use a value from 0 to {int.MaxValue}",
+                $"invalid group ID {group.GetText()}. Use a value from 0 to {int.MaxValue}",
                 DocumentRules.FieldValue
             ));
 
@@ -85,17 +85,17 @@ internal static partial class SecurityContextValidator
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var sysctl in ((context["sysctls"] as YamlSequence)?.Items ?? []).OfType<YamlMapping>())
         {
-            if (sysctl["name"].TextOf() is not { } name)
+            if (sysctl["name"].GetText() is not { } name)
             {
                 continue;
             }
 
-            if (name.Length > 253 || !SysctlName().IsMatch(name))
+            if (name.Length > 253 || !SysctlNameRegex().IsMatch(name))
             {
                 yield return new(
                     "sysctls",
                     sysctl,
-                    $"invalid sysctl name {DisplayText.Quoted(name)}. Use a name such as net.core.somaxconn",
+                    $"invalid sysctl name {DisplayText.Quote(name)}. Use a name such as net.core.somaxconn",
                     DocumentRules.FieldValue
                 );
             }
@@ -104,7 +104,7 @@ internal static partial class SecurityContextValidator
                 yield return new(
                     "sysctls",
                     sysctl,
-                    $"duplicate sysctl {DisplayText.Quoted(name)}. Remove one of the entries",
+                    $"duplicate sysctl {DisplayText.Quote(name)}. Remove one of the entries",
                     DocumentRules.FieldValue
                 );
             }
@@ -112,8 +112,8 @@ internal static partial class SecurityContextValidator
     }
 
     [GeneratedRegex(@"\A([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?\z")]
-    private static partial Regex SysctlName();
+    private static partial Regex SysctlNameRegex();
 
     [GeneratedRegex("""\A([^\\\x00-\x1F]{1,255}\\)?(?![. ]+\z)[^"/\\:;|=,+*?<>@\[\]\x00-\x1F]{1,104}\z""")]
-    private static partial Regex WindowsUser();
+    private static partial Regex WindowsUserRegex();
 }

@@ -105,13 +105,13 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
     /// <summary>Returns a copy of the mapping with the given fields replaced.</summary>
     public SpecNode With(JsonObject fields)
     {
-        var changed = JsonNode.Parse(ToString())!.AsObject();
+        var copy = JsonNode.Parse(ToString())!.AsObject();
         foreach (var (field, value) in fields)
         {
-            changed[field] = value?.DeepClone();
+            copy[field] = value?.DeepClone();
         }
 
-        return Parse(changed.ToJsonString());
+        return Parse(copy.ToJsonString());
     }
 
     public bool Equals(SpecNode other) => Exists ? other.Exists && JsonElement.DeepEquals(_element, other._element) : !other.Exists;

@@ -15,16 +15,16 @@ public sealed partial class SpecReader
     /// Returns a hint for an unknown field, or null if no hint is available. The arguments are the type of the enclosing mapping and the
     /// field's name.
     /// </summary>
-    public Func<string, string, string?>? HintAtOwnField { get; init; }
+    public Func<string, string, string?>? FindOwnFieldHint { get; init; }
 
     /// <summary>
     /// Starts reading the spec of a kind that this operator defines. Each field and its children are validated on first access. A
-    /// validation rule can therefore check whether the fields that were already accessed have errors. <see cref="Close"/> validates the
+    /// validation rule can therefore check whether the fields that were already accessed have errors. <see cref="ValidateRemaining"/> validates the
     /// remaining fields.
     /// </summary>
-    public SpecSection Open(Fields spec, string type)
+    public SpecSection OpenSection(Fields spec, string type)
     {
-        var read = new Dictionary<string, SpecNode>(StringComparer.Ordinal);
+        var values = new Dictionary<string, SpecNode>(StringComparer.Ordinal);
         return new(spec, table, type, ReadOnce);
 
         SpecNode ReadOnce(FieldDefinition field)
@@ -34,10 +34,10 @@ public sealed partial class SpecReader
                 return default;
             }
 
-            if (!read.TryGetValue(field.Name, out var value))
+            if (!values.TryGetValue(field.Name, out var value))
             {
-                value = Write(json => OwnField(json, spec, field, DocumentRules.FieldValue));
-                read.Add(field.Name, value);
+                value = BuildNode(json => WriteOwnField(json, spec, field, DocumentRules.FieldValue));
+                values.Add(field.Name, value);
             }
 
             return value;
@@ -45,7 +45,7 @@ public sealed partial class SpecReader
     }
 
     /// <summary>Reads the fields that were not accessed, and reports unknown fields.</summary>
-    public void Close(SpecSection spec)
+    public void ValidateRemaining(SpecSection spec)
     {
         foreach (var field in table.GetFields(spec.Type))
         {
@@ -58,16 +58,16 @@ public sealed partial class SpecReader
     private void ReportUnknown(Fields fields, string type)
     {
         fields.Ignore(table.GetFields(type).Select(field => field.Name));
-        fields.Close(name => HintAtOwnField?.Invoke(type, name));
+        fields.ReportUnknownFields(name => FindOwnFieldHint?.Invoke(type, name));
     }
 
-    private void OwnStructure(Utf8JsonWriter json, Fields fields, string type, Rule rule)
+    private void WriteOwnStructure(Utf8JsonWriter json, Fields fields, string type, Rule rule)
     {
         json.WriteStartObject();
         foreach (var field in table.GetFields(type).Where(field => !IsOverruled(fields, field)))
         {
             json.WritePropertyName(field.Name);
-            OwnField(json, fields, field, rule);
+            WriteOwnField(json, fields, field, rule);
         }
 
         json.WriteEndObject();
@@ -75,26 +75,26 @@ public sealed partial class SpecReader
     }
 
     /// <summary>Writes exactly one JSON value for the field. Writes null if the field is absent or unusable.</summary>
-    private void OwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule ruleAbove)
+    private void WriteOwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule parentRule)
     {
-        var rule = field.Details.RuleId is { } id ? Rules.Single(known => known.Id == id) : ruleAbove;
+        var rule = field.Details.RuleId is { } id ? Rules.Single(candidate => candidate.Id == id) : parentRule;
         switch (field.Type)
         {
             case var type when field.Details.IsKubernetes && fields.Has(field.Name):
-                Value(json, fields.Mapping[field.Name]!, type, fields.PathOf(field.Name));
+                WriteValue(json, fields.Mapping[field.Name]!, type, fields.GetPath(field.Name));
                 break;
             case var _ when field.Details.IsKubernetes:
             case FieldType.Simple { Type: SimpleType.Any }:
                 json.WriteNullValue();
                 break;
-            case FieldType.Structure or FieldType.MapOf:
-                OwnMapping(json, fields, field, rule);
+            case FieldType.Structure or FieldType.MapType:
+                WriteOwnMapping(json, fields, field, rule);
                 break;
-            case FieldType.ListOf { Item: FieldType.Simple { Type: SimpleType.Any } }:
-                json.WriteRawValue(fields.List(field.Name, field.Advice) is null ? "null" : "[]");
+            case FieldType.ListType { Item: FieldType.Simple { Type: SimpleType.Any } }:
+                json.WriteRawValue(fields.ReadList(field.Name, field.Advice) is null ? "null" : "[]");
                 break;
-            case FieldType.ListOf list:
-                OwnList(json, fields, field, list.Item, rule);
+            case FieldType.ListType list:
+                WriteOwnList(json, fields, field, list.Item, rule);
                 break;
             default:
                 ScalarValidator.Write(json, fields, field, rule);
@@ -103,37 +103,37 @@ public sealed partial class SpecReader
 
         if (field.IsRequired && IsMissing(fields, field))
         {
-            fields.Missing(field.Name, field.Advice);
+            fields.ReportMissing(field.Name, field.Advice);
         }
     }
 
-    private void OwnMapping(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
+    private void WriteOwnMapping(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
     {
         if (field.Details.IsSensitive && fields.Mapping[field.Name] is YamlScalar { Type: not ScalarType.Null })
         {
             // The usual message quotes the value, which would copy a password into logs and the status.
             var advice = DisplayText.AsSentence(field.Advice);
-            fields.Error(field.Name, $"wrong type: a secret value must not be stored in Git. {advice}", DocumentRules.WrongType);
+            fields.AddError(field.Name, $"wrong type: a secret value must not be stored in Git. {advice}", DocumentRules.WrongType);
             json.WriteNullValue();
             return;
         }
 
         if (field.Details.RefusesNull && fields.Mapping[field.Name] is YamlScalar { Type: ScalarType.Null })
         {
-            fields.Error(field.Name, $"missing value. {DisplayText.AsSentence(field.Advice)}", rule);
+            fields.AddError(field.Name, $"missing value. {DisplayText.AsSentence(field.Advice)}", rule);
         }
 
-        if (fields.Nested(field.Name, field.Advice) is not { } nested)
+        if (fields.ReadMapping(field.Name, field.Advice) is not { } nested)
         {
             json.WriteNullValue();
         }
         else if (field.Details.IsPatch)
         {
-            new SpecReader(findings, table, isPatch: true).Value(json, nested.Mapping, field.Type, nested.Path);
+            new SpecReader(findings, table, isPatch: true).WriteValue(json, nested.Mapping, field.Type, nested.Path);
         }
         else if (field.Type is FieldType.Structure structure)
         {
-            OwnStructure(json, nested, structure.Name, rule);
+            WriteOwnStructure(json, nested, structure.Name, rule);
         }
         else
         {
@@ -142,19 +142,19 @@ public sealed partial class SpecReader
         }
     }
 
-    private void OwnList(Utf8JsonWriter json, Fields fields, FieldDefinition field, FieldType itemType, Rule rule)
+    private void WriteOwnList(Utf8JsonWriter json, Fields fields, FieldDefinition field, FieldType itemType, Rule rule)
     {
-        var path = fields.PathOf(field.Name);
+        var path = fields.GetPath(field.Name);
         json.WriteStartArray();
         foreach (var (index, item) in GetItems(fields, field, itemType is FieldType.Structure, rule).Index())
         {
             if (itemType is FieldType.Structure structure && item is YamlMapping mapping)
             {
-                OwnStructure(json, new(mapping, $"{path}[{index}]", findings), structure.Name, rule);
+                WriteOwnStructure(json, new(mapping, $"{path}[{index}]", findings), structure.Name, rule);
             }
             else
             {
-                json.WriteStringValue(fields.TextOf(item, path, field.Advice));
+                json.WriteStringValue(fields.ReadNodeText(item, path, field.Advice));
             }
         }
 
@@ -162,34 +162,34 @@ public sealed partial class SpecReader
     }
 
     /// <summary>Returns the items of a list. The result is empty if the list is absent, is too long or has the wrong type.</summary>
-    private static List<YamlNode> GetItems(Fields fields, FieldDefinition field, bool ofMappings, Rule rule)
+    private static List<YamlNode> GetItems(Fields fields, FieldDefinition field, bool expectsMappings, Rule rule)
     {
         var node = fields.Mapping[field.Name];
-        if (node is null || (field.Details.TakesNull && IsAbsent(node)))
+        if (node is null || (field.Details.AllowsNull && IsAbsent(node)))
         {
             return [];
         }
 
-        var most = field.Details.MostItems;
-        if (node is YamlSequence { Items: var items } && items.Count <= most && items.TrueForAll(Fits))
+        var maxItems = field.Details.MaxItems;
+        if (node is YamlSequence { Items: var items } && items.Count <= maxItems && items.TrueForAll(HasExpectedType))
         {
             return items;
         }
 
-        fields.Error(
+        fields.AddError(
             field.Name,
-            $"must be a list of at most {most} {(ofMappings ? "mappings" : "names")}. {DisplayText.AsSentence(field.Advice)}",
+            $"must be a list of at most {maxItems} {(expectsMappings ? "mappings" : "names")}. {DisplayText.AsSentence(field.Advice)}",
             rule
         );
         return [];
 
-        bool Fits(YamlNode item) => !ofMappings || item is YamlMapping or YamlRefused;
+        bool HasExpectedType(YamlNode item) => !expectsMappings || item is YamlMapping or YamlRefused;
     }
 
     private static bool IsOverruled(Fields fields, FieldDefinition field) =>
-        field.Details.Unless is var (other, excepted)
-        && fields.Mapping[other] is YamlScalar { Type: ScalarType.Text } text
-        && !excepted.Contains(text.Text)
+        field.Details.Unless is var (otherField, exceptions)
+        && fields.Mapping[otherField] is YamlScalar { Type: ScalarType.Text } text
+        && !exceptions.Contains(text.Text)
         && !(text.Plain && CoreSchema.IsAmbiguous(text.Text));
 
     /// <summary>
@@ -197,7 +197,7 @@ public sealed partial class SpecReader
     /// field that is set to null does not count as missing, because it is already reported as invalid.
     /// </summary>
     private static bool IsMissing(Fields fields, FieldDefinition field) =>
-        field.Type is FieldType.Simple or FieldType.Formatted { Format.TakesNumbers: true }
+        field.Type is FieldType.Simple or FieldType.Formatted { Format.AllowsNumbers: true }
             ? fields.Mapping[field.Name] is null
             : !fields.Has(field.Name);
 }

@@ -11,30 +11,30 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// </summary>
 /// <param name="table">The definitions of the types to read.</param>
 /// <param name="advise">Returns the finding to report for a field path, or null if the field needs no finding.</param>
-/// <param name="unknown">The severity for unknown fields. These fields are skipped regardless of the severity.</param>
+/// <param name="unknownSeverity">The severity for unknown fields. These fields are skipped regardless of the severity.</param>
 /// <param name="isPatch">True if the structure is a patch. In a patch, null removes a field, and defaults are not applied.</param>
 public sealed partial class SpecReader(
     FindingList findings,
     FieldTable table,
     Func<string, FieldAdvice?>? advise = null,
-    FindingSeverity unknown = FindingSeverity.Error,
+    FindingSeverity unknownSeverity = FindingSeverity.Error,
     bool isPatch = false
 )
 {
-    private static readonly string[] BytesAt = [".memory", ".storage", ".ephemeral-storage", ".sizeLimit"];
+    private static readonly string[] ByteSuffixes = [".memory", ".storage", ".ephemeral-storage", ".sizeLimit"];
 
     /// <summary>
     /// Returns a hint for an unknown field that belongs to another kind, or null if no hint is available. The hint is appended to the error
     /// message.
     /// </summary>
-    public Func<string, string?>? WordsOfOthers { get; init; }
+    public Func<string, string?>? FindFieldHint { get; init; }
 
     /// <summary>The project and release that define the fields, for kinds of other projects.</summary>
     public string? Schema { get; init; }
 
-    public SpecNode Read(YamlMapping spec, string type) => Write(json => Structure(json, spec, type, "spec"));
+    public SpecNode Read(YamlMapping spec, string type) => BuildNode(json => WriteStructure(json, spec, type, "spec"));
 
-    private static SpecNode Write(Action<Utf8JsonWriter> write)
+    private static SpecNode BuildNode(Action<Utf8JsonWriter> write)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer))
@@ -46,17 +46,17 @@ public sealed partial class SpecReader(
         return new(document.RootElement.Clone());
     }
 
-    private void Structure(Utf8JsonWriter json, YamlMapping mapping, string type, string path)
+    private void WriteStructure(Utf8JsonWriter json, YamlMapping mapping, string type, string path)
     {
         var fields = table.GetFields(type);
         json.WriteStartObject();
         foreach (var (key, value) in mapping.Entries)
         {
-            var below = FindingList.Below(path, key.Text);
+            var fieldPath = FindingList.JoinPath(path, key.Text);
             if (fields.FirstOrDefault(field => field.Name == key.Text) is not { } field)
             {
-                var hint = WordsOfOthers?.Invoke(below) ?? SuggestField(key.Text, [.. fields.Select(known => known.Name)]);
-                findings.ReportUnknown(unknown, new(key, value), below, hint);
+                var hint = FindFieldHint?.Invoke(fieldPath) ?? SuggestField(key.Text, [.. fields.Select(other => other.Name)]);
+                findings.ReportUnknown(unknownSeverity, new(key, value), fieldPath, hint);
             }
             else if (isPatch && value is YamlScalar { Type: ScalarType.Null })
             {
@@ -64,13 +64,13 @@ public sealed partial class SpecReader(
             }
             else if (!IsAbsent(value))
             {
-                if (!IsFalseOrEmpty(value) && advise?.Invoke(below) is { } advice)
+                if (!IsFalseOrEmpty(value) && advise?.Invoke(fieldPath) is { } advice)
                 {
-                    findings.Add(advice.Severity, key.Location, below, advice.Message, advice.Rule);
+                    findings.Add(advice.Severity, key.Location, fieldPath, advice.Message, advice.Rule);
                 }
 
                 json.WritePropertyName(key.Text);
-                Value(json, value, field.Type, below);
+                WriteValue(json, value, field.Type, fieldPath);
             }
         }
 
@@ -88,15 +88,20 @@ public sealed partial class SpecReader(
             }
             else if (field.IsRequired && mapping[field.Name] is not YamlRefused)
             {
-                findings.Error(mapping.Location, FindingList.Below(path, field.Name), "missing required field", DocumentRules.MissingField);
+                findings.AddError(
+                    mapping.Location,
+                    FindingList.JoinPath(path, field.Name),
+                    "missing required field",
+                    DocumentRules.MissingField
+                );
             }
         }
 
-        foreach (var error in StructureValidator.Find(type, mapping, path))
+        foreach (var error in StructureValidator.Validate(type, mapping, path))
         {
             var parent = error.Parent is null ? path : $"{path}.{error.Parent}";
-            var at = FindingList.Below(parent, error.Field);
-            findings.AddRejection(new(ClaimValidator.SeverityAt(at), error.At.Location, at, error.Message, error.Rule.Id));
+            var errorPath = FindingList.JoinPath(parent, error.Field);
+            findings.AddRejection(new(ClaimValidator.GetSeverity(errorPath), error.Node.Location, errorPath, error.Message, error.Rule.Id));
         }
 
         json.WriteEndObject();
@@ -106,21 +111,21 @@ public sealed partial class SpecReader(
     /// Writes exactly one JSON value. For invalid input, writes a placeholder so that validation can continue with the remaining fields.
     /// The placeholder is never applied, because a manifest with an error is rejected.
     /// </summary>
-    private void Value(Utf8JsonWriter json, YamlNode node, FieldType type, string path)
+    private void WriteValue(Utf8JsonWriter json, YamlNode node, FieldType type, string path)
     {
         switch (type, node)
         {
             case (FieldType.Structure structure, YamlMapping mapping):
-                Structure(json, mapping, structure.Name, path);
+                WriteStructure(json, mapping, structure.Name, path);
                 break;
-            case (FieldType.MapOf map, YamlMapping mapping):
+            case (FieldType.MapType map, YamlMapping mapping):
                 json.WriteStartObject();
                 foreach (var (key, value) in mapping.Entries)
                 {
                     if (!IsAbsent(value))
                     {
                         json.WritePropertyName(key.Text);
-                        Value(json, value, map.Value, FindingList.Below(path, key.Text));
+                        WriteValue(json, value, map.Value, FindingList.JoinPath(path, key.Text));
                     }
                     else if (isPatch)
                     {
@@ -131,17 +136,17 @@ public sealed partial class SpecReader(
                 json.WriteEndObject();
                 ReportInvalidNodeLabels(mapping, path);
                 break;
-            case (FieldType.ListOf list, YamlSequence sequence):
+            case (FieldType.ListType list, YamlSequence sequence):
                 json.WriteStartArray();
                 foreach (var (index, item) in sequence.Items.Index())
                 {
-                    Value(json, item, list.Item, $"{path}[{index}]");
+                    WriteValue(json, item, list.Item, $"{path}[{index}]");
                 }
 
                 json.WriteEndArray();
                 if (!isPatch)
                 {
-                    ReportRepeated(sequence, path);
+                    ReportDuplicates(sequence, path);
                 }
 
                 break;
@@ -149,13 +154,13 @@ public sealed partial class SpecReader(
                 UntypedValue.Write(json, node);
                 break;
             case (FieldType.Text or FieldType.Formatted or FieldType.Simple, YamlScalar scalar):
-                WriteScalar(json, IsValid(scalar, type, path) ? scalar : null, type);
+                WriteScalar(json, ValidateScalar(scalar, type, path) ? scalar : null, type);
                 break;
             default:
                 var expected = type switch
                 {
-                    FieldType.Structure or FieldType.MapOf => "specify a mapping",
-                    FieldType.ListOf => "specify a list",
+                    FieldType.Structure or FieldType.MapType => "specify a mapping",
+                    FieldType.ListType => "specify a list",
                     _ => "specify a single value",
                 };
                 findings.ReportWrongType(node, path, expected);
@@ -173,15 +178,15 @@ public sealed partial class SpecReader(
 
         foreach (var error in SchedulingValidator.ValidateLabels("nodeSelector", map))
         {
-            findings.Error(error.At.Location, path, error.Message, error.Rule);
+            findings.AddError(error.Node.Location, path, error.Message, error.Rule);
         }
     }
 
-    private void ReportRepeated(YamlSequence list, string path)
+    private void ReportDuplicates(YamlSequence list, string path)
     {
-        foreach (var (index, entry, key) in KeyedLists.Repeated(list, path))
+        foreach (var (index, entry, key) in KeyedLists.FindDuplicates(list, path))
         {
-            findings.Error(
+            findings.AddError(
                 entry.Location,
                 $"{path}[{index}]",
                 $"an earlier entry has the same {key}. Remove one of the two entries",
@@ -204,35 +209,35 @@ public sealed partial class SpecReader(
     }
 
     /// <summary>Returns whether a scalar has the given type, and reports an error if it does not.</summary>
-    private bool IsValid(YamlScalar scalar, FieldType type, string path)
+    private bool ValidateScalar(YamlScalar scalar, FieldType type, string path)
     {
         switch (type)
         {
             case FieldType.Formatted { Format: var format }:
-                return IsValidText(scalar, path, text => (text.Length == 0 && format.TakesEmpty) || format.IsValid(text), format.Allowed);
+                return ValidateText(scalar, path, text => (text.Length == 0 && format.AllowsEmpty) || format.IsValid(text), format.Advice);
             case FieldType.Text { Allowed: var allowed }:
                 var choices = $"use one of {string.Join(", ", allowed.Where(choice => choice.Length > 0))}";
-                return IsValidText(scalar, path, text => allowed.IsEmpty || allowed.Contains(text), choices);
+                return ValidateText(scalar, path, text => allowed.IsEmpty || allowed.Contains(text), choices);
             case FieldType.Simple { Type: SimpleType.Boolean }:
                 return findings.ReadBoolean(scalar, path) is not null;
             case FieldType.Simple { Type: SimpleType.Integer }:
-                return findings.Expect(IsInteger(scalar), scalar, path, "specify an integer");
+                return findings.ExpectType(IsInteger(scalar), scalar, path, "specify an integer");
             case FieldType.Simple { Type: SimpleType.Count }:
-                return findings.Expect(
-                    IsInteger(scalar) && CoreSchema.IntegerOf(scalar.Text) >= 0,
+                return findings.ExpectType(
+                    IsInteger(scalar) && CoreSchema.ParseInteger(scalar.Text) >= 0,
                     scalar,
                     path,
                     "specify a non-negative integer"
                 );
             case FieldType.Simple { Type: SimpleType.Number }:
-                return findings.Expect(scalar.Type is ScalarType.Integer or ScalarType.Number, scalar, path, "specify a number");
+                return findings.ExpectType(scalar.Type is ScalarType.Integer or ScalarType.Number, scalar, path, "specify a number");
             case FieldType.Simple { Type: SimpleType.Quantity }
                 when scalar.Type is ScalarType.Text or ScalarType.Integer or ScalarType.Number
-                    && QuantityValidator.Find(scalar.Text, IsOfBytes(path), zeroAllowed: true, out _) is var (fault, rule):
-                findings.ErrorOf(scalar, scalar.Location, path, fault, rule);
+                    && QuantityValidator.FindError(scalar.Text, IsByteQuantity(path), zeroAllowed: true, out _) is var (message, rule):
+                findings.AddValueError(scalar, scalar.Location, path, message, rule);
                 return false;
             default:
-                return findings.Expect(
+                return findings.ExpectType(
                     IsInteger(scalar) || scalar.Type is ScalarType.Text or ScalarType.Number,
                     scalar,
                     path,
@@ -241,7 +246,7 @@ public sealed partial class SpecReader(
         }
     }
 
-    private bool IsValidText(YamlScalar scalar, string path, Func<string, bool> isAllowed, string allowed)
+    private bool ValidateText(YamlScalar scalar, string path, Func<string, bool> isAllowed, string advice)
     {
         var text = findings.ReadText(scalar, path, "to specify a string, put the value in quotes");
         if (text is null || isAllowed(text))
@@ -249,8 +254,8 @@ public sealed partial class SpecReader(
             return text is not null;
         }
 
-        var message = $"invalid value {DisplayText.Quoted(text)}. {DisplayText.AsSentence(allowed)}";
-        findings.ErrorOf(scalar, scalar.Location, path, message, DocumentRules.FieldValue);
+        var message = $"invalid value {DisplayText.Quote(text)}. {DisplayText.AsSentence(advice)}";
+        findings.AddValueError(scalar, scalar.Location, path, message, DocumentRules.FieldValue);
         return false;
     }
 
@@ -263,7 +268,7 @@ public sealed partial class SpecReader(
     /// <summary>
     /// Returns true if the quantity at this path is measured in bytes. All built-in resources except CPU are measured in bytes.
     /// </summary>
-    private static bool IsOfBytes(string path) => BytesAt.Any(name => path.EndsWith(name, StringComparison.Ordinal));
+    private static bool IsByteQuantity(string path) => ByteSuffixes.Any(name => path.EndsWith(name, StringComparison.Ordinal));
 
     private static bool IsAbsent(YamlNode? node) => node is null or YamlScalar { Type: ScalarType.Null };
 
@@ -271,13 +276,13 @@ public sealed partial class SpecReader(
     private static bool IsInteger(YamlScalar scalar) =>
         scalar.Type == ScalarType.Integer
         && !CoreSchema.IsAmbiguous(scalar.Text)
-        && CoreSchema.IntegerOf(scalar.Text) is var value
+        && CoreSchema.ParseInteger(scalar.Text) is var value
         && value >= long.MinValue
         && value <= long.MaxValue;
 
     /// <summary>A server's spec has too many fields to list them.</summary>
-    private string SuggestField(string name, string[] known) =>
-        Schema is not null && known.Length > 30 && NearestName.Find(name, known) is null
+    private string SuggestField(string name, string[] fieldNames) =>
+        Schema is not null && fieldNames.Length > 30 && NearestName.Find(name, fieldNames) is null
             ? $"the operator knows the fields of {Schema}"
-            : NearestName.Hint(name, known);
+            : NearestName.FormatHint(name, fieldNames);
 }

@@ -10,13 +10,13 @@ namespace GitOpsOperator.Specs.Kubernetes;
 public sealed class SpecSection : Fields
 {
     private readonly FieldTable _table;
-    private readonly Func<FieldDefinition, SpecNode> _read;
+    private readonly Func<FieldDefinition, SpecNode> _readField;
 
-    internal SpecSection(Fields fields, FieldTable table, string type, Func<FieldDefinition, SpecNode> read)
+    internal SpecSection(Fields fields, FieldTable table, string type, Func<FieldDefinition, SpecNode> readField)
         : base(fields.Mapping, fields.Path, fields.Findings)
     {
         _table = table;
-        _read = read;
+        _readField = readField;
         Type = type;
     }
 
@@ -24,7 +24,7 @@ public sealed class SpecSection : Fields
     public string Type { get; }
 
     /// <summary>The value of a field. <c>Exists</c> is false if the field is absent or has the wrong type.</summary>
-    public SpecNode this[string name] => _read(GetDefinition(name));
+    public SpecNode this[string name] => _readField(GetDefinition(name));
 
     public string GetAdvice(string name) => GetDefinition(name).Advice;
 
@@ -40,26 +40,26 @@ public sealed class SpecSection : Fields
 
     /// <summary>Returns a nested mapping, or null if the field does not contain a mapping.</summary>
     public SpecSection? GetSection(string name) =>
-        this[name] is { IsMapping: true } value ? Create(Mapping[name]!, PathOf(name), GetDefinition(name).Type, value) : null;
+        this[name] is { IsMapping: true } value ? CreateSection(Mapping[name]!, GetPath(name), GetDefinition(name).Type, value) : null;
 
     /// <summary>Returns the mappings in a list.</summary>
     public IEnumerable<SpecSection> GetSections(string name)
     {
-        var type = ((FieldType.ListOf)GetDefinition(name).Type).Item;
+        var type = ((FieldType.ListType)GetDefinition(name).Type).Item;
         foreach (var (index, value) in this[name].Items.Index().Where(entry => entry.Item.IsMapping))
         {
-            yield return Create(((YamlSequence)Mapping[name]!).Items[index], $"{PathOf(name)}[{index}]", type, value);
+            yield return CreateSection(((YamlSequence)Mapping[name]!).Items[index], $"{GetPath(name)}[{index}]", type, value);
         }
     }
 
     /// <summary>Returns a map whose entries the caller must validate, or null if the field does not contain a map.</summary>
-    public Fields? GetEntries(string name) => this[name].IsMapping ? new((YamlMapping)Mapping[name]!, PathOf(name), Findings) : null;
+    public Fields? GetEntries(string name) => this[name].IsMapping ? new((YamlMapping)Mapping[name]!, GetPath(name), Findings) : null;
 
     /// <summary>Returns the items of a list with their paths. The caller must validate the items.</summary>
     public IEnumerable<(YamlNode Item, string Path)> GetItems(string name) =>
-        this[name].IsList ? ((YamlSequence)Mapping[name]!).Items.Select((item, index) => (item, $"{PathOf(name)}[{index}]")) : [];
+        this[name].IsList ? ((YamlSequence)Mapping[name]!).Items.Select((item, index) => (item, $"{GetPath(name)}[{index}]")) : [];
 
-    private SpecSection Create(YamlNode mapping, string path, FieldType type, SpecNode value) =>
+    private SpecSection CreateSection(YamlNode mapping, string path, FieldType type, SpecNode value) =>
         new(new((YamlMapping)mapping, path, Findings), _table, ((FieldType.Structure)type).Name, field => value[field.Name]);
 
     private FieldDefinition GetDefinition(string name) =>

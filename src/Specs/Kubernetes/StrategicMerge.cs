@@ -31,32 +31,32 @@ public static class StrategicMerge
         ["ports"] = "protocol",
     };
 
-    /// <summary>Modifies <paramref name="onto"/> in place and returns it.</summary>
-    public static JsonObject Apply(JsonObject onto, JsonObject patch)
+    /// <summary>Modifies <paramref name="target"/> in place and returns it.</summary>
+    public static JsonObject Apply(JsonObject target, JsonObject patch)
     {
         foreach (var (field, value) in patch)
         {
-            switch (onto[field], value)
+            switch (target[field], value)
             {
                 case (_, null):
-                    onto.Remove(field);
+                    target.Remove(field);
                     break;
-                case (JsonObject known, JsonObject change):
-                    Apply(known, change);
+                case (JsonObject existing, JsonObject change):
+                    Apply(existing, change);
                     break;
-                case (JsonArray known, JsonArray change) when MergeKeys.TryGetValue(field, out var key):
-                    ApplyByKey(known, change, key);
+                case (JsonArray existing, JsonArray change) when MergeKeys.TryGetValue(field, out var key):
+                    ApplyByKey(existing, change, key);
                     break;
                 case (_, JsonObject change):
-                    onto[field] = Apply([], change);
+                    target[field] = Apply([], change);
                     break;
                 default:
-                    onto[field] = CopyWithoutDuplicates(field, value);
+                    target[field] = CopyWithoutDuplicates(field, value);
                     break;
             }
         }
 
-        return onto;
+        return target;
     }
 
     /// <summary>Copies a field's value, and merges only those list entries that server-side apply would reject as duplicates.</summary>
@@ -71,9 +71,9 @@ public static class StrategicMerge
         var copy = new JsonArray();
         foreach (var entry in list.OfType<JsonObject>())
         {
-            if (FindSame(copy, entry, keys) is { } known)
+            if (FindByKeys(copy, entry, keys) is { } existing)
             {
-                Apply(known, entry);
+                Apply(existing, entry);
             }
             else
             {
@@ -85,20 +85,20 @@ public static class StrategicMerge
         return copy;
     }
 
-    private static JsonObject? FindSame(JsonArray list, JsonObject entry, params string[] keys) =>
-        list.OfType<JsonObject>().FirstOrDefault(known => keys.All(key => JsonNode.DeepEquals(known[key], entry[key])));
+    private static JsonObject? FindByKeys(JsonArray list, JsonObject entry, params string[] keys) =>
+        list.OfType<JsonObject>().FirstOrDefault(existing => keys.All(key => JsonNode.DeepEquals(existing[key], entry[key])));
 
-    private static void ApplyByKey(JsonArray onto, JsonArray patch, string key)
+    private static void ApplyByKey(JsonArray target, JsonArray patch, string key)
     {
         foreach (var entry in patch.OfType<JsonObject>())
         {
-            if (FindSame(onto, entry, key) is { } known)
+            if (FindByKeys(target, entry, key) is { } existing)
             {
-                Apply(known, entry);
+                Apply(existing, entry);
             }
             else
             {
-                onto.Add((JsonNode)Apply([], entry));
+                target.Add((JsonNode)Apply([], entry));
             }
         }
     }

@@ -7,30 +7,34 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static class StructureValidator
 {
     /// <param name="type">The name of the structure's type in the field table.</param>
-    public static IEnumerable<StructureError> Find(string type, YamlMapping structure, string path) =>
+    public static IEnumerable<StructureError> Validate(string type, YamlMapping structure, string path) =>
         type switch
         {
             "Resources" => ValidateResources(structure),
             "SecurityContext" or "SecurityContext2" => SecurityContextValidator.ValidateContext(structure),
             "WindowsOptions" => SecurityContextValidator.ValidateWindowsOptions(structure),
             "AppArmorProfile" => SecurityContextValidator.ValidateProfile(structure, path),
-            "ConfigMapRef" when path.Contains(".envFrom[", StringComparison.Ordinal) && structure["name"].TextOf() is null or "" =>
+            "ConfigMapRef" when path.Contains(".envFrom[", StringComparison.Ordinal) && structure["name"].GetText() is null or "" =>
             [
-                StructureError.Missing(structure, "name", "specify the name of the ConfigMap or Secret"),
+                StructureError.ForMissing(structure, "name", "specify the name of the ConfigMap or Secret"),
             ],
             "Container" when path.Contains("podTemplate.spec.initContainers", StringComparison.Ordinal) => ValidateInitContainer(structure),
-            _ when structure["dnsPolicy"].TextOf() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
+            _ when structure["dnsPolicy"].GetText() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
             [
-                StructureError.Value(structure, "dnsPolicy", "dnsPolicy: None requires at least one DNS server in dnsConfig.nameservers"),
+                StructureError.ForValue(
+                    structure,
+                    "dnsPolicy",
+                    "dnsPolicy: None requires at least one DNS server in dnsConfig.nameservers"
+                ),
             ],
-            _ => SchedulingValidator.Find(type, structure, path) ?? VolumeValidator.Find(type, structure, path),
+            _ => SchedulingValidator.Validate(type, structure, path) ?? VolumeValidator.Validate(type, structure, path),
         };
 
     /// <summary>
     /// Returns the text of a scalar, or null if the node is not a scalar. The result is also null for a YAML null, because
     /// <c>SpecReader</c> drops null values.
     /// </summary>
-    public static string? TextOf(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
+    public static string? GetText(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
 
     /// <summary>Returns the entries whose value is not null. Only these entries are sent to Kubernetes.</summary>
     public static IEnumerable<YamlEntry> GetSetEntries(this YamlNode? node) =>
@@ -39,11 +43,11 @@ internal static class StructureValidator
     public static bool HasItems(this YamlNode? node) => node is YamlSequence { Items.Count: > 0 };
 
     /// <summary>Reports an error for each of the given integer fields that is out of range.</summary>
-    public static IEnumerable<StructureError> ValidateNumbers(YamlMapping structure, long least, long most, params string[] fields) =>
+    public static IEnumerable<StructureError> ValidateNumbers(YamlMapping structure, long min, long max, params string[] fields) =>
         fields
-            .Where(field => IsOutOfRange(structure[field], least, most))
+            .Where(field => IsOutOfRange(structure[field], min, max))
             .Select(field =>
-                StructureError.Value(structure, field, $"{structure[field].TextOf()} is out of range. Use a value from {least} to {most}")
+                StructureError.ForValue(structure, field, $"{structure[field].GetText()} is out of range. Use a value from {min} to {max}")
             );
 
     /// <summary>Reports a field whose text is invalid. Absent and empty fields are not reported.</summary>
@@ -55,23 +59,23 @@ internal static class StructureValidator
         string noun,
         string fix
     ) =>
-        structure[field].TextOf() is { Length: > 0 } text && !isValid(text)
-            ? [StructureError.Value(structure, field, $"invalid {noun} {DisplayText.Quoted(text)}. {DisplayText.AsSentence(fix)}")]
+        structure[field].GetText() is { Length: > 0 } text && !isValid(text)
+            ? [StructureError.ForValue(structure, field, $"invalid {noun} {DisplayText.Quote(text)}. {DisplayText.AsSentence(fix)}")]
             : [];
 
-    public static bool IsOutOfRange(YamlNode? node, long least, long most) =>
+    public static bool IsOutOfRange(YamlNode? node, long min, long max) =>
         node is YamlScalar { Type: ScalarType.Integer, Text: var text }
         && !CoreSchema.IsAmbiguous(text)
-        && CoreSchema.IntegerOf(text) is var number
-        && (number < least || number > most);
+        && CoreSchema.ParseInteger(text) is var number
+        && (number < min || number > max);
 
     /// <summary>
     /// Reports empty strings in the given optional fields. For these fields, Kubernetes does not treat an empty string as absent.
     /// </summary>
     public static IEnumerable<StructureError> ValidateOptionsNotEmpty(YamlMapping source, params string[] fields) =>
         fields
-            .Where(field => source[field].TextOf() is "")
-            .Select(field => StructureError.Value(source, field, "cannot be empty. Set a value, or remove the field"));
+            .Where(field => source[field].GetText() is "")
+            .Select(field => StructureError.ForValue(source, field, "cannot be empty. Set a value, or remove the field"));
 
     /// <summary>
     /// Reports required fields that contain an empty string or an empty list. Use this method only for types in which Kubernetes treats an
@@ -80,16 +84,16 @@ internal static class StructureValidator
     public static IEnumerable<StructureError> ValidateFieldsNotEmpty(string type, YamlMapping source) =>
         FieldTable
             .Kubernetes.GetFields(type)
-            .Where(field => field.IsRequired && (source[field.Name].TextOf() is "" || source[field.Name] is YamlSequence { Items: [] }))
+            .Where(field => field.IsRequired && (source[field.Name].GetText() is "" || source[field.Name] is YamlSequence { Items: [] }))
             .Select(field =>
-                StructureError.Missing(source, field.Name, "set a non-empty value, because Kubernetes treats an empty value as missing")
+                StructureError.ForMissing(source, field.Name, "set a non-empty value, because Kubernetes treats an empty value as missing")
             );
 
     private static IEnumerable<StructureError> ValidateResources(YamlMapping resources)
     {
         if (resources["claims"].HasItems())
         {
-            yield return StructureError.Value(
+            yield return StructureError.ForValue(
                 resources,
                 "claims",
                 "is not supported, because pods created by the operator have no resourceClaims. Remove the field"
@@ -104,8 +108,8 @@ internal static class StructureValidator
         foreach (var (name, value) in requests.Entries)
         {
             if (
-                Quantity.TryParse(value.TextOf(), out var request)
-                && Quantity.TryParse(limits[name.Text].TextOf(), out var limit)
+                Quantity.TryParse(value.GetText(), out var request)
+                && Quantity.TryParse(limits[name.Text].GetText(), out var limit)
                 && QuantityValidator.ValidateRequest(name.Text, request, limit) is var (message, rule)
             )
             {
@@ -116,9 +120,9 @@ internal static class StructureValidator
 
     private static IEnumerable<StructureError> ValidateInitContainer(YamlMapping container)
     {
-        if (container["image"].TextOf() is null or "")
+        if (container["image"].GetText() is null or "")
         {
-            yield return StructureError.Missing(
+            yield return StructureError.ForMissing(
                 container,
                 "image",
                 "specify an image, because this entry adds a new container instead of patching an existing one"
@@ -127,9 +131,9 @@ internal static class StructureValidator
 
         foreach (var probe in (string[])["livenessProbe", "readinessProbe", "startupProbe", "lifecycle"])
         {
-            if (container[probe] is YamlMapping && container["restartPolicy"].TextOf() != "Always")
+            if (container[probe] is YamlMapping && container["restartPolicy"].GetText() != "Always")
             {
-                yield return StructureError.Value(
+                yield return StructureError.ForValue(
                     container,
                     probe,
                     "an init container can use this field only if it runs as a sidecar. Set restartPolicy: Always"

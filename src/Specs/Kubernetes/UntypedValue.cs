@@ -34,7 +34,7 @@ public static class UntypedValue
                 json.WriteBooleanValue(scalar.Text[0] is 't' or 'T');
                 break;
             case YamlScalar { Type: ScalarType.Integer } scalar:
-                json.WriteRawValue(CoreSchema.IntegerOf(scalar.Text).ToString());
+                json.WriteRawValue(CoreSchema.ParseInteger(scalar.Text).ToString());
                 break;
             case YamlScalar { Type: ScalarType.Number } scalar
                 when double.TryParse(scalar.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)

@@ -9,7 +9,7 @@ internal static partial class VolumeDriverValidator
 {
     private const string IscsiNameFix = "use iqn.YYYY-MM.DOMAIN:NAME, eui.ID (16 letters or digits) or naa.ID (32 letters or digits)";
 
-    public static IEnumerable<StructureError> Find(string type, YamlMapping source) =>
+    public static IEnumerable<StructureError> Validate(string type, YamlMapping source) =>
         type switch
         {
             "AwsElasticBlockStore" or "GcePersistentDisk" => ValidateNumbers(source, 0, 255, "partition"),
@@ -19,9 +19,9 @@ internal static partial class VolumeDriverValidator
             "Fc" => ValidateFibreChannel(source),
             "FlexVolume" => ValidateFlexOptions(source),
             "Flocker" => ValidateFlocker(source),
-            "Image" when source["reference"].TextOf() is null or "" =>
+            "Image" when source["reference"].GetText() is null or "" =>
             [
-                StructureError.Missing(source, "reference", "set the image to mount"),
+                StructureError.ForMissing(source, "reference", "set the image to mount"),
             ],
             "Iscsi" => ValidateIscsi(source),
             "Nfs" => ValidateText(source, "path", path => path.StartsWith('/'), "NFS path", "use an absolute path such as /exports/data"),
@@ -32,16 +32,16 @@ internal static partial class VolumeDriverValidator
 
     private static IEnumerable<StructureError> ValidateAzureDisk(YamlMapping disk)
     {
-        var start = disk["kind"].TextOf() == "Managed" ? "/subscriptions/" : "https://";
+        var prefix = disk["kind"].GetText() == "Managed" ? "/subscriptions/" : "https://";
         return
         [
             .. ValidateOptionsNotEmpty(disk, "cachingMode", "kind"),
             .. ValidateText(
                 disk,
                 "diskURI",
-                uri => uri.StartsWith(start, StringComparison.Ordinal),
+                uri => uri.StartsWith(prefix, StringComparison.Ordinal),
                 "disk URI",
-                $"use a URI that starts with {start} for this kind of disk"
+                $"use a URI that starts with {prefix} for this kind of disk"
             ),
         ];
     }
@@ -60,37 +60,44 @@ internal static partial class VolumeDriverValidator
 
     private static IEnumerable<StructureError> ValidateFibreChannel(YamlMapping volume)
     {
-        var byTarget = volume["targetWWNs"].HasItems();
-        if (byTarget == volume["wwids"].HasItems())
+        var hasTargets = volume["targetWWNs"].HasItems();
+        if (hasTargets == volume["wwids"].HasItems())
         {
-            return [StructureError.Value(volume, "targetWWNs", "set either targetWWNs (with lun) or wwids, but not both")];
+            return [StructureError.ForValue(volume, "targetWWNs", "set either targetWWNs (with lun) or wwids, but not both")];
         }
 
-        if (!byTarget)
+        if (!hasTargets)
         {
             return [];
         }
 
-        return volume["lun"].TextOf() is null
-            ? [StructureError.Missing(volume, "lun", "set lun when you use targetWWNs")]
+        return volume["lun"].GetText() is null
+            ? [StructureError.ForMissing(volume, "lun", "set lun when you use targetWWNs")]
             : ValidateNumbers(volume, 0, 255, "lun");
     }
 
     private static IEnumerable<StructureError> ValidateFlexOptions(YamlMapping volume) =>
         volume["options"]
             .GetSetEntries()
-            .Where(option => ReservedOption().IsMatch(option.Key.Text))
+            .Where(option => ReservedOptionRegex().IsMatch(option.Key.Text))
             .Select(option => new StructureError(
                 "options",
                 option.Key,
                 $"invalid option "
-                    + $"{DisplayText.Quoted(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
+                    + $"{DisplayText.Quote(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
                 DocumentRules.FieldValue
             ));
 
     private static IEnumerable<StructureError> ValidateFlocker(YamlMapping volume) =>
-        string.IsNullOrEmpty(volume["datasetName"].TextOf()) == string.IsNullOrEmpty(volume["datasetUUID"].TextOf())
-            ? [StructureError.Value(volume, "datasetName", "cannot identify the dataset. Set exactly one of datasetName and datasetUUID")]
+        string.IsNullOrEmpty(volume["datasetName"].GetText()) == string.IsNullOrEmpty(volume["datasetUUID"].GetText())
+            ?
+            [
+                StructureError.ForValue(
+                    volume,
+                    "datasetName",
+                    "cannot identify the dataset. Set exactly one of datasetName and datasetUUID"
+                ),
+            ]
             : ValidateText(
                 volume,
                 "datasetName",
@@ -101,22 +108,22 @@ internal static partial class VolumeDriverValidator
 
     private static List<StructureError> ValidateIscsi(YamlMapping iscsi)
     {
-        List<StructureError> faults =
+        List<StructureError> errors =
         [
-            .. ValidateText(iscsi, "iqn", IscsiName().IsMatch, "iSCSI name", IscsiNameFix),
-            .. ValidateText(iscsi, "initiatorName", IscsiName().IsMatch, "iSCSI name", IscsiNameFix),
+            .. ValidateText(iscsi, "iqn", IscsiNameRegex().IsMatch, "iSCSI name", IscsiNameFix),
+            .. ValidateText(iscsi, "initiatorName", IscsiNameRegex().IsMatch, "iSCSI name", IscsiNameFix),
             .. ValidateOptionsNotEmpty(iscsi, "initiatorName"),
             .. ValidateNumbers(iscsi, 0, 255, "lun"),
         ];
         var usesChap = IsTrue(iscsi["chapAuthDiscovery"]) || IsTrue(iscsi["chapAuthSession"]);
         if (usesChap && iscsi["secretRef"] is not YamlMapping)
         {
-            faults.Add(
-                StructureError.Missing(iscsi, "secretRef", "specify the Secret that contains the credentials for CHAP authentication")
+            errors.Add(
+                StructureError.ForMissing(iscsi, "secretRef", "specify the Secret that contains the credentials for CHAP authentication")
             );
         }
 
-        return faults;
+        return errors;
     }
 
     private static IEnumerable<StructureError> ValidateQuobyte(YamlMapping volume) =>
@@ -124,7 +131,7 @@ internal static partial class VolumeDriverValidator
             .. ValidateText(
                 volume,
                 "registry",
-                list => list.Split(',').All(HostAndPort().IsMatch),
+                list => list.Split(',').All(HostAndPortRegex().IsMatch),
                 "registry",
                 "use HOST:PORT pairs separated by commas"
             ),
@@ -139,8 +146,8 @@ internal static partial class VolumeDriverValidator
         ];
 
     private static IEnumerable<StructureError> ValidateSecretReference(YamlMapping source, string field) =>
-        source[field] is YamlMapping reference && reference["name"].TextOf() is null or ""
-            ? [StructureError.Value(source, field, $"missing Secret name. Set {field}.name, or remove {field}")]
+        source[field] is YamlMapping reference && reference["name"].GetText() is null or ""
+            ? [StructureError.ForValue(source, field, $"missing Secret name. Set {field}.name, or remove {field}")]
             : [];
 
     private static bool IsTrue(YamlNode? node) => node is YamlScalar { Type: ScalarType.Boolean, Text: ['t' or 'T', ..] };
@@ -152,11 +159,11 @@ internal static partial class VolumeDriverValidator
     [GeneratedRegex(
         @"\A(eui.[0-9A-Za-z]{16}|naa.[0-9A-Za-z]{32}|(?=iqn)(?s:.*)iqn\.[0-9]{4}-[0-9]{2}\.[-.0-9A-Za-z]+:[^,;*&$| \t\n\f\r]+)\z"
     )]
-    private static partial Regex IscsiName();
+    private static partial Regex IscsiNameRegex();
 
     [GeneratedRegex(@"\A([^/]*\.)?(kubernetes|k8s)\.io(/|\z)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex ReservedOption();
+    private static partial Regex ReservedOptionRegex();
 
     [GeneratedRegex(@"\A(\[[^\[\]]*\]|[^:\[\]]*):[^:\[\]]*\z")]
-    private static partial Regex HostAndPort();
+    private static partial Regex HostAndPortRegex();
 }

@@ -8,20 +8,20 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static partial class VolumeFileValidator
 {
     /// <summary>0777 in octal.</summary>
-    private const int HighestMode = 511;
+    private const int MaxMode = 511;
 
-    private const int ShortestTokenSeconds = 600;
-    private const long LongestTokenSeconds = 1L << 32;
+    private const int MinTokenSeconds = 600;
+    private const long MaxTokenSeconds = 1L << 32;
 
-    public static IEnumerable<StructureError> Find(string type, YamlMapping source) =>
+    public static IEnumerable<StructureError> Validate(string type, YamlMapping source) =>
         type switch
         {
-            "ConfigMap" or "DownwardAPI" or "Secret" => ValidateNumbers(source, 0, HighestMode, "defaultMode"),
-            "Projected" => ValidateNumbers(source, 0, HighestMode, "defaultMode").Concat(ValidateUniquePaths(source)),
+            "ConfigMap" or "DownwardAPI" or "Secret" => ValidateNumbers(source, 0, MaxMode, "defaultMode"),
+            "Projected" => ValidateNumbers(source, 0, MaxMode, "defaultMode").Concat(ValidateUniquePaths(source)),
             "Item" => ValidateFile(source),
             "Item2" => ValidateFile(source).Concat(ValidateDownwardFile(source)),
             "ServiceAccountToken" => ValidateFilePath(source)
-                .Concat(ValidateNumbers(source, ShortestTokenSeconds, LongestTokenSeconds, "expirationSeconds")),
+                .Concat(ValidateNumbers(source, MinTokenSeconds, MaxTokenSeconds, "expirationSeconds")),
             "FieldRef" => ValidatePodField(source),
             "ResourceFieldRef" => ValidateResourceField(source),
             "GitRepo" => ValidateText(
@@ -36,7 +36,7 @@ internal static partial class VolumeFileValidator
         };
 
     private static IEnumerable<StructureError> ValidateFile(YamlMapping file) =>
-        ValidateFilePath(file).Concat(ValidateNumbers(file, 0, HighestMode, "mode"));
+        ValidateFilePath(file).Concat(ValidateNumbers(file, 0, MaxMode, "mode"));
 
     /// <summary>
     /// Validates the path of a file in a volume. The kubelet reserves names that start with two dots for its atomic updates.
@@ -60,12 +60,12 @@ internal static partial class VolumeFileValidator
             .SelectMany(source => GetItems((source as YamlMapping)?["items"]));
         foreach (var file in files)
         {
-            if (file["path"].TextOf() is { Length: > 0 } path && !paths.Add(path))
+            if (file["path"].GetText() is { Length: > 0 } path && !paths.Add(path))
             {
                 yield return new(
                     "sources",
                     file,
-                    $"duplicate file path {DisplayText.Quoted(path)}. Use a different path for each item",
+                    $"duplicate file path {DisplayText.Quote(path)}. Use a different path for each item",
                     DocumentRules.FieldValue
                 );
             }
@@ -78,7 +78,7 @@ internal static partial class VolumeFileValidator
         (file["fieldRef"] is YamlMapping) == (file["resourceFieldRef"] is YamlMapping)
             ?
             [
-                StructureError.Value(
+                StructureError.ForValue(
                     file,
                     "fieldRef",
                     "cannot determine the file's content. Set exactly one of fieldRef and resourceFieldRef"
@@ -92,7 +92,7 @@ internal static partial class VolumeFileValidator
             .. ValidateText(
                 reference,
                 "fieldPath",
-                PodField().IsMatch,
+                PodFieldRegex().IsMatch,
                 "field path",
                 "use metadata.name, metadata.namespace, metadata.uid, metadata.labels or metadata.annotations. "
                     + "To select one label or annotation, append ['KEY']"
@@ -101,25 +101,25 @@ internal static partial class VolumeFileValidator
 
     private static List<StructureError> ValidateResourceField(YamlMapping reference)
     {
-        List<StructureError> faults =
+        List<StructureError> errors =
         [
             .. ValidateText(
                 reference,
                 "resource",
-                ResourceField().IsMatch,
+                ResourceFieldRegex().IsMatch,
                 "resource",
                 "use limits.NAME or requests.NAME, where NAME is cpu, memory, ephemeral-storage or hugepages-SIZE"
             ),
         ];
-        if (reference["containerName"].TextOf() is null or "")
+        if (reference["containerName"].GetText() is null or "")
         {
-            faults.Add(StructureError.Missing(reference, "containerName", "specify the container whose resource value to expose"));
+            errors.Add(StructureError.ForMissing(reference, "containerName", "specify the container whose resource value to expose"));
         }
 
-        var isCpu = reference["resource"].TextOf() is "limits.cpu" or "requests.cpu";
+        var isCpu = reference["resource"].GetText() is "limits.cpu" or "requests.cpu";
         var fix = isCpu ? "use 1 or 1m" : "use 1 or a single unit such as 1k, 1M, 1Ki or 1Mi";
-        faults.AddRange(ValidateText(reference, "divisor", divisor => IsDivisor(divisor, isCpu), "divisor", fix));
-        return faults;
+        errors.AddRange(ValidateText(reference, "divisor", divisor => IsDivisor(divisor, isCpu), "divisor", fix));
+        return errors;
     }
 
     private static bool IsDivisor(string text, bool isCpu)
@@ -137,8 +137,8 @@ internal static partial class VolumeFileValidator
     }
 
     [GeneratedRegex(@"\Ametadata\.(name|namespace|uid|(labels|annotations)(\['.+'\])?)\z")]
-    private static partial Regex PodField();
+    private static partial Regex PodFieldRegex();
 
     [GeneratedRegex(@"\A(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.*)\z")]
-    private static partial Regex ResourceField();
+    private static partial Regex ResourceFieldRegex();
 }

@@ -9,7 +9,7 @@ internal static class VolumeValidator
 {
     public const string DnsLabelFix = "use at most 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
 
-    private const int LongestIscsiInterface = 64;
+    private const int MaxIscsiInterfaceLength = 64;
 
     /// <summary>
     /// The volume sources that depend on a feature gate. If the gate is disabled, the API server drops these sources without validating
@@ -17,14 +17,14 @@ internal static class VolumeValidator
     /// </summary>
     private static readonly string[] GatedSources = ["image", "clusterTrustBundle", "podCertificate"];
 
-    public static IEnumerable<StructureError> Find(string type, YamlMapping structure, string path) =>
+    public static IEnumerable<StructureError> Validate(string type, YamlMapping structure, string path) =>
         type switch
         {
             "Volume" => ValidateVolume(structure, path),
             "KeySelector" when path.EndsWith("KeyRef", StringComparison.Ordinal) => ValidateName(structure),
             "Storage" => ClaimValidator.ValidateStorage(structure),
             "ClusterTrustBundle" or "PodCertificate" => [],
-            _ when IsInVolume(path) && FieldTable.Kubernetes.Has(type) => ValidateFieldsNotEmpty(type, structure)
+            _ when IsInVolume(path) && FieldTable.Kubernetes.HasType(type) => ValidateFieldsNotEmpty(type, structure)
                 .Concat(ValidateSource(type, structure)),
             _ => [],
         };
@@ -37,44 +37,44 @@ internal static class VolumeValidator
     private static IEnumerable<StructureError> ValidateSource(string type, YamlMapping source) =>
         type switch
         {
-            "ConfigMap" or "ConfigMap2" => ValidateName(source).Concat(VolumeFileValidator.Find(type, source)),
+            "ConfigMap" or "ConfigMap2" => ValidateName(source).Concat(VolumeFileValidator.Validate(type, source)),
             "Source" => ValidateSingleSource(source),
             "VolumeClaimTemplate" => ClaimValidator.ValidateEphemeralTemplate(source),
             "VolumeClaimMetadata" => ClaimValidator.ValidateEphemeralMetadata(source),
             "Spec" => ClaimValidator.ValidateSpec(source),
             "DataSource" or "DataSourceRef" => ClaimValidator.ValidateDataSource(source),
-            _ => VolumeFileValidator.Find(type, source).Concat(VolumeDriverValidator.Find(type, source)),
+            _ => VolumeFileValidator.Validate(type, source).Concat(VolumeDriverValidator.Validate(type, source)),
         };
 
     private static IEnumerable<StructureError> ValidateVolume(YamlMapping volume, string path)
     {
-        foreach (var fault in ValidateSingleSource(volume))
+        foreach (var error in ValidateSingleSource(volume))
         {
-            yield return fault;
+            yield return error;
         }
 
         // Check the volume name here only for a podTemplate. Other manifest kinds check volume names together with the volume mounts.
-        var name = volume["name"].TextOf();
+        var name = volume["name"].GetText();
         if (name is not null && path.Contains("podTemplate", StringComparison.Ordinal) && !KubernetesText.IsDnsLabel(name))
         {
-            yield return StructureError.Value(
+            yield return StructureError.ForValue(
                 volume,
                 "name",
-                $"invalid volume name {DisplayText.Quoted(name)}. {DisplayText.AsSentence(DnsLabelFix)}"
+                $"invalid volume name {DisplayText.Quote(name)}. {DisplayText.AsSentence(DnsLabelFix)}"
             );
         }
 
         if (
             volume["iscsi"] is YamlMapping iscsi
-            && iscsi["initiatorName"].TextOf() is not null
-            && Encoding.UTF8.GetByteCount($"{name}:{iscsi["targetPortal"].TextOf()}") > LongestIscsiInterface
+            && iscsi["initiatorName"].GetText() is not null
+            && Encoding.UTF8.GetByteCount($"{name}:{iscsi["targetPortal"].GetText()}") > MaxIscsiInterfaceLength
         )
         {
-            yield return StructureError.Value(
+            yield return StructureError.ForValue(
                 volume,
                 "name",
                 "the volume name is too long. If iscsi.initiatorName is set, the name and the target portal (NAME:TARGETPORTAL) "
-                    + $"must not exceed {LongestIscsiInterface} characters in total"
+                    + $"must not exceed {MaxIscsiInterfaceLength} characters in total"
             );
         }
     }
@@ -84,20 +84,23 @@ internal static class VolumeValidator
     /// </summary>
     private static IEnumerable<StructureError> ValidateSingleSource(YamlMapping parent)
     {
-        var known = FieldTable.Kubernetes.GetFields("Volume").Concat(FieldTable.Kubernetes.GetFields("Source")).Select(field => field.Name);
+        var fieldNames = FieldTable
+            .Kubernetes.GetFields("Volume")
+            .Concat(FieldTable.Kubernetes.GetFields("Source"))
+            .Select(field => field.Name);
         var sources = parent
             .Entries.Where(entry => entry.Value is YamlMapping)
             .Select(entry => entry.Key.Text)
-            .Intersect(known)
+            .Intersect(fieldNames)
             .Except(GatedSources)
             .ToList();
         return sources
             .Skip(1)
             .Select(source =>
-                StructureError.Value(parent, source, $"cannot be combined with {sources[0]}. Move each source into its own list item")
+                StructureError.ForValue(parent, source, $"cannot be combined with {sources[0]}. Move each source into its own list item")
             );
     }
 
     private static IEnumerable<StructureError> ValidateName(YamlMapping reference) =>
-        reference["name"].TextOf() is null or "" ? [StructureError.Missing(reference, "name", "specify the name of the object")] : [];
+        reference["name"].GetText() is null or "" ? [StructureError.ForMissing(reference, "name", "specify the name of the object")] : [];
 }

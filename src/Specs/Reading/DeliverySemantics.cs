@@ -55,11 +55,11 @@ internal static class DeliverySemantics
         return contents;
     }
 
-    /// <param name="unreadable">A file of a later source that may contain overrides, or null.</param>
+    /// <param name="unreadablePath">A file of a later source that may contain overrides, or null.</param>
     private static FileContent RemoveOverridden(
         FileContent content,
         Dictionary<ClusterKey, SourceLocation> lastDefinitions,
-        string? unreadable
+        string? unreadablePath
     )
     {
         var findings = content.Findings.RemoveAll(finding => finding.Subject is { } key && lastDefinitions.ContainsKey(key));
@@ -75,9 +75,9 @@ internal static class DeliverySemantics
                     new(FindingSeverity.Warning, document.Location, "", message, DocumentRules.DefinedTwice.Id, key) { Cause = "" }
                 );
             }
-            else if (unreadable is not null)
+            else if (unreadablePath is not null)
             {
-                var message = $"cannot check whether {unreadable} in a later source overrides {key}. Correct that file";
+                var message = $"cannot check whether {unreadablePath} in a later source overrides {key}. Correct that file";
                 findings = findings.Add(new(FindingSeverity.Error, document.Location, "", message, DocumentRules.DefinedTwice.Id, key));
             }
         }

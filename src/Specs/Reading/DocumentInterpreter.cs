@@ -24,7 +24,7 @@ public sealed class DocumentInterpreter(
     {
         if (yaml.Root is not YamlMapping root)
         {
-            if (yaml.IsWhole)
+            if (yaml.IsComplete)
             {
                 // A document that is not a mapping cannot be a manifest, so the operator's validation rules do not apply.
                 yaml.Findings.Clear();
@@ -39,41 +39,41 @@ public sealed class DocumentInterpreter(
             return [(new(null, yaml.Root?.Location ?? partStart, null), yaml.Findings)];
         }
 
-        if (root.IsWhole && recognizer.IsList(root))
+        if (root.IsComplete && recognizer.IsList(root))
         {
             return ReadItems(root, yaml.Findings, blobId);
         }
 
-        return root.IsWhole || !recognizer.IsList(root)
+        return root.IsComplete || !recognizer.IsList(root)
             ? [(Read(root, yaml.Findings, blobId), yaml.Findings)]
             : [(new(null, root.Location, null), yaml.Findings)];
     }
 
     private List<(ReadDocument, FindingList)> ReadItems(YamlMapping list, FindingList findings, string blobId)
     {
-        var read = new List<(ReadDocument, FindingList)> { (new(null, list.Location, null), findings) };
+        var manifests = new List<(ReadDocument, FindingList)> { (new(null, list.Location, null), findings) };
         var items = (list["items"] as YamlSequence)?.Items ?? [];
         if (items.Count > documentLimit)
         {
-            findings.Error(
+            findings.AddError(
                 list.Location,
                 "items",
                 $"the list contains {items.Count} manifests, but the limit is {documentLimit}. Split the list",
                 DocumentRules.TooManyDocuments
             );
-            return read;
+            return manifests;
         }
 
         foreach (var (index, item) in items.Index())
         {
-            var ofItem = findings.Extract(item.Location, index + 1 < items.Count ? items[index + 1].Location : null);
+            var itemFindings = findings.Extract(item.Location, index + 1 < items.Count ? items[index + 1].Location : null);
             if (item is YamlMapping document && !recognizer.IsForeign(document, needsKind: false))
             {
-                read.Add((Read(document, ofItem, blobId), ofItem));
+                manifests.Add((Read(document, itemFindings, blobId), itemFindings));
             }
         }
 
-        return read;
+        return manifests;
     }
 
     private ReadDocument Read(YamlMapping root, FindingList findings, string blobId)
@@ -85,9 +85,9 @@ public sealed class DocumentInterpreter(
             return new(null, root.Location, null);
         }
 
-        var key = MetadataReader.Subject(root, kind);
-        var valid = root.IsWhole ? ReadWhole(document, kind, blobId) : null;
-        if (valid is null || findings.HasErrors)
+        var key = MetadataReader.IdentifyCluster(root, kind);
+        var manifest = root.IsComplete ? ReadManifest(document, kind, blobId) : null;
+        if (manifest is null || findings.HasErrors)
         {
             return new(key, root.Location, null) { IsRequest = kind.IsRequest };
         }
@@ -97,39 +97,39 @@ public sealed class DocumentInterpreter(
             UnresolvedVariables.Warn(root, findings);
         }
 
-        return new(key, root.Location, valid with { Origin = rendering?.Origin }) { IsRequest = kind.IsRequest };
+        return new(key, root.Location, manifest with { Origin = rendering?.Origin }) { IsRequest = kind.IsRequest };
     }
 
-    private static ClusterDocument? ReadWhole(Fields document, DocumentKind kind, string blobId)
+    private static ClusterDocument? ReadManifest(Fields document, DocumentKind kind, string blobId)
     {
         var metadata = MetadataReader.Read(document, kind, blobId);
         var awaitsSpec = metadata?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster";
-        var spec = document.Nested("spec", "specify a mapping that describes the desired state");
+        var spec = document.ReadMapping("spec", "specify a mapping that describes the desired state");
         if (awaitsSpec)
         {
             spec ??= new(new(document.Location), "spec", document.Findings);
             RejectIgnoredFields(spec);
         }
 
-        ClusterDocument? read = null;
+        ClusterDocument? manifest = null;
         if (spec is not null)
         {
-            read = ReadSpec(document, kind, metadata, spec);
+            manifest = ReadSpec(document, kind, metadata, spec);
         }
         else if (!document.Has("spec"))
         {
-            document.Missing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
+            document.ReportMissing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
         }
 
         document.Ignore(kind.MetadataStyle.IgnoredRootFields);
-        document.Close();
-        return read is null
+        document.ReportUnknownFields();
+        return manifest is null
             ? null
-            : read with
+            : manifest with
             {
                 Fields = DocumentFields.Flatten(document.Mapping),
                 AwaitsSpec = awaitsSpec,
-                UnknownFields = [.. document.Findings.UnknownFields.Where(ClusterDocument.IsDesired)],
+                UnknownFields = [.. document.Findings.UnknownFields.Where(ClusterDocument.IsDesiredField)],
             };
     }
 
@@ -137,7 +137,7 @@ public sealed class DocumentInterpreter(
     {
         foreach (var name in spec.Mapping.Entries.Select(entry => entry.Key.Text).Where(name => name != "paused"))
         {
-            spec.Error(
+            spec.AddError(
                 name,
                 "cannot set this field, because the spec comes from Kubernetes. Set it in the chart's values, or remove the annotation "
                     + ClusterDocument.SpecFromAnnotation,
@@ -154,13 +154,13 @@ public sealed class DocumentInterpreter(
             return kind.Read(metadata, spec);
         }
 #pragma warning disable CA1031 // A failure in one manifest must not prevent reading the other manifests.
-        catch (Exception fault)
+        catch (Exception exception)
 #pragma warning restore CA1031
         {
-            document.Findings.Error(
-                document.LocationOf("spec"),
-                document.PathOf("spec"),
-                $"internal error while reading the manifest: {fault.GetType().Name}: {DisplayText.Shorten(fault.Message, MaxErrorLength)}. "
+            document.Findings.AddError(
+                document.GetLocation("spec"),
+                document.GetPath("spec"),
+                $"internal error while reading the manifest: {exception.GetType().Name}: {DisplayText.Shorten(exception.Message, MaxErrorLength)}. "
                     + "Revert the last change to this manifest, and report this bug to the operator's maintainers",
                 DocumentRules.ReaderFailed
             );
@@ -170,10 +170,10 @@ public sealed class DocumentInterpreter(
 
     private DocumentKind? FindKind(Fields document, FindingList findings)
     {
-        var whole = document.Mapping.IsWhole;
+        var isComplete = document.Mapping.IsComplete;
         var kindNames = kinds.Select(kind => kind.Name).Distinct().ToArray();
         var kindName = (document.Mapping["kind"] as YamlScalar)?.Text;
-        if (document.Mapping["apiVersion"] is null && whole && !MeansOurs(document.Mapping, kindNames, kindName))
+        if (document.Mapping["apiVersion"] is null && isComplete && !TargetsOperator(document.Mapping, kindNames, kindName))
         {
             findings.Clear();
             findings.Warn(
@@ -185,13 +185,13 @@ public sealed class DocumentInterpreter(
             return null;
         }
 
-        var allowedVersion = $"Use {(kinds.FirstOrDefault(kind => kind.Name == kindName) ?? kinds[0]).ApiVersion}";
-        var apiVersion = document.Text("apiVersion", allowedVersion);
-        var group = apiVersion is null ? null : DocumentRecognizer.GroupOf(apiVersion);
-        var ofGroup = kinds.Where(kind => kind.ApiGroup == group).ToArray();
-        kindNames = ofGroup.Length == 0 ? kindNames : [.. ofGroup.Select(kind => kind.Name)];
-        kindName = document.Text("kind", $"Use one of {string.Join(", ", kindNames)}");
-        if (!whole)
+        var versionAdvice = $"Use {(kinds.FirstOrDefault(kind => kind.Name == kindName) ?? kinds[0]).ApiVersion}";
+        var apiVersion = document.ReadText("apiVersion", versionAdvice);
+        var group = apiVersion is null ? null : DocumentRecognizer.GetGroup(apiVersion);
+        var groupKinds = kinds.Where(kind => kind.ApiGroup == group).ToArray();
+        kindNames = groupKinds.Length == 0 ? kindNames : [.. groupKinds.Select(kind => kind.Name)];
+        kindName = document.ReadText("kind", $"Use one of {string.Join(", ", kindNames)}");
+        if (!isComplete)
         {
             return apiVersion is not null && kindName is not null
                 ? kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName)
@@ -200,12 +200,12 @@ public sealed class DocumentInterpreter(
 
         if (apiVersion is null && !document.Has("apiVersion"))
         {
-            document.Missing("apiVersion", allowedVersion);
-            if (NearMisspelling(document.Mapping, "apiVersion") is { } meant)
+            document.ReportMissing("apiVersion", versionAdvice);
+            if (FindMisspelling(document.Mapping, "apiVersion") is { } misspelling)
             {
-                document.Findings.Error(
-                    meant.Key.Location,
-                    document.PathOf(meant.Key.Text),
+                document.Findings.AddError(
+                    misspelling.Key.Location,
+                    document.GetPath(misspelling.Key.Text),
                     "unknown field. Did you mean \"apiVersion\"?",
                     DocumentRules.UnknownField
                 );
@@ -214,11 +214,14 @@ public sealed class DocumentInterpreter(
             return null;
         }
 
-        if (apiVersion is not null && (DocumentRecognizer.LooksLikeOurs(apiVersion) || recognizer.IsMisplaced(apiVersion, kindName ?? "")))
+        if (
+            apiVersion is not null
+            && (DocumentRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsMisplaced(apiVersion, kindName ?? ""))
+        )
         {
-            document.Error(
+            document.AddError(
                 "apiVersion",
-                $"{DisplayText.Quoted(apiVersion)} is not in the API group {DocumentKind.Group}. {allowedVersion}",
+                $"{DisplayText.Quote(apiVersion)} is not in the API group {DocumentKind.Group}. {versionAdvice}",
                 DocumentRules.ApiGroup
             );
             return null;
@@ -226,7 +229,7 @@ public sealed class DocumentInterpreter(
 
         if (kindName is null && !document.Has("kind"))
         {
-            document.Missing("kind", $"Use one of {string.Join(", ", kindNames)}");
+            document.ReportMissing("kind", $"Use one of {string.Join(", ", kindNames)}");
         }
 
         if (apiVersion is null || kindName is null)
@@ -234,38 +237,38 @@ public sealed class DocumentInterpreter(
             return null;
         }
 
-        var ofName = ofGroup.Where(kind => kind.Name == kindName).ToArray();
-        if (ofName.Length == 0)
+        var namedKinds = groupKinds.Where(kind => kind.Name == kindName).ToArray();
+        if (namedKinds.Length == 0)
         {
-            document.Error(
+            document.AddError(
                 "kind",
-                $"unknown kind {DisplayText.Quoted(kindName)} in API group {group}. "
-                    + $"{DisplayText.AsSentence(NearestName.Hint(kindName, kindNames))}",
+                $"unknown kind {DisplayText.Quote(kindName)} in API group {group}. "
+                    + $"{DisplayText.AsSentence(NearestName.FormatHint(kindName, kindNames))}",
                 DocumentRules.UnknownKind
             );
             return null;
         }
 
-        var kind = ofName.FirstOrDefault(candidate => candidate.ApiVersion == apiVersion);
+        var kind = namedKinds.FirstOrDefault(candidate => candidate.ApiVersion == apiVersion);
         if (kind is null)
         {
-            document.Error(
+            document.AddError(
                 "apiVersion",
-                $"unsupported API version {DisplayText.Quoted(apiVersion)} for {kindName}. "
-                    + $"Use {string.Join(" or ", ofName.Select(known => known.ApiVersion))}",
+                $"unsupported API version {DisplayText.Quote(apiVersion)} for {kindName}. "
+                    + $"Use {string.Join(" or ", namedKinds.Select(other => other.ApiVersion))}",
                 DocumentRules.UnknownVersion
             );
             // Only the API version is wrong. Continue reading, so that the cluster is identified and all errors are reported together.
-            return ofName[0];
+            return namedKinds[0];
         }
 
         return kind;
     }
 
-    private static bool MeansOurs(YamlMapping root, string[] kindNames, string? kindName) =>
+    private static bool TargetsOperator(YamlMapping root, string[] kindNames, string? kindName) =>
         kindNames.Contains(kindName)
-        || root.Entries.Exists(entry => entry.Value is YamlScalar value && DocumentRecognizer.IsOurs(value.Text));
+        || root.Entries.Exists(entry => entry.Value is YamlScalar value && DocumentRecognizer.IsOwnGroup(value.Text));
 
-    private static YamlEntry? NearMisspelling(YamlMapping root, string name) =>
+    private static YamlEntry? FindMisspelling(YamlMapping root, string name) =>
         root.Entries.Find(entry => NearestName.Find(entry.Key.Text, [name]) is not null);
 }

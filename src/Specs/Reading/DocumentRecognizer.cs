@@ -12,9 +12,12 @@ namespace GitOpsOperator.Specs.Reading;
 public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kinds)
 {
     /// <summary>The <c>apiVersion</c> of the Kubernetes core group, which includes the generic <c>List</c> kind.</summary>
-    private const string Core = "v1";
+    private const string CoreApiVersion = "v1";
 
-    private readonly ImmutableArray<string> _ownNames = [.. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(k => k.Name)];
+    private readonly ImmutableArray<string> _ownNames =
+    [
+        .. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(kind => kind.Name),
+    ];
 
     private readonly ImmutableArray<RelatedKind> _related = [.. kinds.SelectMany(kind => kind.Related)];
 
@@ -32,7 +35,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     /// the operator's groups or kinds. Without an <c>apiVersion</c>, the text could be a damaged manifest of this operator.
     /// </summary>
     public bool IsForeign(string text) =>
-        ApiVersion().IsMatch(text)
+        ApiVersionRegex().IsMatch(text)
         && !text.Contains("gitops", StringComparison.OrdinalIgnoreCase)
         && !_ownNames.Any(name => text.Contains(name, StringComparison.OrdinalIgnoreCase))
         && !kinds.Any(kind => text.Contains(kind.ApiGroup, StringComparison.OrdinalIgnoreCase));
@@ -44,26 +47,26 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     /// <param name="needsKind">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
     public bool IsForeign(YamlMapping root, bool needsKind)
     {
-        if (root["apiVersion"] is not YamlScalar version || IsOurs(version.Text) || LooksLikeOurs(version.Text))
+        if (root["apiVersion"] is not YamlScalar version || IsOwnGroup(version.Text) || IsMisspelledGroup(version.Text))
         {
             return false;
         }
 
         if ((root["kind"] as YamlScalar)?.Text is not { } name)
         {
-            return !needsKind && kinds.All(kind => kind.ApiGroup != GroupOf(version.Text));
+            return !needsKind && kinds.All(kind => kind.ApiGroup != GetGroup(version.Text));
         }
 
         return !IsList(version.Text, name)
             && !IsMisplaced(version.Text, name)
-            && kinds.All(kind => kind.ApiGroup != GroupOf(version.Text) || !IsMeant(kind, name));
+            && kinds.All(kind => kind.ApiGroup != GetGroup(version.Text) || !MatchesKind(kind, name));
     }
 
     /// <summary>
     /// Returns true if <c>name</c> is the name of <c>kind</c>, spelled correctly or with a likely typo. If misspelled kinds were ignored,
     /// the operator would silently treat the resource as removed from Git.
     /// </summary>
-    private bool IsMeant(DocumentKind kind, string name) =>
+    private bool MatchesKind(DocumentKind kind, string name) =>
         kind.Name == name
         || (
             !_related.Any(related => related.Group == kind.ApiGroup && related.Kinds.Contains(name))
@@ -74,29 +77,29 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     /// Returns a warning for a manifest that this operator ignores although users might expect it to be applied. Returns null for other
     /// manifests.
     /// </summary>
-    public (string Message, Rule Rule)? Notice(YamlMapping root)
+    public (string Message, Rule Rule)? FindWarning(YamlMapping root)
     {
-        var group = GroupOf(TextOf(root, "apiVersion"));
-        var kind = TextOf(root, "kind");
+        var group = GetGroup(GetText(root, "apiVersion"));
+        var kind = GetText(root, "kind");
         if (_related.FirstOrDefault(related => related.Group == group && related.Kinds.Contains(kind)) is { } related)
         {
             return (
                 $"this operator ignores {kind} resources, which belong to {related.Project}. "
-                    + $"{DisplayText.AsSentence(related.WayOver)}",
+                    + $"{DisplayText.AsSentence(related.MigrationHint)}",
                 DocumentRules.OtherOperator
             );
         }
 
-        if (kinds.FirstOrDefault(known => known.ApiGroup == group && !known.KindsOfGroup.IsEmpty) is { } one)
+        if (kinds.FirstOrDefault(other => other.ApiGroup == group && !other.KindsOfGroup.IsEmpty) is { } groupKind)
         {
-            if (one.KindsOfGroup.Contains(kind))
+            if (groupKind.KindsOfGroup.Contains(kind))
             {
                 return null;
             }
 
             return (
-                $"unknown kind {DisplayText.Quoted(kind)} in API group {group}, so the manifest is ignored. Use one of "
-                    + string.Join(", ", one.KindsOfGroup),
+                $"unknown kind {DisplayText.Quote(kind)} in API group {group}, so the manifest is ignored. Use one of "
+                    + string.Join(", ", groupKind.KindsOfGroup),
                 DocumentRules.UnknownKind
             );
         }
@@ -104,30 +107,31 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         return _ownNames.Contains(kind)
             ? (
                 $"{kind} in API group {DisplayText.Shorten(group)} belongs to another operator and is ignored. "
-                    + $"This operator uses apiVersion {ApiVersionOf(kind)}",
+                    + $"This operator uses apiVersion {GetApiVersion(kind)}",
                 DocumentRules.OtherOperator
             )
             : null;
     }
 
     /// <summary>Returns whether the document is a list of objects, such as the output of <c>kubectl get -o yaml</c>.</summary>
-    public bool IsList(YamlMapping root) => IsList(TextOf(root, "apiVersion"), TextOf(root, "kind"));
+    public bool IsList(YamlMapping root) => IsList(GetText(root, "apiVersion"), GetText(root, "kind"));
 
     /// <summary>
     /// Returns true if the API group is a likely misspelling of this operator's group. If such manifests were ignored, the operator would
     /// silently treat the cluster as removed from Git.
     /// </summary>
-    public static bool LooksLikeOurs(string apiVersion) =>
-        GroupOf(apiVersion) is { Length: < 60 } group
+    public static bool IsMisspelledGroup(string apiVersion) =>
+        GetGroup(apiVersion) is { Length: < 60 } group
         && group != DocumentKind.Group
         && (
-            NearestName.Distance(group.ToLowerInvariant(), DocumentKind.Group) <= 2
-            || Letters(group).StartsWith(Letters(DocumentKind.Group[..DocumentKind.Group.IndexOf('.')]), StringComparison.Ordinal)
+            NearestName.ComputeDistance(group.ToLowerInvariant(), DocumentKind.Group) <= 2
+            || ExtractLetters(group)
+                .StartsWith(ExtractLetters(DocumentKind.Group[..DocumentKind.Group.IndexOf('.')]), StringComparison.Ordinal)
         );
 
-    public static bool IsOurs(string apiVersion) => GroupOf(apiVersion) == DocumentKind.Group;
+    public static bool IsOwnGroup(string apiVersion) => GetGroup(apiVersion) == DocumentKind.Group;
 
-    public static string GroupOf(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
+    public static string GetGroup(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
     /// <summary>
     /// Returns true if <c>kind</c> is one of this operator's kinds, but <c>apiVersion</c> names a built-in Kubernetes API group.
@@ -135,22 +139,23 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     public bool IsMisplaced(string apiVersion, string kind) =>
         _ownNames.Contains(kind)
         && (
-            !GroupOf(apiVersion).Contains('.', StringComparison.Ordinal)
-            || GroupOf(apiVersion).EndsWith(".k8s.io", StringComparison.Ordinal)
+            !GetGroup(apiVersion).Contains('.', StringComparison.Ordinal)
+            || GetGroup(apiVersion).EndsWith(".k8s.io", StringComparison.Ordinal)
         );
 
     private bool IsList(string apiVersion, string kind) =>
-        (apiVersion == Core && kind == "List") || kinds.Any(known => known.ApiGroup == GroupOf(apiVersion) && kind == $"{known.Name}List");
+        (apiVersion == CoreApiVersion && kind == "List")
+        || kinds.Any(other => other.ApiGroup == GetGroup(apiVersion) && kind == $"{other.Name}List");
 
-    private string ApiVersionOf(string kind) => kinds.First(known => known.Name == kind).ApiVersion;
+    private string GetApiVersion(string kind) => kinds.First(other => other.Name == kind).ApiVersion;
 
-    private static string TextOf(YamlMapping root, string name) => (root[name] as YamlScalar)?.Text ?? "";
+    private static string GetText(YamlMapping root, string name) => (root[name] as YamlScalar)?.Text ?? "";
 
-    private static string Letters(string text) =>
+    private static string ExtractLetters(string text) =>
         text.Where(char.IsAsciiLetter)
-            .Aggregate(new StringBuilder(), (all, letter) => all.Append(char.ToLowerInvariant(letter)))
+            .Aggregate(new StringBuilder(), (builder, letter) => builder.Append(char.ToLowerInvariant(letter)))
             .ToString();
 
     [GeneratedRegex(@"^[ \t]*apiVersion:\s*[""']?[a-z]", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
-    private static partial Regex ApiVersion();
+    private static partial Regex ApiVersionRegex();
 }

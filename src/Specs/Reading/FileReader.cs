@@ -11,8 +11,8 @@ public sealed record FileContent(ImmutableArray<ReadDocument> Documents, Immutab
 }
 
 /// <param name="Key">The cluster that the manifest refers to, or null if the cluster could not be identified.</param>
-/// <param name="Valid">The parsed manifest, or null if it has an error.</param>
-public sealed record ReadDocument(ClusterKey? Key, SourceLocation Location, ClusterDocument? Valid)
+/// <param name="Manifest">The parsed manifest, or null if it has an error.</param>
+public sealed record ReadDocument(ClusterKey? Key, SourceLocation Location, ClusterDocument? Manifest)
 {
     /// <summary>
     /// True if the manifest only requests an action for a cluster that another manifest defines (see <see cref="DocumentKind.IsRequest"/>).
@@ -27,25 +27,25 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     private const string LargeFilePointer = "version https://git-lfs.github.com/spec/";
 
     /// <summary>The start of a file that git-crypt has encrypted.</summary>
-    private static ReadOnlySpan<byte> Encrypted => "\0GITCRYPT\0"u8;
+    private static ReadOnlySpan<byte> GitCryptHeader => "\0GITCRYPT\0"u8;
 
     /// <summary>
     /// The IDs of the rules that limit a document's size. Violations of these rules are not reported for the documents of other tools.
     /// </summary>
-    private static readonly string[] Limits = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
+    private static readonly string[] LimitRuleIds = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
 
     private readonly DocumentRecognizer _recognizer = new(kinds);
     private readonly ManifestFilter _filter = new(kinds);
 
-    /// <param name="spend">
+    /// <param name="trackMemory">
     /// A callback that receives the estimated memory use of each parsed document in bytes. The callback can throw an exception to abort the
     /// read.
     /// </param>
-    public FileContent Read(SourceFile file, Action<long>? spend = null)
+    public FileContent Read(SourceFile file, Action<long>? trackMemory = null)
     {
         if (file.Path.EnumerateRunes().Any(rune => !DisplayText.IsVisible(rune)))
         {
-            return Refused(
+            return RejectFile(
                 new(DisplayText.Shorten(file.Path), 1, 1),
                 "the file path contains invisible characters. Rename the file",
                 DocumentRules.FileName
@@ -55,7 +55,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         var start = new SourceLocation(file.Path, 1, 1);
         if (file.Content.Length > limits.FileBytes)
         {
-            return Refused(
+            return RejectFile(
                 start,
                 $"the file size is {file.Content.Length} bytes, but the limit is {limits.FileBytes}. Split the file, "
                     + "or move it out of the watched folder",
@@ -63,9 +63,9 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             );
         }
 
-        if (file.Content.Span.StartsWith(Encrypted))
+        if (file.Content.Span.StartsWith(GitCryptHeader))
         {
-            return Refused(
+            return RejectFile(
                 start,
                 "the file is encrypted with git-crypt, and the operator cannot decrypt it. Store manifests unencrypted, "
                     + "or add the file to .gitopsignore",
@@ -75,17 +75,17 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
 
         if (YamlText.Decode(file.Content.Span, out var badOffset) is not { } text)
         {
-            var byteShown = badOffset < file.Content.Length ? $"byte 0x{file.Content.Span[badOffset]:X2}" : "the end of the file";
-            return Refused(
-                YamlText.LocationOf(file.Path, file.Content.Span, badOffset),
-                $"invalid UTF-8 at {byteShown}. Save the file as UTF-8",
+            var position = badOffset < file.Content.Length ? $"byte 0x{file.Content.Span[badOffset]:X2}" : "the end of the file";
+            return RejectFile(
+                YamlText.GetLocation(file.Path, file.Content.Span, badOffset),
+                $"invalid UTF-8 at {position}. Save the file as UTF-8",
                 DocumentRules.NotUtf8
             );
         }
 
         if (text.StartsWith(LargeFilePointer, StringComparison.Ordinal))
         {
-            return Refused(
+            return RejectFile(
                 start,
                 "the file is a Git LFS pointer, and the operator does not download LFS objects. "
                     + "Store manifests directly in Git (run git lfs untrack, then commit the file again)",
@@ -101,7 +101,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
 
         if (count > limits.DocumentsPerFile)
         {
-            return Refused(
+            return RejectFile(
                 start,
                 $"the file contains {count} manifests, but the limit is {limits.DocumentsPerFile}. Split the file",
                 DocumentRules.TooManyDocuments
@@ -118,40 +118,42 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             var firstFinding = findings.Count;
             var needsKind = _recognizer.NeedsKind(part.Text);
             var yaml = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
-            file.Rendering?.Complete(yaml);
-            var size = MemoryEstimate.ForDocument(yaml.Root);
+            file.Rendering?.ApplyTo(yaml);
+            var size = MemoryEstimate.MeasureDocument(yaml.Root);
             if (yaml.IsForeign)
             {
-                findings.AddRange(Notice(yaml));
+                findings.AddRange(ListWarnings(yaml));
             }
-            else if (!yaml.IsWhole && _recognizer.IsForeign(part.Text))
+            else if (!yaml.IsComplete && _recognizer.IsForeign(part.Text))
             {
-                findings.AddRange(yaml.Findings.Take(null, 1).Where(finding => !Limits.Contains(finding.Rule)).Select(NotOurs));
+                findings.AddRange(
+                    yaml.Findings.ListFindings(null, 1).Where(finding => !LimitRuleIds.Contains(finding.Rule)).Select(ToWarning)
+                );
             }
             else if (size > limits.MemoryPerDocument)
             {
-                findings.Add(TooLarge(yaml.Root!.Location, size));
+                findings.Add(CreateSizeError(yaml.Root!.Location, size));
             }
             else if (yaml.Root is not (null or YamlScalar { Type: ScalarType.Null }) || yaml.Findings.HasErrors)
             {
-                foreach (var (document, found) in interpreter.Read(yaml, new(file.Path, part.FirstLine, 1), file.BlobId))
+                foreach (var (document, documentFindings) in interpreter.Read(yaml, new(file.Path, part.FirstLine, 1), file.BlobId))
                 {
                     documents.Add(document);
-                    findings.AddRange(found.Take(document.Key, limits.FindingsPerDocument));
+                    findings.AddRange(documentFindings.ListFindings(document.Key, limits.FindingsPerDocument));
                 }
             }
 
             // An invalid manifest is discarded, so only its findings use memory.
-            var isKept = documents.Skip(firstDocument).Any(document => document.Valid is not null);
-            var kept = (isKept ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.ForFinding);
-            spend?.Invoke(kept);
-            bytes += kept;
+            var hasValidManifest = documents.Skip(firstDocument).Any(document => document.Manifest is not null);
+            var retainedBytes = (hasValidManifest ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.MeasureFinding);
+            trackMemory?.Invoke(retainedBytes);
+            bytes += retainedBytes;
         }
 
         return new(documents.ToImmutable(), findings.ToImmutable()) { Bytes = bytes };
     }
 
-    private Finding TooLarge(SourceLocation location, long size) =>
+    private Finding CreateSizeError(SourceLocation location, long size) =>
         new(
             FindingSeverity.Error,
             location,
@@ -161,19 +163,19 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             DocumentRules.TooManyNodes.Id
         );
 
-    private IEnumerable<Finding> Notice(YamlDocument foreign) =>
-        foreign.Root is YamlMapping root && _recognizer.Notice(root) is { } notice
+    private IEnumerable<Finding> ListWarnings(YamlDocument document) =>
+        document.Root is YamlMapping root && _recognizer.FindWarning(root) is { } notice
             ? [new(FindingSeverity.Warning, (root["kind"] ?? root).Location, "kind", notice.Message, notice.Rule.Id)]
             : [];
 
     /// <summary>Downgrades a syntax error in another tool's document to a warning, so that it does not block any cluster.</summary>
-    private static Finding NotOurs(Finding first) =>
-        first with
+    private static Finding ToWarning(Finding error) =>
+        error with
         {
             Severity = FindingSeverity.Warning,
-            Message = $"{first.Message}. This is only a warning, because the operator ignores manifests of this kind",
+            Message = $"{error.Message}. This is only a warning, because the operator ignores manifests of this kind",
         };
 
-    private static FileContent Refused(SourceLocation location, string message, Rule rule) =>
+    private static FileContent RejectFile(SourceLocation location, string message, Rule rule) =>
         new([], [new(FindingSeverity.Error, location, "", message, rule.Id)]);
 }

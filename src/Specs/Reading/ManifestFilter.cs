@@ -52,7 +52,7 @@ public sealed partial class ManifestFilter
     /// <summary>Returns true if the file is a Helm template that declares none of the operator's kinds.</summary>
     public bool IsForeignHelmTemplate(string path, string text) =>
         text.Contains("{{", StringComparison.Ordinal)
-        && ($"/{path}".Contains("/templates/", StringComparison.Ordinal) || HelmExpression().IsMatch(text))
+        && ($"/{path}".Contains("/templates/", StringComparison.Ordinal) || HelmExpressionRegex().IsMatch(text))
         && !DeclaresOwnKind(text);
 
     private bool IsOwnManifest(DocumentSplitter.Part part)
@@ -71,29 +71,29 @@ public sealed partial class ManifestFilter
 
         if (_recognizer.IsForeign(root, needsKind: true))
         {
-            return _recognizer.Notice(root) is not null;
+            return _recognizer.FindWarning(root) is not null;
         }
 
-        if (_recognizer.IsList(root) && root["items"] is YamlSequence list && manifest.IsWhole)
+        if (_recognizer.IsList(root) && root["items"] is YamlSequence list && manifest.IsComplete)
         {
             return list.Items.OfType<YamlMapping>().Any(item => !_recognizer.IsForeign(item, needsKind: false));
         }
 
-        return root["apiVersion"] is not null || root["kind"] is not null || !manifest.IsWhole;
+        return root["apiVersion"] is not null || root["kind"] is not null || !manifest.IsComplete;
     }
 
     private bool IsIdentified(YamlMapping root) => root["apiVersion"] is not null && root["kind"] is not null && !_recognizer.IsList(root);
 
     private bool DeclaresOwnKind(string text) =>
         MentionsOwnKind(text)
-        && Declaration()
+        && DeclarationRegex()
             .Matches(text)
             .Select(match => match.Groups["value"].Value)
-            .Any(value => _kinds.Contains(value) || _groups.Contains(value) || DocumentRecognizer.LooksLikeOurs(value));
+            .Any(value => _kinds.Contains(value) || _groups.Contains(value) || DocumentRecognizer.IsMisspelledGroup(value));
 
     [GeneratedRegex("""\b(?:apiVersion|kind)["']?[ \t]*:[ \t]*["']?(?<value>[A-Za-z0-9.-]+)""", RegexOptions.CultureInvariant)]
-    private static partial Regex Declaration();
+    private static partial Regex DeclarationRegex();
 
     [GeneratedRegex("""\.(?:Values|Release|Chart|Capabilities|Files)\b|\{\{-? *include """, RegexOptions.CultureInvariant)]
-    private static partial Regex HelmExpression();
+    private static partial Regex HelmExpressionRegex();
 }

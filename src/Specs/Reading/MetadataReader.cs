@@ -11,97 +11,113 @@ public static partial class MetadataReader
     public const string DefaultNamespace = "default";
 
     private const int MaxNamespaceLength = 63;
-    private const int AnnotationBytes = 256 * 1024;
+    private const int MaxAnnotationBytes = 256 * 1024;
     private const string ReservedPrefix = "gitops-operator.dev/";
-    private const string NamespaceAllowed = "Use 1 to 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
+    private const string NamespaceAdvice = "Use 1 to 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
 
     /// <summary>
     /// Returns the cluster that the manifest refers to, or null if the cluster cannot be identified with certainty. An unidentified
     /// manifest might define any cluster, so callers must not treat missing clusters as removed from Git.
     /// </summary>
-    public static ClusterKey? Subject(YamlMapping root, DocumentKind kind)
+    public static ClusterKey? IdentifyCluster(YamlMapping root, DocumentKind kind)
     {
         if (
             root["metadata"] is not YamlMapping metadata
-            || root.Ambiguous.Overlaps(["apiVersion", "kind", "metadata"])
-            || metadata.Ambiguous.Overlaps(["name", "namespace"])
+            || root.DuplicateKeys.Overlaps(["apiVersion", "kind", "metadata"])
+            || metadata.DuplicateKeys.Overlaps(["name", "namespace"])
         )
         {
             return null;
         }
 
         // If a syntax error interrupted the metadata, the unparsed part might contain a namespace.
-        var space = metadata["namespace"] switch
+        var namespaceName = metadata["namespace"] switch
         {
-            null or YamlScalar { Type: ScalarType.Null } => metadata.IsWhole ? DefaultNamespace : null,
-            YamlScalar scalar when IsSure(scalar) && IsNamespace(scalar.Text) => scalar.Text,
+            null or YamlScalar { Type: ScalarType.Null } => metadata.IsComplete ? DefaultNamespace : null,
+            YamlScalar scalar when IsUnambiguousText(scalar) && IsNamespace(scalar.Text) => scalar.Text,
             _ => null,
         };
-        return space is not null && IsSure(metadata["name"]) && metadata["name"] is YamlScalar name && kind.MetadataStyle.IsName(name.Text)
-            ? new(kind.Domain, space, name.Text)
+        return
+            namespaceName is not null
+            && IsUnambiguousText(metadata["name"])
+            && metadata["name"] is YamlScalar name
+            && kind.MetadataStyle.IsValidName(name.Text)
+            ? new(kind.Domain, namespaceName, name.Text)
             : null;
     }
 
     public static Metadata? Read(Fields document, DocumentKind kind, string blobId)
     {
         var style = kind.MetadataStyle;
-        if (document.Nested("metadata", "specify a mapping with a name field") is not { } metadata)
+        if (document.ReadMapping("metadata", "specify a mapping with a name field") is not { } metadata)
         {
             if (!document.Has("metadata"))
             {
-                document.Missing("metadata", $"set metadata.name to the name of the {style.Noun}");
+                document.ReportMissing("metadata", $"set metadata.name to the name of the {style.Noun}");
             }
 
             return null;
         }
 
-        var name = metadata.Text("name", style.NameAllowed);
-        if (name is not null && !style.IsName(name))
+        var name = metadata.ReadText("name", style.NameAdvice);
+        if (name is not null && !style.IsValidName(name))
         {
-            metadata.Error(
+            metadata.AddError(
                 "name",
-                $"invalid {style.Noun} name {DisplayText.Quoted(name)}. {DisplayText.AsSentence(style.NameAllowed)}",
+                $"invalid {style.Noun} name {DisplayText.Quote(name)}. {DisplayText.AsSentence(style.NameAdvice)}",
                 DocumentRules.Name
             );
         }
         else if (metadata.Mapping["name"] is null)
         {
-            metadata.Missing("name", style.NameAllowed);
+            metadata.ReportMissing("name", style.NameAdvice);
         }
 
-        var space = metadata.Text("namespace", NamespaceAllowed);
-        if (space is not null && !IsNamespace(space))
+        var namespaceName = metadata.ReadText("namespace", NamespaceAdvice);
+        if (namespaceName is not null && !IsNamespace(namespaceName))
         {
-            metadata.Error("namespace", $"invalid namespace {DisplayText.Quoted(space)}. {NamespaceAllowed}", DocumentRules.Namespace);
+            metadata.AddError(
+                "namespace",
+                $"invalid namespace {DisplayText.Quote(namespaceName)}. {NamespaceAdvice}",
+                DocumentRules.Namespace
+            );
         }
 
-        var labels = Pairs(metadata, "labels", CheckLabel);
-        var annotations = Pairs(metadata, "annotations", (fields, key, value) => CheckAnnotation(fields, key, value, style.OwnAnnotations));
+        var labels = ReadPairs(metadata, "labels", CheckLabel);
+        var annotations = ReadPairs(
+            metadata,
+            "annotations",
+            (fields, key, value) => CheckAnnotation(fields, key, value, style.OwnAnnotations)
+        );
         var size = annotations.Sum(pair => Encoding.UTF8.GetByteCount(pair.Key) + Encoding.UTF8.GetByteCount(pair.Value));
-        if (size > AnnotationBytes)
+        if (size > MaxAnnotationBytes)
         {
-            metadata.Error(
+            metadata.AddError(
                 "annotations",
-                $"the annotations add up to {size} bytes, but the limit is {AnnotationBytes}",
+                $"the annotations add up to {size} bytes, but the limit is {MaxAnnotationBytes}",
                 DocumentRules.Annotation
             );
         }
 
         metadata.Ignore(style.IgnoredFields);
-        metadata.Close();
-        return name is null || !style.IsName(name)
+        metadata.ReportUnknownFields();
+        return name is null || !style.IsValidName(name)
             ? null
-            : new(new(kind.Domain, space ?? DefaultNamespace, name), document.Location, blobId, labels, annotations);
+            : new(new(kind.Domain, namespaceName ?? DefaultNamespace, name), document.Location, blobId, labels, annotations);
     }
 
-    private static ImmutableSortedDictionary<string, string> Pairs(Fields metadata, string field, Action<Fields, YamlScalar, string> check)
+    private static ImmutableSortedDictionary<string, string> ReadPairs(
+        Fields metadata,
+        string field,
+        Action<Fields, YamlScalar, string> check
+    )
     {
         var pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        if (metadata.Nested(field, "specify a mapping of keys to strings") is { } nested)
+        if (metadata.ReadMapping(field, "specify a mapping of keys to strings") is { } nested)
         {
             foreach (var (key, node) in nested.Mapping.Entries)
             {
-                if (nested.TextOf(node, nested.PathOf(key.Text), "specify a string") is { } value)
+                if (nested.ReadNodeText(node, nested.GetPath(key.Text), "specify a string") is { } value)
                 {
                     check(nested, key, value);
                     pairs[key.Text] = value;
@@ -130,11 +146,11 @@ public static partial class MetadataReader
     private static void CheckLabel(Fields labels, YamlScalar key, string value)
     {
         CheckKey(labels, key, DocumentRules.Label);
-        if (!LabelValue().IsMatch(value))
+        if (!LabelValuePattern().IsMatch(value))
         {
-            labels.Error(
+            labels.AddError(
                 key.Text,
-                $"invalid label value {DisplayText.Quoted(value)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                $"invalid label value {DisplayText.Quote(value)}. Use at most 63 letters, digits, '-', '_' and '.', "
                     + "starting and ending with a letter or digit",
                 DocumentRules.Label
             );
@@ -145,7 +161,7 @@ public static partial class MetadataReader
         Fields annotations,
         YamlScalar key,
         string value,
-        ImmutableSortedDictionary<string, ImmutableArray<string>> own
+        ImmutableSortedDictionary<string, ImmutableArray<string>> kindAnnotations
     )
     {
         switch (key.Text)
@@ -155,9 +171,9 @@ public static partial class MetadataReader
             case ClusterDocument.RestartAnnotation:
                 if (RestartTime.Parse(value) is null)
                 {
-                    annotations.Error(
+                    annotations.AddError(
                         key.Text,
-                        $"invalid restart time {DisplayText.Quoted(value)}. {DisplayText.AsSentence(RestartTime.Allowed)}",
+                        $"invalid restart time {DisplayText.Quote(value)}. {DisplayText.AsSentence(RestartTime.Advice)}",
                         DocumentRules.Annotation
                     );
                 }
@@ -166,20 +182,20 @@ public static partial class MetadataReader
             case ClusterDocument.RolloutPolicyAnnotation:
                 if (value is not (nameof(RolloutPolicy.OnChange) or nameof(RolloutPolicy.Always)))
                 {
-                    annotations.Error(
+                    annotations.AddError(
                         key.Text,
-                        $"invalid rollout policy {DisplayText.Quoted(value)}. Use OnChange or Always",
+                        $"invalid rollout policy {DisplayText.Quote(value)}. Use OnChange or Always",
                         DocumentRules.Annotation
                     );
                 }
 
                 break;
-            case var name when own.TryGetValue(name, out var allowed):
+            case var name when kindAnnotations.TryGetValue(name, out var allowed):
                 if (!allowed.IsEmpty && !allowed.Contains(value))
                 {
-                    annotations.Error(
+                    annotations.AddError(
                         key.Text,
-                        $"invalid value {DisplayText.Quoted(value)}. Use {string.Join(" or ", allowed)}",
+                        $"invalid value {DisplayText.Quote(value)}. Use {string.Join(" or ", allowed)}",
                         DocumentRules.Annotation
                     );
                 }
@@ -195,18 +211,18 @@ public static partial class MetadataReader
     {
         if (key.Text.StartsWith(ReservedPrefix, StringComparison.Ordinal))
         {
-            pairs.Findings.Error(
+            pairs.Findings.AddError(
                 key.Location,
-                pairs.PathOf(key.Text),
+                pairs.GetPath(key.Text),
                 $"the prefix {ReservedPrefix} is reserved for the operator. Use a different prefix",
                 DocumentRules.ReservedKey
             );
         }
-        else if (!QualifiedName().IsMatch(rule == DocumentRules.Annotation ? InLowerCase(key.Text) : key.Text))
+        else if (!QualifiedNamePattern().IsMatch(rule == DocumentRules.Annotation ? ToLowerCase(key.Text) : key.Text))
         {
-            pairs.Findings.Error(
+            pairs.Findings.AddError(
                 key.Location,
-                pairs.PathOf(key.Text),
+                pairs.GetPath(key.Text),
                 "invalid key. Use at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit. "
                     + "The key can also have a domain prefix, such as example.com/",
                 rule
@@ -216,19 +232,19 @@ public static partial class MetadataReader
 
     /// <summary>Kubernetes lowercases an annotation key before validation, so the key's prefix may contain uppercase letters.</summary>
 #pragma warning disable CA1308 // Kubernetes validates the lowercase form.
-    private static string InLowerCase(string key) => key.ToLowerInvariant();
+    private static string ToLowerCase(string key) => key.ToLowerInvariant();
 #pragma warning restore CA1308
 
-    private static bool IsSure(YamlNode? node) =>
+    private static bool IsUnambiguousText(YamlNode? node) =>
         node is YamlScalar { Type: ScalarType.Text } text && !(text.Plain && CoreSchema.IsAmbiguous(text.Text));
 
-    private static bool IsNamespace(string text) => text.Length <= MaxNamespaceLength && DnsLabel().IsMatch(text);
+    private static bool IsNamespace(string text) => text.Length <= MaxNamespaceLength && DnsLabelPattern().IsMatch(text);
 
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]*[a-z0-9])?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex DnsLabel();
+    private static partial Regex DnsLabelPattern();
 
     [GeneratedRegex(@"\A(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex LabelValue();
+    private static partial Regex LabelValuePattern();
 
     [GeneratedRegex(
         @"\A(?:(?=[^/]{1,253}"
@@ -236,5 +252,5 @@ public static partial class MetadataReader
             + @"61}[A-Za-z0-9])?\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex QualifiedName();
+    private static partial Regex QualifiedNamePattern();
 }

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>The validation settings for the <c>metadata</c> of a kind.</summary>
 /// <param name="Noun">The noun that messages use for a resource of this kind.</param>
-/// <param name="NameAllowed">The text that describes valid names in error messages.</param>
+/// <param name="NameAdvice">The text that describes valid names in error messages.</param>
 /// <param name="IgnoredFields">
 /// The <c>metadata</c> fields to ignore. Kubernetes sets these fields, so they appear in exported manifests.
 /// </param>
@@ -14,7 +14,7 @@ public sealed partial record MetadataStyle(
     string Noun,
     int MaxNameLength,
     Regex NamePattern,
-    string NameAllowed,
+    string NameAdvice,
     ImmutableArray<string> IgnoredFields,
     ImmutableArray<string> IgnoredRootFields
 )
@@ -26,7 +26,7 @@ public sealed partial record MetadataStyle(
     /// <summary>
     /// The fields that the API server sets. Generated and exported manifests often contain them, but they have no effect in Git.
     /// </summary>
-    public static readonly ImmutableArray<string> WrittenByTheCluster =
+    public static readonly ImmutableArray<string> ServerSetFields =
     [
         "creationTimestamp",
         "finalizers",
@@ -45,9 +45,9 @@ public sealed partial record MetadataStyle(
     public static readonly MetadataStyle Cluster = new(
         "cluster",
         40,
-        ClusterName(),
+        ClusterNamePattern(),
         "use 1 to 40 lowercase letters, digits and hyphens. The name must start with a letter and end with a letter or digit",
-        WrittenByTheCluster,
+        ServerSetFields,
         ["status"]
     );
 
@@ -55,21 +55,21 @@ public sealed partial record MetadataStyle(
     public static readonly MetadataStyle Object = new(
         "object",
         253,
-        DnsSubdomain(),
+        DnsSubdomainPattern(),
         "use 1 to 253 lowercase letters, digits, hyphens and dots. Each dot-separated part must start and end with a letter or digit",
-        WrittenByTheCluster,
+        ServerSetFields,
         ["status"]
     );
 
-    public bool IsName(string text) => text.Length <= MaxNameLength && NamePattern.IsMatch(text);
+    public bool IsValidName(string text) => text.Length <= MaxNameLength && NamePattern.IsMatch(text);
 
     // The cluster name is the prefix of Service names, which must start with a letter (RFC 1035).
     [GeneratedRegex(@"\A[a-z](?:[-a-z0-9]*[a-z0-9])?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex ClusterName();
+    private static partial Regex ClusterNamePattern();
 
     [GeneratedRegex(
         @"\A[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*\z",
         RegexOptions.CultureInvariant | RegexOptions.NonBacktracking
     )]
-    private static partial Regex DnsSubdomain();
+    private static partial Regex DnsSubdomainPattern();
 }

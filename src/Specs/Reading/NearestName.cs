@@ -6,38 +6,38 @@ namespace GitOpsOperator.Specs.Reading;
 public static class NearestName
 {
     /// <summary>Returns the closest known name, or null if no name is close enough. At most a third of the characters may differ.</summary>
-    public static string? Find(string name, IReadOnlyCollection<string> known)
+    public static string? Find(string name, IReadOnlyCollection<string> validNames)
     {
         if (name.Length > 60)
         {
             return null;
         }
 
-        var (nearest, distance) = known
-            .Select(candidate => (candidate, Distance: Distance(name.ToLowerInvariant(), candidate.ToLowerInvariant())))
+        var (nearest, distance) = validNames
+            .Select(candidate => (candidate, Distance: ComputeDistance(name.ToLowerInvariant(), candidate.ToLowerInvariant())))
             .OrderBy(pair => pair.Distance)
             .ThenBy(pair => pair.candidate, StringComparer.Ordinal)
             .FirstOrDefault(("", int.MaxValue));
         if (
             name.Length >= 4
-            && known.Where(candidate => candidate.StartsWith(name, StringComparison.OrdinalIgnoreCase)).ToArray() is [var longer]
+            && validNames.Where(candidate => candidate.StartsWith(name, StringComparison.OrdinalIgnoreCase)).ToArray() is [var completion]
         )
         {
-            return longer;
+            return completion;
         }
 
         return distance <= Math.Max(1, Math.Min(name.Length, nearest.Length) / 3) ? nearest : null;
     }
 
     /// <summary>Returns a hint for the end of a message: either a suggestion for the intended name or the list of valid names.</summary>
-    public static string Hint(string name, IReadOnlyCollection<string> known) =>
-        Find(name, known) is { } nearest
+    public static string FormatHint(string name, IReadOnlyCollection<string> validNames) =>
+        Find(name, validNames) is { } nearest
             ? $"did you mean \"{nearest}\"?"
-            : $"valid names are {string.Join(", ", known.Order(StringComparer.Ordinal))}";
+            : $"valid names are {string.Join(", ", validNames.Order(StringComparer.Ordinal))}";
 
     /// <summary>Returns the edit distance, counting insertions, deletions, substitutions and swaps of adjacent characters.</summary>
     [SuppressMessage("Performance", "CA1814:Prefer jagged arrays over multidimensional", Justification = "The table is rectangular.")]
-    public static int Distance(string left, string right)
+    public static int ComputeDistance(string left, string right)
     {
         var rows = new int[left.Length + 1, right.Length + 1];
         for (var i = 0; i <= left.Length; i++)

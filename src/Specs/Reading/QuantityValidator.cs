@@ -5,20 +5,20 @@ namespace GitOpsOperator.Specs.Reading;
 /// <summary>Validates Kubernetes quantities, such as <c>500m</c> and <c>1Gi</c>.</summary>
 internal static class QuantityValidator
 {
-    public const string Allowed = "specify a quantity such as 500m, 2, 512Mi or 1.5Gi";
+    public const string Advice = "specify a quantity such as 500m, 2, 512Mi or 1.5Gi";
 
     private static readonly Quantity Kibibyte = Quantity.TryParse("1Ki", out var quantity) ? quantity : default;
 
-    /// <param name="ofBytes">
+    /// <param name="isBytes">
     /// True if the quantity is a number of bytes. Byte quantities with a fractional suffix, such as <c>100m</c> instead of <c>100Mi</c>,
     /// are reported as typos.
     /// </param>
     /// <returns>The validation error, or null if the quantity is valid.</returns>
-    public static (string Message, Rule Rule)? Find(string text, bool ofBytes, bool zeroAllowed, out Quantity quantity)
+    public static (string Message, Rule Rule)? FindError(string text, bool isBytes, bool zeroAllowed, out Quantity quantity)
     {
         if (!Quantity.TryParse(text, out quantity))
         {
-            return ($"invalid quantity {DisplayText.Quoted(text)}. {DisplayText.AsSentence(Allowed)}", DocumentRules.QuantityFormat);
+            return ($"invalid quantity {DisplayText.Quote(text)}. {DisplayText.AsSentence(Advice)}", DocumentRules.QuantityFormat);
         }
 
         if (quantity < default(Quantity) || (!zeroAllowed && !quantity.IsPositive))
@@ -31,10 +31,10 @@ internal static class QuantityValidator
 
         if (quantity.Units > long.MaxValue)
         {
-            return ($"{text} is too large for Kubernetes. {DisplayText.AsSentence(Allowed)}", DocumentRules.QuantityRange);
+            return ($"{text} is too large for Kubernetes. {DisplayText.AsSentence(Advice)}", DocumentRules.QuantityRange);
         }
 
-        if (ofBytes && text[^1] is 'm' or 'u' or 'n')
+        if (isBytes && text[^1] is 'm' or 'u' or 'n')
         {
             return (
                 $"{text} uses a suffix that means fractions of a byte. Did you mean {text[..^1]}{(text[^1] == 'm' ? "Mi" : "Ki")}?",
@@ -42,10 +42,10 @@ internal static class QuantityValidator
             );
         }
 
-        if (ofBytes && quantity.IsPositive && quantity < Kibibyte)
+        if (isBytes && quantity.IsPositive && quantity < Kibibyte)
         {
-            var meant = char.IsAsciiDigit(text[^1]) ? $". Did you mean {text}Gi?" : $". {DisplayText.AsSentence(Allowed)}";
-            return ($"{text} is probably a typo, because it is less than 1024 bytes{meant}", DocumentRules.QuantityUnit);
+            var suggestion = char.IsAsciiDigit(text[^1]) ? $". Did you mean {text}Gi?" : $". {DisplayText.AsSentence(Advice)}";
+            return ($"{text} is probably a typo, because it is less than 1024 bytes{suggestion}", DocumentRules.QuantityUnit);
         }
 
         return null;

@@ -33,18 +33,18 @@ internal static class TypeChecker
             return null;
         }
 
-        return findings.Expect(scalar.Type == ScalarType.Text, scalar, field, variableAdvice ?? advice) ? scalar.Text : null;
+        return findings.ExpectType(scalar.Type == ScalarType.Text, scalar, field, variableAdvice ?? advice) ? scalar.Text : null;
     }
 
-    /// <summary>Reports a wrong type unless the value fits. Returns <paramref name="fits"/>.</summary>
-    public static bool Expect(this FindingList findings, bool fits, YamlNode node, string field, string advice)
+    /// <summary>Reports a wrong type unless the value fits. Returns <paramref name="isValid"/>.</summary>
+    public static bool ExpectType(this FindingList findings, bool isValid, YamlNode node, string field, string advice)
     {
-        if (!fits)
+        if (!isValid)
         {
             findings.ReportWrongType(node, field, advice);
         }
 
-        return fits;
+        return isValid;
     }
 
     /// <summary>Reports a wrong type, unless the parser has already reported the node.</summary>
@@ -53,7 +53,7 @@ internal static class TypeChecker
         if (node is not YamlRefused)
         {
             var message = $"wrong type: found {node.Description}. {DisplayText.AsSentence(advice)}";
-            findings.ErrorOf(node, node.Location, field, message, DocumentRules.WrongType);
+            findings.AddValueError(node, node.Location, field, message, DocumentRules.WrongType);
         }
     }
 
@@ -65,7 +65,7 @@ internal static class TypeChecker
         }
 
         var message = $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2";
-        findings.Error(scalar.Location, field, $"{message}. {DisplayText.AsSentence(advice)}", DocumentRules.AmbiguousValue);
+        findings.AddError(scalar.Location, field, $"{message}. {DisplayText.AsSentence(advice)}", DocumentRules.AmbiguousValue);
         return true;
     }
 

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Specs.Reading;
 /// </summary>
 public static class UnclosedGroup
 {
-    public static bool In(string regex)
+    public static bool ExistsIn(string regex)
     {
         var groups = 0;
         var inClass = false;

@@ -22,10 +22,10 @@ internal static partial class UnresolvedVariables
 
     public static void Warn(YamlMapping manifest, FindingList findings)
     {
-        var scalars = YamlScalars.Below(manifest["spec"], "spec", text => text.Contains("${", StringComparison.Ordinal), ContainerFields);
+        var scalars = YamlScalars.Find(manifest["spec"], "spec", text => text.Contains("${", StringComparison.Ordinal), ContainerFields);
         foreach (var (field, scalar) in scalars.Take(MaxChecked))
         {
-            var variable = Variable()
+            var variable = VariablePattern()
                 .Matches(scalar.Text)
                 .Take(MaxChecked)
                 .FirstOrDefault(match => !IsExpandedLater(manifest, field, match.Groups["name"].Value));
@@ -52,10 +52,10 @@ internal static partial class UnresolvedVariables
         (name == "POD_NAME" && field.StartsWith("spec.externalLabels", StringComparison.Ordinal))
         || (field.Contains("annotations", StringComparison.Ordinal) && name.Any(char.IsAsciiLetterLower))
         || YamlScalars
-            .Below(manifest["spec"], "spec", text => text == name || text.Contains($"<{name}>", StringComparison.Ordinal), [])
-            .Exists(found => found.Scalar.Text != name || found.Field.Contains(".env[", StringComparison.Ordinal));
+            .Find(manifest["spec"], "spec", text => text == name || text.Contains($"<{name}>", StringComparison.Ordinal), [])
+            .Exists(match => match.Scalar.Text != name || match.Field.Contains(".env[", StringComparison.Ordinal));
 
     /// <summary>Matches <c>${NAME}</c>, <c>${NAME:=default}</c>, and Flux's escaped capture group <c>$${1}</c>.</summary>
     [GeneratedRegex(@"\$\{(?<name>[A-Za-z][A-Za-z0-9_]*)(?::?[=-][^{}]{0,200})?\}|\$\$\{[0-9]+\}", RegexOptions.CultureInvariant)]
-    private static partial Regex Variable();
+    private static partial Regex VariablePattern();
 }

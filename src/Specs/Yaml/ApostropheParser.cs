@@ -59,20 +59,20 @@ internal sealed class ApostropheParser : IParser
     private static string Mask(string text, char placeholder)
     {
         var characters = text.ToCharArray();
-        for (var at = 0; at + 1 < characters.Length; at++)
+        for (var i = 0; i + 1 < characters.Length; i++)
         {
-            if (characters[at] != '\\')
+            if (characters[i] != '\\')
             {
                 continue;
             }
 
-            if (characters[at + 1] == '\'')
+            if (characters[i + 1] == '\'')
             {
-                characters[at] = placeholder;
+                characters[i] = placeholder;
             }
 
             // Skip the escaped character, so that an escaped backslash does not start another escape.
-            at++;
+            i++;
         }
 
         return new(characters);

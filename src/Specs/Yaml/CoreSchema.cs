@@ -18,14 +18,14 @@ public enum ScalarType
 /// </summary>
 public static partial class CoreSchema
 {
-    public static ScalarType TypeOf(string text) =>
+    public static ScalarType ResolveType(string text) =>
         text switch
         {
             "" or "~" or "null" or "Null" or "NULL" => ScalarType.Null,
             "true" or "True" or "TRUE" or "false" or "False" or "FALSE" => ScalarType.Boolean,
             _ when text.Length > 100 => ScalarType.Text,
-            _ when Integer().IsMatch(text) => ScalarType.Integer,
-            _ when Number().IsMatch(text) => ScalarType.Number,
+            _ when IntegerPattern().IsMatch(text) => ScalarType.Integer,
+            _ when NumberPattern().IsMatch(text) => ScalarType.Number,
             _ => ScalarType.Text,
         };
 
@@ -33,10 +33,10 @@ public static partial class CoreSchema
     /// Returns true if the scalar has different meanings in YAML 1.2 and in YAML 1.1, which kubectl uses. Examples are <c>on</c> and
     /// <c>010</c>. Times such as <c>08:00</c> are not ambiguous, because both kubectl and the operator read them as strings.
     /// </summary>
-    public static bool IsAmbiguous(string text) => text.Length <= 100 && Ambiguous().IsMatch(text);
+    public static bool IsAmbiguous(string text) => text.Length <= 100 && AmbiguousPattern().IsMatch(text);
 
     /// <summary>Returns the value of a scalar whose type is <see cref="ScalarType.Integer"/>.</summary>
-    public static BigInteger IntegerOf(string text) =>
+    public static BigInteger ParseInteger(string text) =>
         text switch
         {
             ['0', 'x', .. var digits] => BigInteger.Parse("0" + digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture),
@@ -45,17 +45,17 @@ public static partial class CoreSchema
         };
 
     [GeneratedRegex(@"\A(?:[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Integer();
+    private static partial Regex IntegerPattern();
 
     [GeneratedRegex(
         @"\A(?:[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?|[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Number();
+    private static partial Regex NumberPattern();
 
     [GeneratedRegex(
         @"\A(?:y|Y|yes|Yes|YES|n|N|no|No|NO|on|On|ON|off|Off|OFF|[-+]?0[0-9]+|[-+]?[0-9][0-9_]*_[0-9_]*)\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Ambiguous();
+    private static partial Regex AmbiguousPattern();
 }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Specs.Yaml;
 /// </summary>
 public static class DisplayText
 {
-    public static string Quoted(string text) => $"\"{Shorten(text)}\"";
+    public static string Quote(string text) => $"\"{Shorten(text)}\"";
 
     /// <summary>
     /// Capitalizes a suggested fix so that it can start a sentence. A leading identifier, such as <c>spec.size</c>, keeps its case.
@@ -21,27 +21,27 @@ public static class DisplayText
         return isPlainWord ? $"{char.ToUpperInvariant(advice[0])}{advice[1..]}" : advice;
     }
 
-    public static string Shorten(string text, int longest = 60)
+    public static string Shorten(string text, int maxLength = 60)
     {
-        var shown = new StringBuilder();
+        var output = new StringBuilder();
         foreach (var rune in text.EnumerateRunes())
         {
-            if (shown.Length >= longest)
+            if (output.Length >= maxLength)
             {
-                return shown.Append('…').ToString();
+                return output.Append('…').ToString();
             }
 
             if (IsVisible(rune))
             {
-                shown.Append(rune);
+                output.Append(rune);
             }
             else
             {
-                shown.Append(CultureInfo.InvariantCulture, $"\\u{{{rune.Value:X4}}}");
+                output.Append(CultureInfo.InvariantCulture, $"\\u{{{rune.Value:X4}}}");
             }
         }
 
-        return shown.ToString();
+        return output.ToString();
     }
 
     public static bool IsVisible(Rune rune) =>

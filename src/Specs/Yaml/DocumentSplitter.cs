@@ -13,31 +13,31 @@ public static class DocumentSplitter
     public static int Count(string file)
     {
         var count = 0;
-        Walk(file, (_, _, _) => count++);
+        VisitDocuments(file, (_, _, _) => count++);
         return count;
     }
 
     public static List<Part> Split(string file)
     {
         var parts = new List<Part>();
-        Walk(file, (start, end, line) => parts.Add(new(file[start..end], line)));
+        VisitDocuments(file, (start, end, line) => parts.Add(new(file[start..end], line)));
         return parts;
     }
 
-    private static void Walk(string file, Action<int, int, int> part)
+    private static void VisitDocuments(string file, Action<int, int, int> onDocument)
     {
         var start = 0;
         var firstLine = 1;
         var hasContent = false;
         for (int position = 0, line = 1; position < file.Length; line++)
         {
-            var end = EndOfLine(file, position);
+            var end = FindLineEnd(file, position);
             var text = file.AsSpan(position, end - position);
             if (IsMarker(text, "---"))
             {
                 if (hasContent)
                 {
-                    part(start, position, firstLine);
+                    onDocument(start, position, firstLine);
                     start = position;
                     firstLine = line;
                 }
@@ -48,7 +48,7 @@ public static class DocumentSplitter
             {
                 if (hasContent)
                 {
-                    part(start, end, firstLine);
+                    onDocument(start, end, firstLine);
                 }
 
                 start = end;
@@ -67,22 +67,22 @@ public static class DocumentSplitter
 
         if (hasContent)
         {
-            part(start, file.Length, firstLine);
+            onDocument(start, file.Length, firstLine);
         }
     }
 
     internal static bool IsMarker(ReadOnlySpan<char> line, string marker) =>
         line.StartsWith(marker, StringComparison.Ordinal) && (line.Length == 3 || line[3] is ' ' or '\t' or '\r' or '\n');
 
-    private static int EndOfLine(string file, int position)
+    private static int FindLineEnd(string file, int position)
     {
-        var at = file.AsSpan(position).IndexOfAny('\r', '\n');
-        if (at < 0)
+        var index = file.AsSpan(position).IndexOfAny('\r', '\n');
+        if (index < 0)
         {
             return file.Length;
         }
 
-        at += position;
-        return file[at] == '\r' && at + 1 < file.Length && file[at + 1] == '\n' ? at + 2 : at + 1;
+        index += position;
+        return file[index] == '\r' && index + 1 < file.Length && file[index + 1] == '\n' ? index + 2 : index + 1;
     }
 }

@@ -2,12 +2,12 @@ namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
 /// Collects the validation errors and warnings of one manifest. The cluster that the manifest defines is unknown until the manifest has
-/// been read. <c>Take</c> therefore sets the cluster on all findings at the end.
+/// been read. <c>ListFindings</c> therefore sets the cluster on all findings at the end.
 /// </summary>
 public sealed class FindingList
 {
     /// <summary>The prefix of a value that SOPS has encrypted.</summary>
-    private const string Encrypted = "ENC[AES256_GCM,";
+    private const string SopsPrefix = "ENC[AES256_GCM,";
 
     private readonly List<Finding> _findings = [];
     private readonly HashSet<Finding> _rejections = [];
@@ -17,19 +17,19 @@ public sealed class FindingList
     public IEnumerable<string> UnknownFields =>
         _findings.Where(finding => finding.Rule == DocumentRules.UnknownField.Id).Select(finding => finding.Field);
 
-    public void Error(SourceLocation location, string field, string message, Rule rule) =>
+    public void AddError(SourceLocation location, string field, string message, Rule rule) =>
         Add(FindingSeverity.Error, location, field, message, rule);
 
     /// <summary>
     /// Reports an invalid value. If the value is encrypted with SOPS or is a template expression, the error explains that problem instead
     /// of using <c>message</c>.
     /// </summary>
-    public void ErrorOf(YamlNode? value, SourceLocation location, string field, string message, Rule rule)
+    public void AddValueError(YamlNode? value, SourceLocation location, string field, string message, Rule rule)
     {
         var text = (value as YamlScalar)?.Text ?? "";
-        if (text.StartsWith(Encrypted, StringComparison.Ordinal))
+        if (text.StartsWith(SopsPrefix, StringComparison.Ordinal))
         {
-            Error(
+            AddError(
                 location,
                 field,
                 "the value is encrypted with SOPS, and the operator cannot decrypt it. Store the manifest unencrypted",
@@ -42,12 +42,12 @@ public sealed class FindingList
             // specific fix.
             if (!_findings.Exists(finding => finding.Rule == DocumentRules.UnresolvedVariable.Id && finding.Location == value!.Location))
             {
-                Error(location, field, template, DocumentRules.Template);
+                AddError(location, field, template, DocumentRules.Template);
             }
         }
         else
         {
-            Error(location, field, message, rule);
+            AddError(location, field, message, rule);
         }
     }
 
@@ -85,21 +85,22 @@ public sealed class FindingList
     /// <param name="end">The exclusive end of the range, or null for the end of the file.</param>
     public FindingList Extract(SourceLocation start, SourceLocation? end)
     {
-        var taken = new FindingList();
-        taken._findings.AddRange(_findings.Where(IsWithin));
+        var extracted = new FindingList();
+        extracted._findings.AddRange(_findings.Where(IsWithin));
         _findings.RemoveAll(IsWithin);
-        return taken;
+        return extracted;
 
-        bool IsWithin(Finding finding) => Order(finding.Location, start) >= 0 && (end is not { } last || Order(finding.Location, last) < 0);
+        bool IsWithin(Finding finding) =>
+            Compare(finding.Location, start) >= 0 && (end is not { } last || Compare(finding.Location, last) < 0);
 
-        static int Order(SourceLocation left, SourceLocation right) => (left.Line, left.Column).CompareTo((right.Line, right.Column));
+        static int Compare(SourceLocation left, SourceLocation right) => (left.Line, left.Column).CompareTo((right.Line, right.Column));
     }
 
-    public IEnumerable<Finding> Take(ClusterKey? subject, int limit)
+    public IEnumerable<Finding> ListFindings(ClusterKey? subject, int limit)
     {
         // If the list is truncated, errors take priority, so that warnings cannot hide the reason for a rejection.
-        var shown = _findings.Count <= limit ? _findings : [.. _findings.OrderByDescending(finding => finding.Severity).Take(limit)];
-        foreach (var finding in shown)
+        var reported = _findings.Count <= limit ? _findings : [.. _findings.OrderByDescending(finding => finding.Severity).Take(limit)];
+        foreach (var finding in reported)
         {
             yield return finding with
             {
@@ -122,12 +123,12 @@ public sealed class FindingList
     }
 
     /// <summary>Appends a field name to a path. Unusual names are quoted and escaped so that the path is safe to print.</summary>
-    public static string Below(string path, string name)
+    public static string JoinPath(string path, string name)
     {
-        var shown =
+        var segment =
             name.Length > 0 && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
                 ? name
-                : $"[{DisplayText.Quoted(name)}]";
-        return path.Length == 0 || shown[0] == '[' ? path + shown : $"{path}.{shown}";
+                : $"[{DisplayText.Quote(name)}]";
+        return path.Length == 0 || segment[0] == '[' ? path + segment : $"{path}.{segment}";
     }
 }

@@ -3,21 +3,21 @@ namespace GitOpsOperator.Specs.Yaml;
 /// <summary>Detects Git merge conflict markers that were committed by mistake.</summary>
 internal static class MergeConflict
 {
-    private const string Ours = "<<<<<<< ";
-    private const string Theirs = ">>>>>>> ";
+    private const string StartMarker = "<<<<<<< ";
+    private const string EndMarker = ">>>>>>> ";
 
     /// <summary>Returns the line of the first marker (counted from 1) and an error message, or null if the text has no markers.</summary>
-    public static (int Line, string Explanation)? In(string text)
+    public static (int Line, string Explanation)? FindMarker(string text)
     {
         var number = 0;
         foreach (var line in text.EnumerateLines())
         {
             number++;
-            if (line.StartsWith(Ours, StringComparison.Ordinal) || line.StartsWith(Theirs, StringComparison.Ordinal))
+            if (line.StartsWith(StartMarker, StringComparison.Ordinal) || line.StartsWith(EndMarker, StringComparison.Ordinal))
             {
                 return (
                     number,
-                    $"found the merge conflict marker {DisplayText.Quoted(line.ToString())}. Resolve the conflict and remove the markers"
+                    $"found the merge conflict marker {DisplayText.Quote(line.ToString())}. Resolve the conflict and remove the markers"
                 );
             }
         }

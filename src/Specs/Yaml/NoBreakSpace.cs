@@ -12,7 +12,7 @@ internal static class NoBreakSpace
     private const char Character = '\u00A0';
 
     /// <summary>The maximum number of lines between a no-break space and the parser error that it causes.</summary>
-    private const int Near = 2;
+    private const int MaxLineDistance = 2;
 
     /// <summary>
     /// Returns whether unquoted text has a no-break space at a position where YAML would require or trim a regular space.
@@ -34,9 +34,9 @@ internal static class NoBreakSpace
                 break;
             }
 
-            if (number >= line - Near && FindMisread(content) is >= 0 and var at)
+            if (number >= line - MaxLineDistance && FindMisread(content) is >= 0 and var index)
             {
-                return (number, at + 1);
+                return (number, index + 1);
             }
         }
 
@@ -45,13 +45,13 @@ internal static class NoBreakSpace
 
     private static int FindMisread(ReadOnlySpan<char> text)
     {
-        var at = text.IndexOf(Character);
-        if (at < 0)
+        var index = text.IndexOf(Character);
+        if (index < 0)
         {
             return -1;
         }
 
-        var isAtEdge = text[..at].Trim(" -").IsEmpty || text[at..].Trim().IsEmpty;
-        return isAtEdge || text[at - 1] == ':' ? at : -1;
+        var isAtEdge = text[..index].Trim(" -").IsEmpty || text[index..].Trim().IsEmpty;
+        return isAtEdge || text[index - 1] == ':' ? index : -1;
     }
 }

@@ -10,13 +10,13 @@ namespace GitOpsOperator.Specs.Yaml;
 public static partial class Template
 {
     /// <summary>The maximum number of characters to inspect in a value.</summary>
-    private const int Longest = 1000;
+    private const int MaxLength = 1000;
 
     private const string Explanation = "a template expression, and the operator does not render templates. Commit the rendered manifest";
 
     /// <summary>Returns an error message for the first template expression in the value, or null if the value has no expression.</summary>
     public static string? Explain(string value) =>
-        Expression().Match(value) is { Success: true } found ? $"{DisplayText.Shorten(found.Value)} is {Explanation}" : null;
+        ExpressionPattern().Match(value) is { Success: true } match ? $"{DisplayText.Shorten(match.Value)} is {Explanation}" : null;
 
     /// <summary>
     /// Like <c>Explain</c>, but checks the unparsed text at <paramref name="start"/>. The parsed value cannot be used, because YAML parses
@@ -25,9 +25,9 @@ public static partial class Template
     public static string? ExplainAt(string text, int start)
     {
         // This method runs for every mapping on a line, so the length limit avoids quadratic time on long lines.
-        var line = text.AsSpan(start, Math.Min(Longest, text.Length - start));
+        var line = text.AsSpan(start, Math.Min(MaxLength, text.Length - start));
         return line.StartsWith("{{", StringComparison.Ordinal) || line.StartsWith("{%", StringComparison.Ordinal)
-            ? Explain(FirstLine(line))
+            ? Explain(GetFirstLine(line))
             : null;
     }
 
@@ -36,9 +36,9 @@ public static partial class Template
     /// searched.
     /// </summary>
     /// <param name="line">The line of the error, counted from 1.</param>
-    public static (int Line, int Column, string Explanation)? Before(string text, int line)
+    public static (int Line, int Column, string Explanation)? FindBefore(string text, int line)
     {
-        const int Near = 2;
+        const int MaxLineDistance = 2;
         (int, int, string)? last = null;
         var number = 0;
         foreach (var content in text.EnumerateLines())
@@ -48,26 +48,30 @@ public static partial class Template
                 break;
             }
 
-            if (number >= line - Near && Unquoted().Match(content.ToString()) is { Success: true } found)
+            if (number >= line - MaxLineDistance && UnquotedPattern().Match(content.ToString()) is { Success: true } match)
             {
-                var at = found.Groups["template"];
-                last = (number, at.Index + 1, Explain(at.Value) ?? $"{DisplayText.Shorten(at.Value)} is {Explanation}");
+                var expression = match.Groups["template"];
+                last = (
+                    number,
+                    expression.Index + 1,
+                    Explain(expression.Value) ?? $"{DisplayText.Shorten(expression.Value)} is {Explanation}"
+                );
             }
         }
 
         return last;
     }
 
-    private static string FirstLine(ReadOnlySpan<char> text) =>
+    private static string GetFirstLine(ReadOnlySpan<char> text) =>
         (text.IndexOfAny('\r', '\n') is >= 0 and var end ? text[..end] : text).ToString();
 
     [GeneratedRegex(
         @"\{\{[^{}]*\}\}|\$\{[A-Za-z_][^{}]*\}|\$\([A-Z_]+\)|<%.*?%>|\{%.*?%\}",
         RegexOptions.CultureInvariant | RegexOptions.NonBacktracking
     )]
-    private static partial Regex Expression();
+    private static partial Regex ExpressionPattern();
 
     /// <summary>Matches a template expression at the start of a line, a list item or a value.</summary>
     [GeneratedRegex(@"\A\s*(?:-\s+)*(?:[^\s""'#:{}]+:\s+)?(?<template>(?:\{\{|\{%|<%).*)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Unquoted();
+    private static partial Regex UnquotedPattern();
 }

@@ -10,40 +10,40 @@ public static class Truncation
     /// Returns true if a file appears to be truncated. A file counts as truncated if it is a strict prefix of its previous version and does
     /// not end cleanly after a manifest.
     /// </summary>
-    public static bool IsCutOff(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
+    public static bool IsTruncated(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previous)
     {
-        if (!IsStrictPrefix(file, earlier))
+        if (!IsStrictPrefix(file, previous))
         {
             return false;
         }
 
-        var lastKept = Lines(file).LastOrDefault(HasContent) ?? "";
-        var firstRemoved = Lines(earlier[file.Length..]).FirstOrDefault(HasContent);
+        var lastKept = SplitLines(file).LastOrDefault(HasContent) ?? "";
+        var firstRemoved = SplitLines(previous[file.Length..]).FirstOrDefault(HasContent);
         var endsManifest =
             firstRemoved is null || IsMarker(firstRemoved, "---") || IsMarker(firstRemoved, "...") || IsMarker(lastKept, "...");
-        return !endsManifest || EndsAbruptly(file, earlier);
+        return !endsManifest || EndsAbruptly(file, previous);
     }
 
     /// <summary>
     /// Returns true if a file is a strict prefix of its previous version and ends abruptly. An abrupt end is an incomplete line or a final
     /// <c>---</c>. Use this method for files such as kustomizations, in which removing the last lines is an ordinary edit.
     /// </summary>
-    public static bool EndsAbruptly(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
+    public static bool EndsAbruptly(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previous)
     {
-        if (!IsStrictPrefix(file, earlier))
+        if (!IsStrictPrefix(file, previous))
         {
             return false;
         }
 
-        var kept = Lines(file);
-        var endsInsideLine = kept[^1].Length > 0 && !string.IsNullOrWhiteSpace(Lines(earlier[file.Length..])[0]);
-        return endsInsideLine || IsMarker(kept.LastOrDefault(HasContent) ?? "", "---");
+        var lines = SplitLines(file);
+        var endsInsideLine = lines[^1].Length > 0 && !string.IsNullOrWhiteSpace(SplitLines(previous[file.Length..])[0]);
+        return endsInsideLine || IsMarker(lines.LastOrDefault(HasContent) ?? "", "---");
     }
 
-    private static bool IsStrictPrefix(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier) =>
-        file.Length < earlier.Length && earlier.StartsWith(file);
+    private static bool IsStrictPrefix(ReadOnlySpan<byte> file, ReadOnlySpan<byte> previous) =>
+        file.Length < previous.Length && previous.StartsWith(file);
 
-    private static string[] Lines(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text).Split('\n');
+    private static string[] SplitLines(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text).Split('\n');
 
     private static bool HasContent(string line) => line.AsSpan().Trim() is [not '#', ..];
 }

@@ -18,7 +18,7 @@ public sealed class YamlDocument
     private readonly Func<YamlMapping, bool> _isForeign;
     private readonly bool _isManifest;
     private readonly YamlEvents _events;
-    private readonly List<string> _field = [];
+    private readonly List<string> _fieldPath = [];
     private readonly Dictionary<string, Anchored> _anchors = new(StringComparer.Ordinal);
     private int _nodes;
     private int _deepest;
@@ -45,7 +45,7 @@ public sealed class YamlDocument
     public bool IsForeign { get; private set; }
 
     /// <summary>True if the document was parsed to its end. False after a syntax error or an exceeded limit.</summary>
-    public bool IsWhole { get; private set; }
+    public bool IsComplete { get; private set; }
 
     public FindingList Findings { get; } = new();
 
@@ -85,48 +85,52 @@ public sealed class YamlDocument
     /// Reports a syntax error. If a common mistake is detected, the message describes that mistake. Otherwise, the parser's message is
     /// used.
     /// </summary>
-    private void ExplainBreak(YamlException broken)
+    private void ReportSyntaxError(YamlException exception)
     {
         // YamlDotNet reports a tab error at the start of the enclosing mapping, so search for the tab's real position.
-        var tab = broken.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.IndentingTab(_text) : null;
-        var place = tab ?? broken.Start;
-        if (MergeConflict.In(_text) is var (marked, conflict))
+        var tab = exception.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.FindIndentingTab(_text) : null;
+        var position = tab ?? exception.Start;
+        if (MergeConflict.FindMarker(_text) is var (markerLine, conflict))
         {
-            Error(At(marked, 1), conflict, DocumentRules.MergeConflict);
+            ReportError(ToLocation(markerLine, 1), conflict, DocumentRules.MergeConflict);
             return;
         }
 
-        if (Template.Before(_text, checked((int)place.Line)) is var (line, column, explanation))
+        if (Template.FindBefore(_text, checked((int)position.Line)) is var (line, column, explanation))
         {
-            ErrorOfTemplate(At(line, column), explanation);
+            ReportTemplateError(ToLocation(line, column), explanation);
             return;
         }
 
-        if (NoBreakSpace.FindBefore(_text, checked((int)place.Line)) is { } space)
+        if (NoBreakSpace.FindBefore(_text, checked((int)position.Line)) is { } noBreakSpace)
         {
-            Error(At(space.Line, space.Column), $"invalid YAML: {NoBreakSpace.Explanation}", DocumentRules.BrokenYaml);
+            ReportError(
+                ToLocation(noBreakSpace.Line, noBreakSpace.Column),
+                $"invalid YAML: {NoBreakSpace.Explanation}",
+                DocumentRules.BrokenYaml
+            );
             return;
         }
 
-        Error(
-            At(place),
-            $"invalid YAML: {DisplayText.Shorten(broken.Message.TrimEnd('.'), longest: 200)}. The rest of this {Noun} was not read",
+        ReportError(
+            ToLocation(position),
+            $"invalid YAML: {DisplayText.Shorten(exception.Message.TrimEnd('.'), maxLength: 200)}. The rest of this {Noun} was not read",
             DocumentRules.BrokenYaml
         );
     }
 
     private void RefuseHiddenCharacter()
     {
-        var hidden = YamlText.FirstHidden(_text);
-        if (hidden < 0)
+        var hiddenIndex = YamlText.FindHiddenCharacter(_text);
+        if (hiddenIndex < 0)
         {
             return;
         }
 
-        var before = _text.AsSpan(0, hidden);
-        var code = ((int)_text[hidden]).ToString("X4");
-        Findings.Error(
-            At(before.Count('\n') + 1, hidden - before.LastIndexOf('\n')),
+        var before = _text.AsSpan(0, hiddenIndex);
+        var code = ((int)_text[hiddenIndex]).ToString("X4");
+        Findings.AddError(
+            ToLocation(before.Count('\n') + 1, hiddenIndex - before.LastIndexOf('\n')),
             "",
             $"the invisible character U+{code} affects parsing. Remove the character, or escape it as \"\\u{code}\"",
             DocumentRules.ControlCharacter
@@ -156,12 +160,12 @@ public sealed class YamlDocument
             if (!_stopped)
             {
                 _events.Finish();
-                IsWhole = true;
+                IsComplete = true;
             }
         }
-        catch (YamlException broken)
+        catch (YamlException exception)
         {
-            ExplainBreak(broken);
+            ReportSyntaxError(exception);
         }
     }
 
@@ -169,8 +173,8 @@ public sealed class YamlDocument
     private YamlNode ReadNode(int depth, Action<YamlNode> attach)
     {
         var current = _events.Current;
-        var location = At(current.Start);
-        if (!Count(1, depth, location))
+        var location = ToLocation(current.Start);
+        if (!TryAddNodes(1, depth, location))
         {
             return new YamlRefused(location);
         }
@@ -178,7 +182,7 @@ public sealed class YamlDocument
         if (current is AnchorAlias alias)
         {
             _events.Advance();
-            return Resolve(alias.Value.Value, depth, location);
+            return ResolveAlias(alias.Value.Value, depth, location);
         }
 
         if (current is not NodeEvent { Anchor.IsEmpty: false } anchored)
@@ -189,11 +193,11 @@ public sealed class YamlDocument
         // Treat the anchor as undefined until its node is fully parsed. Otherwise, a node that refers to itself would expand without limit.
         var name = anchored.Anchor.Value;
         _anchors.Remove(name);
-        var before = _nodes;
+        var nodesBefore = _nodes;
         var deepest = _deepest;
         _deepest = depth;
         var node = ReadContent(current, depth, location, attach);
-        _anchors[name] = new(node, _nodes - before + 1, _deepest - depth);
+        _anchors[name] = new(node, _nodes - nodesBefore + 1, _deepest - depth);
         _deepest = Math.Max(deepest, _deepest);
         return node;
     }
@@ -215,7 +219,7 @@ public sealed class YamlDocument
             case SequenceStart:
                 return ReadSequence(depth, location, attach);
             case MappingStart when Template.ExplainAt(_text, checked((int)current.Start.Index)) is { } explanation:
-                ErrorOfTemplate(location, explanation);
+                ReportTemplateError(location, explanation);
                 _events.SkipStructure();
                 return new YamlRefused(location);
             case MappingStart:
@@ -230,12 +234,12 @@ public sealed class YamlDocument
     /// <summary>
     /// Resolves an alias and counts its expanded size against the limits. Nine lines of aliases can expand to a billion values.
     /// </summary>
-    private YamlNode Resolve(string name, int depth, SourceLocation location)
+    private YamlNode ResolveAlias(string name, int depth, SourceLocation location)
     {
         _hasAliases = true;
         if (!_anchors.TryGetValue(name, out var anchored))
         {
-            Error(
+            ReportError(
                 location,
                 $"the alias *{DisplayText.Shorten(name)} has no matching anchor &{DisplayText.Shorten(name)} earlier in this {Noun}. "
                     + "Replace the alias with its value",
@@ -244,16 +248,16 @@ public sealed class YamlDocument
             return new YamlRefused(location);
         }
 
-        return Count(anchored.Nodes - 1, depth + anchored.Height, location) ? anchored.Node : new YamlRefused(location);
+        return TryAddNodes(anchored.Nodes - 1, depth + anchored.Height, location) ? anchored.Node : new YamlRefused(location);
     }
 
-    private bool Count(int nodes, int depth, SourceLocation location)
+    private bool TryAddNodes(int nodes, int depth, SourceLocation location)
     {
         _nodes += nodes;
         _deepest = Math.Max(_deepest, depth);
         if (_nodes > _limits.NodesPerDocument)
         {
-            Stop(
+            StopWithError(
                 location,
                 $"the {Noun} has more than {_limits.NodesPerDocument} keys and values. Split the {Noun}",
                 DocumentRules.TooManyNodes
@@ -261,7 +265,7 @@ public sealed class YamlDocument
         }
         else if (depth > _limits.Depth)
         {
-            Stop(location, $"the {Noun} exceeds the nesting limit of {_limits.Depth} levels", DocumentRules.TooDeep);
+            StopWithError(location, $"the {Noun} exceeds the nesting limit of {_limits.Depth} levels", DocumentRules.TooDeep);
         }
 
         return !_stopped;
@@ -292,10 +296,10 @@ public sealed class YamlDocument
         {
             // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, all items share one limit, so
             // that the aliases cannot expand too far.
-            _nodes = depth == 1 && _field is ["items"] && !_hasAliases ? 0 : _nodes;
-            _field.Add($"[{sequence.Items.Count}]");
+            _nodes = depth == 1 && _fieldPath is ["items"] && !_hasAliases ? 0 : _nodes;
+            _fieldPath.Add($"[{sequence.Items.Count}]");
             sequence.Items.Add(ReadNode(depth + 1, _ => { }));
-            Leave();
+            PopField();
         }
 
         if (!_stopped)
@@ -309,7 +313,7 @@ public sealed class YamlDocument
     private YamlMapping ReadMapping(int depth, SourceLocation location, Action<YamlNode> attach)
     {
         var mapping = new YamlMapping(location);
-        var known = new Dictionary<string, SourceLocation>(StringComparer.Ordinal);
+        var seenKeys = new Dictionary<string, SourceLocation>(StringComparer.Ordinal);
         attach(mapping);
         _events.Advance();
         while (!_stopped && _events.Current is not MappingEnd)
@@ -319,10 +323,14 @@ public sealed class YamlDocument
             {
                 if (key is not YamlRefused && AsKey(key) is null)
                 {
-                    Error(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", DocumentRules.YamlKey);
+                    ReportError(
+                        key.Location,
+                        $"invalid key: expected a non-empty string, but found {key.Description}",
+                        DocumentRules.YamlKey
+                    );
                 }
 
-                ReadEntry(mapping, known, key, depth);
+                ReadEntry(mapping, seenKeys, key, depth);
             }
 
             if (depth == 0 && _isForeign(mapping))
@@ -334,8 +342,8 @@ public sealed class YamlDocument
 
         if (!_stopped)
         {
-            Merge(mapping, known);
-            mapping.IsWhole = true;
+            ExpandMergeKey(mapping, seenKeys);
+            mapping.IsComplete = true;
             _events.Advance();
         }
 
@@ -346,7 +354,7 @@ public sealed class YamlDocument
     /// Expands the merge key <c>&lt;&lt;</c> as kubectl does (https://yaml.org/type/merge.html). The mapping's own keys override merged
     /// keys. If several mappings are merged, the first one in the list takes precedence.
     /// </summary>
-    private void Merge(YamlMapping mapping, Dictionary<string, SourceLocation> known)
+    private void ExpandMergeKey(YamlMapping mapping, Dictionary<string, SourceLocation> seenKeys)
     {
         if (mapping.Entries.Find(entry => entry.Key is { Text: "<<", Plain: true }) is not { } merge)
         {
@@ -354,12 +362,12 @@ public sealed class YamlDocument
         }
 
         mapping.Entries.Remove(merge);
-        foreach (var source in merge.Value is YamlSequence several ? several.Items : [merge.Value])
+        foreach (var source in merge.Value is YamlSequence sequence ? sequence.Items : [merge.Value])
         {
-            if (source is YamlMapping from)
+            if (source is YamlMapping sourceMapping)
             {
-                mapping.Entries.AddRange(from.Entries.Where(entry => known.TryAdd(entry.Key.Text, entry.Key.Location)));
-                mapping.Ambiguous.UnionWith(from.Ambiguous);
+                mapping.Entries.AddRange(sourceMapping.Entries.Where(entry => seenKeys.TryAdd(entry.Key.Text, entry.Key.Location)));
+                mapping.DuplicateKeys.UnionWith(sourceMapping.DuplicateKeys);
             }
             else if (source is not YamlRefused)
             {
@@ -372,17 +380,17 @@ public sealed class YamlDocument
         }
     }
 
-    private void ReadEntry(YamlMapping mapping, Dictionary<string, SourceLocation> known, YamlNode key, int depth)
+    private void ReadEntry(YamlMapping mapping, Dictionary<string, SourceLocation> seenKeys, YamlNode key, int depth)
     {
         var attached = false;
-        _field.Add(FindingList.Below("", (key as YamlScalar)?.Text ?? "?"));
+        _fieldPath.Add(FindingList.JoinPath("", (key as YamlScalar)?.Text ?? "?"));
         var value = ReadNode(depth + 1, Attach);
         if (!attached)
         {
             Attach(value);
         }
 
-        Leave();
+        PopField();
 
         void Attach(YamlNode node)
         {
@@ -392,18 +400,18 @@ public sealed class YamlDocument
                 return;
             }
 
-            if (known.TryGetValue(name.Text, out var first))
+            if (seenKeys.TryGetValue(name.Text, out var first))
             {
-                mapping.Ambiguous.Add(name.Text);
-                Error(
+                mapping.DuplicateKeys.Add(name.Text);
+                ReportError(
                     key.Location,
-                    $"duplicate key {DisplayText.Quoted(name.Text)}, first defined on line {first.Line}. Remove one of the two entries",
+                    $"duplicate key {DisplayText.Quote(name.Text)}, first defined on line {first.Line}. Remove one of the two entries",
                     DocumentRules.DuplicateKey
                 );
             }
             else
             {
-                known.Add(name.Text, name.Location);
+                seenKeys.Add(name.Text, name.Location);
                 mapping.Entries.Add(new(name, node));
             }
         }
@@ -411,41 +419,42 @@ public sealed class YamlDocument
 
     private YamlScalar? AsKey(YamlNode key) => key is YamlScalar name && (name.Text.Length > 0 || !_isManifest) ? name : null;
 
-    private void Leave()
+    private void PopField()
     {
         if (!_stopped)
         {
-            _field.RemoveAt(_field.Count - 1);
+            _fieldPath.RemoveAt(_fieldPath.Count - 1);
         }
     }
 
-    private void Stop(SourceLocation location, string message, Rule rule)
+    private void StopWithError(SourceLocation location, string message, Rule rule)
     {
         _stopped = true;
-        Error(location, message, rule);
+        ReportError(location, message, rule);
     }
 
-    private void Error(SourceLocation location, string message, Rule rule) => Findings.Error(location, FormatField(), message, rule);
+    private void ReportError(SourceLocation location, string message, Rule rule) =>
+        Findings.AddError(location, FormatField(), message, rule);
 
     /// <summary>Reports an error in a manifest, and a warning in a configuration file.</summary>
     private void Reject(SourceLocation location, string message, Rule rule) =>
         Findings.Add(_isManifest ? FindingSeverity.Error : FindingSeverity.Warning, location, FormatField(), message, rule);
 
-    private string FormatField() => string.Concat(_field.Select((name, index) => index == 0 || name[0] == '[' ? name : $".{name}"));
+    private string FormatField() => string.Concat(_fieldPath.Select((name, index) => index == 0 || name[0] == '[' ? name : $".{name}"));
 
     /// <summary>Reports at most one template error for a line, because a template expression can cause several parser errors.</summary>
-    private void ErrorOfTemplate(SourceLocation location, string explanation)
+    private void ReportTemplateError(SourceLocation location, string explanation)
     {
         if (_templateLine != location.Line)
         {
             _templateLine = location.Line;
-            Error(location, explanation, DocumentRules.Template);
+            ReportError(location, explanation, DocumentRules.Template);
         }
     }
 
-    private SourceLocation At(Mark mark) => At(checked((int)mark.Line), checked((int)mark.Column));
+    private SourceLocation ToLocation(Mark mark) => ToLocation(checked((int)mark.Line), checked((int)mark.Column));
 
-    private SourceLocation At(int line, int column) => new(_path, line + _lineOffset, column);
+    private SourceLocation ToLocation(int line, int column) => new(_path, line + _lineOffset, column);
 
     /// <param name="Nodes">The number of keys and values in the subtree, including its root.</param>
     /// <param name="Height">The number of levels below the node.</param>

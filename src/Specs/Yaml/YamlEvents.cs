@@ -34,8 +34,8 @@ public sealed class YamlEvents(string text)
             _depth += _parser.Current?.NestingIncrease ?? 0;
             return _depth <= MaxDepth ? hasMore : throw new YamlException(Current.Start, Current.End, "the text is nested too deeply");
         }
-        catch (Exception slip)
-            when (slip is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException)
+        catch (Exception exception)
+            when (exception is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException)
         {
             // For some invalid input, such as a block key inside an open bracket, YamlDotNet's scanner throws exceptions other than
             // YamlException. These exceptions also indicate a syntax error, but their messages are not useful.
@@ -43,7 +43,7 @@ public sealed class YamlEvents(string text)
                 _last,
                 _last,
                 "the text after this position has an invalid escape sequence or an unclosed bracket, brace or quote",
-                slip
+                exception
             );
         }
         finally
@@ -55,21 +55,21 @@ public sealed class YamlEvents(string text)
     /// <summary>Skips the mapping or list that starts at the current event.</summary>
     public void SkipStructure()
     {
-        var open = 0;
+        var depth = 0;
         do
         {
-            open += Current.NestingIncrease;
+            depth += Current.NestingIncrease;
             Advance();
-        } while (open > 0);
+        } while (depth > 0);
     }
 
     /// <summary>Reads the remaining events to detect syntax errors, such as a stray line after the document.</summary>
     public void Finish()
     {
-        var more = true;
-        while (more)
+        var hasMore = true;
+        while (hasMore)
         {
-            more = Advance();
+            hasMore = Advance();
         }
     }
 }

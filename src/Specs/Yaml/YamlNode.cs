@@ -17,7 +17,7 @@ public sealed class YamlScalar(SourceLocation location, string text, bool plain)
 {
     public string Text { get; } = text;
 
-    public ScalarType Type { get; } = plain ? CoreSchema.TypeOf(text) : ScalarType.Text;
+    public ScalarType Type { get; } = plain ? CoreSchema.ResolveType(text) : ScalarType.Text;
 
     public bool Plain { get; } = plain;
 
@@ -37,7 +37,7 @@ public sealed class YamlScalar(SourceLocation location, string text, bool plain)
             ScalarType.Boolean => $"the boolean {DisplayText.Shorten(Text)}",
             ScalarType.Integer => $"the integer {DisplayText.Shorten(Text)}",
             ScalarType.Number => $"the number {DisplayText.Shorten(Text)}",
-            _ => $"the string {DisplayText.Quoted(Text)}",
+            _ => $"the string {DisplayText.Quote(Text)}",
         };
 }
 
@@ -46,12 +46,12 @@ public sealed class YamlMapping(SourceLocation location) : YamlNode(location)
     public List<YamlEntry> Entries { get; } = [];
 
     /// <summary>True if the mapping was parsed to its end.</summary>
-    public bool IsWhole { get; set; }
+    public bool IsComplete { get; set; }
 
     public override string Description => "a mapping";
 
     /// <summary>The keys that occur more than once. Their intended values are unknown.</summary>
-    public HashSet<string> Ambiguous { get; } = new(StringComparer.Ordinal);
+    public HashSet<string> DuplicateKeys { get; } = new(StringComparer.Ordinal);
 
     public YamlNode? this[string key] => Entries.Find(entry => entry.Key.Text == key)?.Value;
 }

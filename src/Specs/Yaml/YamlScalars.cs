@@ -6,17 +6,17 @@ public static class YamlScalars
     /// <summary>Returns the keys and values that match a condition, each with the path of its field.</summary>
     /// <param name="field">The path of <paramref name="node"/>.</param>
     /// <param name="skippedKeys">The values of these keys are not searched.</param>
-    public static List<(string Field, YamlScalar Scalar)> Below(
+    public static List<(string Field, YamlScalar Scalar)> Find(
         YamlNode? node,
         string field,
         Func<string, bool> isMatch,
         IReadOnlyCollection<string> skippedKeys
     )
     {
-        var found = new List<(string, YamlScalar)>();
+        var matches = new List<(string, YamlScalar)>();
         var steps = new List<(string? Key, int Index)>();
         Visit(node);
-        return found;
+        return matches;
 
         // Format the field path only for a match, because matches are rare.
         void Visit(YamlNode? current)
@@ -24,7 +24,7 @@ public static class YamlScalars
             switch (current)
             {
                 case YamlScalar scalar when isMatch(scalar.Text):
-                    found.Add((steps.Aggregate(field, Append), scalar));
+                    matches.Add((steps.Aggregate(field, Append), scalar));
                     break;
                 case YamlMapping mapping:
                     foreach (var entry in mapping.Entries.Where(entry => !skippedKeys.Contains(entry.Key.Text)))
@@ -52,5 +52,5 @@ public static class YamlScalars
     }
 
     private static string Append(string path, (string? Key, int Index) step) =>
-        step.Key is null ? $"{path}[{step.Index}]" : FindingList.Below(path, step.Key);
+        step.Key is null ? $"{path}[{step.Index}]" : FindingList.JoinPath(path, step.Key);
 }

@@ -18,16 +18,18 @@ public static class YamlText
         }
 
         var characters = new char[bytes.Length];
-        if (Utf8.ToUtf16(bytes, characters, out var read, out var written, replaceInvalidSequences: false) == OperationStatus.Done)
+        if (
+            Utf8.ToUtf16(bytes, characters, out var bytesRead, out var charsWritten, replaceInvalidSequences: false) == OperationStatus.Done
+        )
         {
-            return new(characters, 0, written);
+            return new(characters, 0, charsWritten);
         }
 
-        badOffset += read;
+        badOffset += bytesRead;
         return null;
     }
 
-    public static SourceLocation LocationOf(string path, ReadOnlySpan<byte> bytes, int offset)
+    public static SourceLocation GetLocation(string path, ReadOnlySpan<byte> bytes, int offset)
     {
         var before = bytes[..offset];
         var line = before[(before.LastIndexOf((byte)'\n') + 1)..];
@@ -38,10 +40,10 @@ public static class YamlText
     /// Returns the index of the first forbidden or misleading character, or -1. For example, YAML 1.1 treats U+0085, U+2028 and U+2029 as
     /// line breaks, but editors do not. A reviewer would see one line where the parser reads two.
     /// </summary>
-    public static int FirstHidden(ReadOnlySpan<char> text) => text.IndexOfAny(Hidden);
+    public static int FindHiddenCharacter(ReadOnlySpan<char> text) => text.IndexOfAny(HiddenCharacters);
 
     /// <summary>Returns the position of the first tab that is used for indentation, or null.</summary>
-    public static Mark? IndentingTab(ReadOnlySpan<char> text)
+    public static Mark? FindIndentingTab(ReadOnlySpan<char> text)
     {
         var number = 0;
         foreach (var line in text.EnumerateLines())
@@ -56,7 +58,7 @@ public static class YamlText
         return null;
     }
 
-    private static readonly SearchValues<char> Hidden = SearchValues.Create([
+    private static readonly SearchValues<char> HiddenCharacters = SearchValues.Create([
         .. Enumerable.Range(0, 0x20).Select(code => (char)code).Except(['\t', '\n', '\r']),
         .. Enumerable.Range(0x7F, 0x21).Select(code => (char)code),
         '\u2028',

@@ -26,7 +26,7 @@ public sealed class ServerBackoffs(TimeProvider time)
     {
         lock (_lock)
         {
-            return KeysOf(call).Select(_entries.GetValueOrDefault).OfType<Entry>().Where(IsActive).MaxBy(Remaining)?.Backoff;
+            return ListKeys(call).Select(_entries.GetValueOrDefault).OfType<Entry>().Where(IsActive).MaxBy(GetRemaining)?.Backoff;
         }
     }
 
@@ -41,16 +41,16 @@ public sealed class ServerBackoffs(TimeProvider time)
             { Cause: BackoffCause.RateLimited } => (BackoffScope.Login, AfterError),
             _ => (BackoffScope.Repository, AfterError),
         };
-        var key = KeyOf(call, scope);
+        var key = CreateKey(call, scope);
         lock (_lock)
         {
             // A call that fails during a backoff was sent before the backoff started, so it does not count as another failure.
             var previous = _entries.GetValueOrDefault(key);
             var failures = previous is not null && IsActive(previous) ? previous.Failures : (previous?.Failures ?? 0) + 1;
-            var requested = Math.Min(failure.RetryAfter?.Ticks ?? 0, MaxRequestedDelay.Ticks);
-            var delay = TimeSpan.FromTicks(Math.Max(backoff.After(failures).Ticks, requested));
+            var requestedTicks = Math.Min(failure.RetryAfter?.Ticks ?? 0, MaxRequestedDelay.Ticks);
+            var delay = TimeSpan.FromTicks(Math.Max(backoff.GetDelay(failures).Ticks, requestedTicks));
             var entry = new Entry(new(failure, time.GetUtcNow() + delay), time.GetTimestamp(), delay, failures);
-            _entries[key] = previous is not null && Remaining(previous) > delay ? previous : entry;
+            _entries[key] = previous is not null && GetRemaining(previous) > delay ? previous : entry;
             return entry.Backoff;
         }
     }
@@ -60,7 +60,7 @@ public sealed class ServerBackoffs(TimeProvider time)
     {
         lock (_lock)
         {
-            foreach (var key in KeysOf(call).Where(key => _entries.TryGetValue(key, out var entry) && !IsActive(entry)))
+            foreach (var key in ListKeys(call).Where(key => _entries.TryGetValue(key, out var entry) && !IsActive(entry)))
             {
                 _entries.Remove(key);
             }
@@ -75,11 +75,11 @@ public sealed class ServerBackoffs(TimeProvider time)
         CancellationToken cancellationToken
     )
     {
-        var queue = _writes.GetOrAdd(KeyOf(call, BackoffScope.Login), _ => new(new(1, 1)));
-        await queue.Turn.WaitAsync(cancellationToken);
+        var queue = _writes.GetOrAdd(CreateKey(call, BackoffScope.Login), _ => new(new(1, 1)));
+        await queue.Semaphore.WaitAsync(cancellationToken);
         try
         {
-            if (queue.LastWrite is { } last && interval - time.GetElapsedTime(last) is { Ticks: > 0 } delay)
+            if (queue.LastWrite is { } lastWrite && interval - time.GetElapsedTime(lastWrite) is { Ticks: > 0 } delay)
             {
                 await Task.Delay(delay, time, cancellationToken);
             }
@@ -89,26 +89,26 @@ public sealed class ServerBackoffs(TimeProvider time)
         finally
         {
             queue.LastWrite = time.GetTimestamp();
-            queue.Turn.Release();
+            queue.Semaphore.Release();
         }
     }
 
-    private static Key[] KeysOf(ServerCall call) =>
-        [KeyOf(call, BackoffScope.Login), KeyOf(call, BackoffScope.Repository), KeyOf(call, call.Rejection)];
+    private static Key[] ListKeys(ServerCall call) =>
+        [CreateKey(call, BackoffScope.Login), CreateKey(call, BackoffScope.Repository), CreateKey(call, call.Rejection)];
 
-    private static Key KeyOf(ServerCall call, BackoffScope scope) =>
+    private static Key CreateKey(ServerCall call, BackoffScope scope) =>
         new(call.Server, call.Login, scope, scope == BackoffScope.Login ? "" : call.Repository);
 
-    private bool IsActive(Entry entry) => Remaining(entry) > TimeSpan.Zero;
+    private bool IsActive(Entry entry) => GetRemaining(entry) > TimeSpan.Zero;
 
     /// <summary>Uses the monotonic clock, so that a change of the system time does not extend a backoff.</summary>
-    private TimeSpan Remaining(Entry entry) => entry.Delay - time.GetElapsedTime(entry.Since);
+    private TimeSpan GetRemaining(Entry entry) => entry.Delay - time.GetElapsedTime(entry.Since);
 
     private sealed record Key(string Server, string Login, BackoffScope Scope, string Repository);
 
     private sealed record Entry(ActiveBackoff Backoff, long Since, TimeSpan Delay, int Failures);
 
-    private sealed record WriteQueue(SemaphoreSlim Turn)
+    private sealed record WriteQueue(SemaphoreSlim Semaphore)
     {
         public long? LastWrite { get; set; }
     }

@@ -26,10 +26,10 @@ public sealed class BudgetClaim : IDisposable
     /// <summary>Resizes the claim if the budget allows it. Shrinking always succeeds.</summary>
     public bool TryResize(long bytes)
     {
-        var more = bytes - Bytes;
-        if (more > 0)
+        var extraBytes = bytes - Bytes;
+        if (extraBytes > 0)
         {
-            return Grow(least: more, most: more, part: 1) == more;
+            return Grow(minBytes: extraBytes, maxBytes: extraBytes, fraction: 1) == extraBytes;
         }
 
         Set(bytes);
@@ -40,14 +40,14 @@ public sealed class BudgetClaim : IDisposable
     /// Grows the claim by the requested number of bytes, or by fewer bytes if the budget has less room. Returns the number of bytes
     /// granted.
     /// </summary>
-    /// <param name="part">The fraction of the budget that this request may use, from 0 to 1.</param>
-    public long GrowUpTo(long wanted, double part = 1) => Grow(least: 0, most: wanted, part);
+    /// <param name="fraction">The fraction of the budget that this request may use, from 0 to 1.</param>
+    public long GrowUpTo(long desiredBytes, double fraction = 1) => Grow(minBytes: 0, maxBytes: desiredBytes, fraction);
 
     public void Dispose() => Set(0);
 
-    private long Grow(long least, long most, double part)
+    private long Grow(long minBytes, long maxBytes, double fraction)
     {
-        var granted = _budget.Grant(_repository, least, most, part, _isTemporary);
+        var granted = _budget.Grant(_repository, minBytes, maxBytes, fraction, _isTemporary);
         Interlocked.Add(ref _bytes, granted);
         return granted;
     }

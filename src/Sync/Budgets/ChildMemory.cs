@@ -21,12 +21,12 @@ public sealed class ChildMemory(long bytes, long share, string option)
     private bool _isWatching;
 
     /// <summary>Monitors a process and its descendants until the returned object is disposed.</summary>
-    /// <param name="end">
+    /// <param name="terminate">
     /// A callback that terminates the process tree. The callback is never invoked after the returned object is disposed.
     /// </param>
-    public WatchedChild Watch(string repository, int process, Action end, string program = "git")
+    public WatchedChild Watch(string repository, int process, Action terminate, string program = "git")
     {
-        var child = new WatchedChild(repository, process, end, Forget) { Program = program };
+        var child = new WatchedChild(repository, process, terminate, Unwatch) { Program = program };
         lock (_children)
         {
             _children.Add(child);
@@ -41,7 +41,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
         return child;
     }
 
-    private void Forget(WatchedChild child)
+    private void Unwatch(WatchedChild child)
     {
         lock (_children)
         {
@@ -56,39 +56,39 @@ public sealed class ChildMemory(long bytes, long share, string option)
             // Monitor.Wait releases the lock while waiting. No code calls Monitor.Pulse, so each wait lasts the full interval.
             while (!Monitor.Wait(_children, Interval) && _children.Count > 0)
             {
-                EndLargest();
+                TerminateLargestIfOverLimit();
             }
 
             _isWatching = false;
         }
     }
 
-    private void EndLargest()
+    private void TerminateLargestIfOverLimit()
     {
         var calls = _children.ConvertAll(child => (Child: child, Bytes: ProcessMemory.MeasureTree(child.Process)));
         var largest = calls.GroupBy(call => call.Child.Repository).MaxBy(repository => repository.Sum(call => call.Bytes))!;
-        var used = largest.Sum(call => call.Bytes);
-        if (used <= share || calls.Sum(call => call.Bytes) + ProcessMemory.Measure(Environment.ProcessId) <= bytes)
+        var usedBytes = largest.Sum(call => call.Bytes);
+        if (usedBytes <= share || calls.Sum(call => call.Bytes) + ProcessMemory.Measure(Environment.ProcessId) <= bytes)
         {
             return;
         }
 
-        var ended = largest.MaxBy(call => call.Bytes).Child;
-        _children.Remove(ended);
-        ended.End(
-            $"{ended.Program} was terminated because total memory use exceeded {option}. This repository is guaranteed only "
+        var victim = largest.MaxBy(call => call.Bytes).Child;
+        _children.Remove(victim);
+        victim.Terminate(
+            $"{victim.Program} was terminated because total memory use exceeded {option}. This repository is guaranteed only "
                 + ByteCount.Format(share)
         );
     }
 }
 
 /// <summary>A process that <see cref="ChildMemory"/> watches.</summary>
-public sealed class WatchedChild(string repository, int process, Action end, Action<WatchedChild> forget) : IDisposable
+public sealed class WatchedChild(string repository, int process, Action terminate, Action<WatchedChild> unwatch) : IDisposable
 {
-    private volatile string? _excess;
+    private volatile string? _terminationReason;
 
     /// <summary>The reason that the process was terminated, or null if it was not terminated.</summary>
-    public string? Excess => _excess;
+    public string? TerminationReason => _terminationReason;
 
     internal string Program { get; init; } = "";
 
@@ -96,11 +96,11 @@ public sealed class WatchedChild(string repository, int process, Action end, Act
 
     internal int Process => process;
 
-    public void Dispose() => forget(this);
+    public void Dispose() => unwatch(this);
 
-    internal void End(string reason)
+    internal void Terminate(string reason)
     {
-        _excess = reason;
-        end();
+        _terminationReason = reason;
+        terminate();
     }
 }

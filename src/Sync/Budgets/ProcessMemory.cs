@@ -30,7 +30,7 @@ internal static class ProcessMemory
             var words = File.ReadAllText(path).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
             return Array.ConvertAll(words, word => long.Parse(word, CultureInfo.InvariantCulture));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             // The process has already exited.
             return [];

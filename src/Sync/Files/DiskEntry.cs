@@ -49,12 +49,12 @@ internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : Sour
     public override (string BlobId, byte[] Content) Read()
     {
         var content = File.ReadAllBytes(item.FullName);
-        return (BlobId(content), content);
+        return (ComputeBlobId(content), content);
     }
 
     /// <summary>Computes the Git blob ID, so that a manifest has the same ID before and after it is committed.</summary>
 #pragma warning disable CA5350 // Git object IDs use SHA-1. This code does not rely on the hash for security.
-    internal static string BlobId(byte[] content) =>
+    internal static string ComputeBlobId(byte[] content) =>
         Convert.ToHexStringLower(SHA1.HashData([.. Encoding.ASCII.GetBytes($"blob {content.Length}\0"), .. content]));
 #pragma warning restore CA5350
 }

@@ -12,18 +12,18 @@ namespace GitOpsOperator.Sync.Files;
 /// files.
 /// </summary>
 /// <param name="repository">A repository handle that only this reader uses.</param>
-/// <param name="holesAreDamage">
+/// <param name="missingIsCorrupt">
 /// True if a missing Git object means that the local mirror is corrupt. False if the object may also be missing from the remote repository.
 /// </param>
-/// <param name="spend">
+/// <param name="chargeBytes">
 /// A callback that receives the size of each file before the file is read. The callback can throw to abort the read.
 /// </param>
-internal sealed class FolderReader(Repository repository, RepositoryLimits limits, bool holesAreDamage, Action<long>? spend = null)
+internal sealed class FolderReader(Repository repository, RepositoryLimits limits, bool missingIsCorrupt, Action<long>? chargeBytes = null)
 {
     private readonly ImmutableArray<SourceFile>.Builder _files = ImmutableArray.CreateBuilder<SourceFile>();
     private readonly ImmutableArray<Finding>.Builder _findings = ImmutableArray.CreateBuilder<Finding>();
     private readonly ImmutableArray<string>.Builder _refused = ImmutableArray.CreateBuilder<string>();
-    private readonly IgnoreFiles _ignored = new(repository);
+    private readonly IgnoreFiles _ignoreFiles = new(repository);
     private int _entries;
     private long _bytes;
     private long _inspectedBytes;
@@ -55,7 +55,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     {
         try
         {
-            ReadIgnoredAbove(root, path);
+            LoadParentIgnoreFiles(root, path);
             if (path.Length == 0)
             {
                 ReadFolder(root, "", 0);
@@ -75,9 +75,9 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
                 ReadEntry(entry, path, 0);
             }
         }
-        catch (LimitExceededException e)
+        catch (LimitExceededException exception)
         {
-            return RevisionFiles.TooLarge.Create(name, e.Message);
+            return RevisionFiles.TooLarge.Create(name, exception.Message);
         }
 
         return _files.Count == 0 && _refused.Count == 0
@@ -92,18 +92,18 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     /// <summary>
     /// Loads the ignore files from the parent folders of the path, because their patterns also apply to the files under the path.
     /// </summary>
-    private void ReadIgnoredAbove(SourceEntry root, string path)
+    private void LoadParentIgnoreFiles(SourceEntry root, string path)
     {
         for (var end = path.Length == 0 ? -1 : 0; end >= 0; end = path.IndexOf('/', end + 1))
         {
             if ((end == 0 ? root : root.Find(path[..end])) is { } folder)
             {
-                ReadIgnored(folder, path[..end]);
+                LoadIgnoreFile(folder, path[..end]);
             }
         }
     }
 
-    private void ReadIgnored(SourceEntry parent, string folder)
+    private void LoadIgnoreFile(SourceEntry parent, string folder)
     {
         if (parent.FindChild(IgnoreFiles.FileName) is not { Kind: SourceEntryKind.File, Size: { } size } file)
         {
@@ -112,7 +112,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
         if (size > IgnoreFiles.MaxBytes)
         {
-            Refuse(
+            RefuseEntry(
                 folder.Length == 0 ? file.Name : $"{folder}/{file.Name}",
                 RepositoryLimits.FileTooLargeRule,
                 $"the file is too large ({size} bytes). The limit is {IgnoreFiles.MaxBytes} bytes"
@@ -120,18 +120,18 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return;
         }
 
-        spend?.Invoke(size);
-        _ignored.Add(folder, file.Read().Content);
+        chargeBytes?.Invoke(size);
+        _ignoreFiles.Add(folder, file.Read().Content);
     }
 
     private void ReadFolder(SourceEntry folder, string path, int depth)
     {
         if (depth > limits.MaxTreeDepth)
         {
-            throw new LimitExceededException($"has folders nested over {limits.MaxTreeDepth} levels deep at '{Redaction.Printable(path)}'");
+            throw new LimitExceededException($"has folders nested over {limits.MaxTreeDepth} levels deep at '{Redaction.Sanitize(path)}'");
         }
 
-        spend?.Invoke(0);
+        chargeBytes?.Invoke(0);
         var entries = new List<SourceEntry>();
         foreach (var entry in folder.Entries)
         {
@@ -143,15 +143,15 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             entries.Add(entry);
         }
 
-        ReadIgnored(folder, path);
-        if (_ignored.Any)
+        LoadIgnoreFile(folder, path);
+        if (_ignoreFiles.HasPatterns)
         {
             entries.RemoveAll(entry =>
-                _ignored.Covers(path.Length == 0 ? entry.Name : $"{path}/{entry.Name}", entry.Kind == SourceEntryKind.Folder)
+                _ignoreFiles.IsIgnored(path.Length == 0 ? entry.Name : $"{path}/{entry.Name}", entry.Kind == SourceEntryKind.Folder)
             );
         }
 
-        var clashing = entries
+        var caseClashes = entries
             .GroupBy(entry => entry.Name, StringComparer.OrdinalIgnoreCase)
             .Where(group => group.Count() > 1)
             .SelectMany(group => group)
@@ -159,13 +159,13 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         foreach (var entry in entries)
         {
             var name = path.Length == 0 ? entry.Name : $"{path}/{entry.Name}";
-            if (EntryName.Error(entry.Name) is { } error)
+            if (EntryName.FindError(entry.Name) is { } error)
             {
-                Refuse(name, "entry-name", $"the name {error}. Rename the file or folder");
+                RefuseEntry(name, "entry-name", $"the name {error}. Rename the file or folder");
             }
-            else if (clashing.Contains(entry))
+            else if (caseClashes.Contains(entry))
             {
-                Refuse(name, "entry-case-clash", "two names in this folder differ only in case. Rename one of the files or folders");
+                RefuseEntry(name, "entry-case-clash", "two names in this folder differ only in case. Rename one of the files or folders");
             }
             else
             {
@@ -179,10 +179,14 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         switch (entry.Kind)
         {
             case SourceEntryKind.SymbolicLink:
-                NotFollowed(path, RevisionFiles.LinkRule, "symbolic links are not supported. Replace the link with the actual file");
+                ReportUnfollowedLink(
+                    path,
+                    RevisionFiles.LinkRule,
+                    "symbolic links are not supported. Replace the link with the actual file"
+                );
                 break;
             case SourceEntryKind.Submodule:
-                NotFollowed(path, "entry-submodule", "Git submodules are not supported. Copy the files into this repository");
+                ReportUnfollowedLink(path, "entry-submodule", "Git submodules are not supported. Copy the files into this repository");
                 break;
             case SourceEntryKind.Folder when ReadsFolder(path):
                 ReadFolder(entry, path, depth + 1);
@@ -193,7 +197,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             case SourceEntryKind.File or SourceEntryKind.Folder:
                 break;
             default:
-                Refuse(path, "entry-mode", "unsupported file type. Replace the entry with a regular file or folder");
+                RefuseEntry(path, "entry-mode", "unsupported file type. Replace the entry with a regular file or folder");
                 break;
         }
     }
@@ -202,27 +206,27 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     {
         if (entry.Size is not { } size)
         {
-            if (holesAreDamage)
+            if (missingIsCorrupt)
             {
                 throw new CorruptMirrorException(
-                    $"The local Git mirror in {repository.Info.Path} is corrupt: the content of {Redaction.Printable(path)} is missing. "
+                    $"The local Git mirror in {repository.Info.Path} is corrupt: the content of {Redaction.Sanitize(path)} is missing. "
                         + "The operator rebuilds the mirror automatically."
                 );
             }
 
-            Refuse(path, "entry-missing", "the file's content is missing from the repository. Push the file again");
+            RefuseEntry(path, "entry-missing", "the file's content is missing from the repository. Push the file again");
             return;
         }
 
-        var tooLarge = limits.ExplainTooLarge(size);
-        if (DocumentReader.IsJsonFile(path) && !IsWantedJson(entry, path, size))
+        var sizeError = limits.ExplainTooLarge(size);
+        if (DocumentReader.IsJsonFile(path) && !CheckJsonRelevance(entry, path, size))
         {
             return;
         }
 
-        if (tooLarge is not null && !IsForeign(entry, size))
+        if (sizeError is not null && !IsForeign(entry, size))
         {
-            Refuse(path, RepositoryLimits.FileTooLargeRule, tooLarge);
+            RefuseEntry(path, RepositoryLimits.FileTooLargeRule, sizeError);
             return;
         }
 
@@ -231,7 +235,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             throw new LimitExceededException($"contains more than {limits.MaxFiles} YAML files");
         }
 
-        if (tooLarge is not null)
+        if (sizeError is not null)
         {
             // List the file without its content, so that the operator keeps any cluster that the file previously defined.
             _files.Add(new(path, BlobId: "", ReadOnlyMemory<byte>.Empty));
@@ -244,31 +248,31 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             throw new LimitExceededException($"contains more than {limits.MaxTotalBytes} bytes of YAML files");
         }
 
-        spend?.Invoke(size);
+        chargeBytes?.Invoke(size);
         var (blobId, content) = entry.Read();
         _files.Add(new(path, blobId, content));
     }
 
-    private bool IsWantedJson(SourceEntry entry, string path, long size)
+    private bool CheckJsonRelevance(SourceEntry entry, string path, long size)
     {
-        if (Inspect(entry, size) is { } text)
+        if (PeekText(entry, size) is { } text)
         {
             return Filter!.ContainsOwnManifest(text) || (size <= limits.MaxFileBytes && KeepsJson(text));
         }
 
         var message = $"skipped this JSON file because it is too large to check for manifests ({size} bytes). Add it to .gitopsignore";
-        _findings.Add(new(FindingSeverity.Warning, new(Redaction.Printable(path), 1, 1), "", message, RepositoryLimits.FileTooLargeRule));
+        _findings.Add(new(FindingSeverity.Warning, new(Redaction.Sanitize(path), 1, 1), "", message, RepositoryLimits.FileTooLargeRule));
         return false;
     }
 
     private bool IsForeign(SourceEntry entry, long size) =>
-        Inspect(entry, size) is { } text && !text.Contains('\0') && !Filter!.ContainsOwnManifest(text);
+        PeekText(entry, size) is { } text && !text.Contains('\0') && !Filter!.ContainsOwnManifest(text);
 
     /// <summary>
     /// Returns a file's text without adding the file to the result. Returns null if <c>Filter</c> is not set, or if reading the file would
     /// exceed a size limit.
     /// </summary>
-    private string? Inspect(SourceEntry entry, long size)
+    private string? PeekText(SourceEntry entry, long size)
     {
         if (Filter is null || size > RepositoryLimits.MaxInspectedFileBytes || _inspectedBytes + size > limits.MaxInspectedBytes)
         {
@@ -276,29 +280,29 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
 
         _inspectedBytes += size;
-        spend?.Invoke(0);
+        chargeBytes?.Invoke(0);
         return Decode(entry.Read().Content);
     }
 
-    private void NotFollowed(string path, string rule, string message)
+    private void ReportUnfollowedLink(string path, string rule, string message)
     {
         if (DocumentReader.IsDocumentFile(path))
         {
-            Refuse(path, rule, message);
+            RefuseEntry(path, rule, message);
         }
         else
         {
             // Report the symbolic link or submodule, because it may lead to manifests. Use a warning instead of an error, because a
             // harmless link, such as a link to a README, must not block changes.
             _refused.Add(path);
-            _findings.Add(new(FindingSeverity.Warning, new(Redaction.Printable(path), 1, 1), "", message, rule));
+            _findings.Add(new(FindingSeverity.Warning, new(Redaction.Sanitize(path), 1, 1), "", message, rule));
         }
     }
 
-    private void Refuse(string path, string rule, string message)
+    private void RefuseEntry(string path, string rule, string message)
     {
         _refused.Add(path);
-        _findings.Add(new(FindingSeverity.Error, new(Redaction.Printable(path), 1, 1), "", message, rule));
+        _findings.Add(new(FindingSeverity.Error, new(Redaction.Sanitize(path), 1, 1), "", message, rule));
     }
 
     private sealed class LimitExceededException(string message) : Exception(message);

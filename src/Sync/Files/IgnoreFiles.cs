@@ -18,36 +18,36 @@ internal sealed class IgnoreFiles(Repository repository)
     public const int MaxBytes = 64 * 1024;
 
     /// <summary>True if any ignore patterns are loaded. If false, the caller does not need to check paths against the patterns.</summary>
-    public bool Any { get; private set; }
+    public bool HasPatterns { get; private set; }
 
     /// <param name="folder">The path from the repository root, without a trailing slash. It is empty for the root.</param>
     public void Add(string folder, byte[] content)
     {
-        var below = folder.Length == 0 ? "" : $"/{Escape(folder)}";
+        var prefix = folder.Length == 0 ? "" : $"/{Escape(folder)}";
         var rules = Encoding
             .UTF8.GetString(content)
             .Split('\n')
             .Select(line => line.TrimEnd('\r', ' '))
             .Where(line => line.Length > 0 && line[0] != '#')
-            .Select(line => below.Length == 0 ? line : Below(below, line))
+            .Select(line => prefix.Length == 0 ? line : ScopePattern(prefix, line))
             .ToArray();
         if (rules.Length > 0)
         {
             repository.Ignore.AddTemporaryRules(rules);
-            Any = true;
+            HasPatterns = true;
         }
     }
 
-    public bool Covers(string path, bool isFolder) => repository.Ignore.IsPathIgnored(isFolder ? $"{path}/" : path);
+    public bool IsIgnored(string path, bool isFolder) => repository.Ignore.IsPathIgnored(isFolder ? $"{path}/" : path);
 
     /// <summary>
     /// Rewrites a pattern so that it applies only under the given folder. A pattern with a leading or inner slash is anchored to that
     /// folder. Any other pattern matches at any depth below the folder.
     /// </summary>
-    private static string Below(string folder, string line)
+    private static string ScopePattern(string folder, string line)
     {
-        var (not, pattern) = line[0] == '!' ? ("!", line[1..]) : ("", line);
-        return pattern.TrimEnd('/').Contains('/') ? $"{not}{folder}/{pattern.TrimStart('/')}" : $"{not}{folder}/**/{pattern}";
+        var (negation, pattern) = line[0] == '!' ? ("!", line[1..]) : ("", line);
+        return pattern.TrimEnd('/').Contains('/') ? $"{negation}{folder}/{pattern.TrimStart('/')}" : $"{negation}{folder}/**/{pattern}";
     }
 
     private static string Escape(string folder) =>

@@ -18,10 +18,10 @@ public abstract record RevisionFiles
     /// </summary>
     /// <param name="exists">Returns true if this revision has a file at the path.</param>
     public RevisionFiles RejectLostSource(SourceSummary before, Func<string, bool> exists) =>
-        this is Read read
-        && read.Sources.FindLostSource(
+        this is Read files
+        && files.Sources.FindLostSource(
             before,
-            path => exists(path) && !read.Refused.Contains(path) && !read.Files.Any(file => file.Path == path)
+            path => exists(path) && !files.Refused.Contains(path) && !files.Files.Any(file => file.Path == path)
         )
             is { } error
             ? new BuildFailed(error)

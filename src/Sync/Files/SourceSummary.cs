@@ -43,23 +43,23 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
     /// <param name="isOmitted">Returns true if a file exists, but the operator does not read it.</param>
     public Finding? FindLostSource(SourceSummary before, Func<string, bool> isOmitted)
     {
-        var known = before.Skipped.Select(source => (source.Owner, source.Reference)).ToHashSet();
-        var added = Skipped.RemoveAll(source => known.Contains((source.Owner, source.Reference)));
-        var lost = added.FirstOrDefault(source =>
+        var skippedBefore = before.Skipped.Select(source => (source.Owner, source.Reference)).ToHashSet();
+        var newlySkipped = Skipped.RemoveAll(source => skippedBefore.Contains((source.Owner, source.Reference)));
+        var lostSource = newlySkipped.FirstOrDefault(source =>
             ManifestCounts.GetValueOrDefault(source.Owner) < before.ManifestCounts.GetValueOrDefault(source.Owner)
         );
 
         // A skipped source with a new name may have replaced the source that read a file.
         if (
-            lost is null
-            && added.FirstOrDefault(source => !source.IsExternal) is { } first
+            lostSource is null
+            && newlySkipped.FirstOrDefault(source => !source.IsExternal) is { } localSource
             && (before.PlainFiles.Any(isOmitted) || before.ReaderCounts.Any(HasLostReader))
         )
         {
-            lost = first;
+            lostSource = localSource;
         }
 
-        var warning = lost?.Warning ?? FindNewlyClaimed(before);
+        var warning = lostSource?.Warning ?? FindNewlyClaimed(before);
         return warning is null
             ? null
             : warning with
@@ -77,10 +77,10 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
     /// <summary>Finds a plain file that a source now claims, or a file that may have moved into a skipped source.</summary>
     private Finding? FindNewlyClaimed(SourceSummary before)
     {
-        var vanished = before
+        var missingFiles = before
             .PlainFiles.Union(before.ReaderCounts.Keys)
             .Except([.. PlainFiles, .. ReaderCounts.Keys, .. ClaimedFiles.Keys]);
-        var movedNames = Skipped.Any(source => !source.IsExternal) ? vanished.Select(Path.GetFileName).ToHashSet() : [];
+        var movedNames = Skipped.Any(source => !source.IsExternal) ? missingFiles.Select(Path.GetFileName).ToHashSet() : [];
         return ClaimedFiles
             .RemoveRange(before.ClaimedFiles.Keys)
             .OrderBy(file => file.Key, StringComparer.Ordinal)

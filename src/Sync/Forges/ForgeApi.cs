@@ -17,20 +17,20 @@ internal sealed class ForgeApi
     };
 
     private readonly ForgeOptions _options;
-    private readonly ForgeApiConventions _manners;
+    private readonly ForgeApiConventions _conventions;
     private readonly HttpClient _http;
     private readonly ForgeCredentials _credentials;
     private (string? Token, string Name)? _login;
 
     /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
-    public ForgeApi(ForgeOptions options, ForgeApiConventions manners, TimeProvider time, HttpMessageHandler? network = null)
+    public ForgeApi(ForgeOptions options, ForgeApiConventions conventions, TimeProvider time, HttpMessageHandler? network = null)
     {
         _options = options;
-        _manners = manners;
-        _credentials = new(manners.TokenPrefix, cancellationToken => AccessToken.ReadAsync(options.TokenFile, cancellationToken));
+        _conventions = conventions;
+        _credentials = new(conventions.TokenPrefix, cancellationToken => AccessToken.ReadAsync(options.TokenFile, cancellationToken));
 
         // ForgeHttp applies a timeout to each request. That timeout excludes the time that a write spends in the queue.
-        _http = new(new ForgeHttp(options, manners.RateLimitHeaders, time, network ?? ForgeHttp.Network(options)))
+        _http = new(new ForgeHttp(options, conventions.RateLimitHeaders, time, network ?? ForgeHttp.CreateNetworkHandler(options)))
         {
             Timeout = Timeout.InfiniteTimeSpan,
         };
@@ -38,7 +38,7 @@ internal sealed class ForgeApi
 
     /// <summary>Creates a client with other credentials that shares the connections and the response cache of an existing client.</summary>
     public ForgeApi(ForgeApi shared, ForgeCredentials credentials) =>
-        (_options, _manners, _http, _credentials) = (shared._options, shared._manners, shared._http, credentials);
+        (_options, _conventions, _http, _credentials) = (shared._options, shared._conventions, shared._http, credentials);
 
     /// <param name="path">The escaped path and query, relative to the API root.</param>
     /// <returns>The provider's response, which may have an error status.</returns>
@@ -52,7 +52,7 @@ internal sealed class ForgeApi
         for (var redirects = 0; ; redirects++)
         {
             using var response = await SendAsync(method, uri, body, token, cancellationToken);
-            var isRedirect = _manners.FollowsRedirects && (int)response.StatusCode is 301 or 302 or 307 or 308;
+            var isRedirect = _conventions.FollowsRedirects && (int)response.StatusCode is 301 or 302 or 307 or 308;
             if (isRedirect && redirects < MaxRedirects && response.Headers.Location is { } location)
             {
                 uri = new(uri, location);
@@ -70,70 +70,70 @@ internal sealed class ForgeApi
 
     /// <exception cref="ForgeException">The request failed.</exception>
     public async Task<T> SendRequestAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken) =>
-        Read<T>(await SendRequestAsync(method, path, body, cancellationToken));
+        ReadBody<T>(await SendRequestAsync(method, path, body, cancellationToken));
 
     /// <returns>The resource, or null if it does not exist.</returns>
     /// <exception cref="ForgeException">The request failed.</exception>
     public async Task<T?> FindAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
         where T : class
     {
-        var answer = await SendRequestAsync(method, path, body, cancellationToken);
-        return answer.Status is HttpStatusCode.NotFound or HttpStatusCode.NoContent ? null : Read<T>(answer);
+        var response = await SendRequestAsync(method, path, body, cancellationToken);
+        return response.Status is HttpStatusCode.NotFound or HttpStatusCode.NoContent ? null : ReadBody<T>(response);
     }
 
     /// <exception cref="ForgeException">The response has an error status or an unexpected body.</exception>
-    public T Read<T>(ForgeResponse answer)
+    public T ReadBody<T>(ForgeResponse response)
     {
-        if ((int)answer.Status >= 300)
+        if ((int)response.Status >= 300)
         {
-            throw Error(answer);
+            throw CreateException(response);
         }
 
         try
         {
-            return JsonSerializer.Deserialize<T>(answer.Body, Json) is { } read && IsComplete(read)
-                ? read
+            return JsonSerializer.Deserialize<T>(response.Body, Json) is { } payload && IsComplete(payload)
+                ? payload
                 : throw new JsonException("The response is empty or has no ID");
         }
-        catch (JsonException e)
+        catch (JsonException exception)
         {
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
-                $"{_options.Api.Host} returned an invalid {_manners.Name} API response. Check pullRequests.api.",
+                $"{_options.Api.Host} returned an invalid {_conventions.Name} API response. Check pullRequests.api.",
                 null,
-                e
+                exception
             );
         }
     }
 
     /// <summary>Converts an error response to an exception whose message includes the cause and the fix.</summary>
-    public ForgeException Error(ForgeResponse answer)
+    public ForgeException CreateException(ForgeResponse response)
     {
-        var said = answer.Said;
-        var (kind, advice) = (int)answer.Status switch
+        var message = response.ErrorMessage;
+        var (kind, advice) = (int)response.Status switch
         {
             < 400 => (ForgeErrorKind.BadResponse, "The API or repository has moved. Correct pullRequests.api and pullRequests.repository"),
             404 => (ForgeErrorKind.NotFound, "Check that pullRequests.repository is correct and that the token can access the repository"),
-            403 when said.Contains("locked", StringComparison.OrdinalIgnoreCase) => (
+            403 when message.Contains("locked", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Locked,
                 "Unlock the conversation, or grant the account write access to the repository"
             ),
-            403 when said.Contains("archived", StringComparison.OrdinalIgnoreCase) => (
+            403 when message.Contains("archived", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Forbidden,
                 "Unarchive the repository, or remove pullRequests from the configuration"
             ),
-            403 when said.Contains("suspended", StringComparison.OrdinalIgnoreCase) => (
+            403 when message.Contains("suspended", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Auth,
                 "Restore the suspended account, or use a token from another account"
             ),
-            403 => (ForgeErrorKind.Forbidden, _manners.Permissions),
+            403 => (ForgeErrorKind.Forbidden, _conventions.Permissions),
             423 => (ForgeErrorKind.Refused, "The repository is archived and read-only"),
             _ => (ForgeErrorKind.Refused, "The operator retries automatically"),
         };
         return new(
             kind,
-            $"{_options.Api.Host} returned HTTP {(int)answer.Status} for {_options.Repository}"
-                + $"{(said.Length > 0 ? $" ({said.TrimEnd('.')})" : "")}. {advice}."
+            $"{_options.Api.Host} returned HTTP {(int)response.Status} for {_options.Repository}"
+                + $"{(message.Length > 0 ? $" ({message.TrimEnd('.')})" : "")}. {advice}."
         );
     }
 
@@ -166,8 +166,8 @@ internal sealed class ForgeApi
         }
     }
 
-    private static bool IsComplete(object read) =>
-        read switch
+    private static bool IsComplete(object payload) =>
+        payload switch
         {
             IIdentified identified => identified.IsIdentified,
             IEnumerable<object?> rows => rows.All(row => row is not null),
@@ -184,7 +184,7 @@ internal sealed class ForgeApi
     {
         using var request = new HttpRequestMessage(method, uri);
         request.Headers.TryAddWithoutValidation("User-Agent", "gitops-operator");
-        request.Headers.TryAddWithoutValidation(_manners.TokenHeader, _credentials.Prefix + token);
+        request.Headers.TryAddWithoutValidation(_conventions.TokenHeader, _credentials.Prefix + token);
         if (body is not null)
         {
             // Unlike JsonContent, a byte array has a Content-Length, which some proxies require.
@@ -196,9 +196,9 @@ internal sealed class ForgeApi
         {
             return await _http.SendAsync(request, cancellationToken);
         }
-        catch (ForgeException e) when (e.Kind == ForgeErrorKind.Auth && _credentials.OnRejected is { } explain)
+        catch (ForgeException exception) when (exception.Kind == ForgeErrorKind.Auth && _credentials.OnRejected is { } explain)
         {
-            throw explain(e);
+            throw explain(exception);
         }
     }
 }

@@ -19,7 +19,7 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
     /// Providers apply rate limits per token or app installation. Repositories that use the same installation do not share authentication
     /// failures, because each repository has its own key and token.
     /// </summary>
-    public ServerCall Describe(HttpRequestMessage request)
+    public ServerCall IdentifyCall(HttpRequestMessage request)
     {
         var (login, rejection) = options.App is { } app
             ? ($"installation {app.Installation} of {app.Id}", BackoffScope.Repository)
@@ -74,9 +74,9 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
     /// </summary>
     private TimeSpan? GetRequestedDelay(HttpResponseMessage response)
     {
-        if (response.Headers.RetryAfter is { } after)
+        if (response.Headers.RetryAfter is { } retryAfter)
         {
-            return after.Delta ?? (after.Date - time.GetUtcNow());
+            return retryAfter.Delta ?? (retryAfter.Date - time.GetUtcNow());
         }
 
         return ReadHeader(response, "remaining") == 0 && ReadHeader(response, "reset") is { } reset and > 0 and < 253_402_300_800
@@ -92,7 +92,7 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
 
     private static string HashToken(HttpRequestMessage request)
     {
-        var sent = TokenHeaders.Select(name => request.Headers.NonValidated.TryGetValues(name, out var value) ? value.ToString() : "");
-        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(sent))));
+        var tokens = TokenHeaders.Select(name => request.Headers.NonValidated.TryGetValues(name, out var value) ? value.ToString() : "");
+        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(tokens))));
     }
 }

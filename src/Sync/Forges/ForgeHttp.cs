@@ -14,20 +14,20 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     : DelegatingHandler(inner)
 {
     private readonly ForgeBackoffRules _rules = new(options, rateLimitHeaders, time);
-    private readonly ResponseCache _remembered = new();
+    private readonly ResponseCache _cache = new();
     private readonly ServerBackoffs _backoffs = options.Backoffs ?? new(time);
 
     /// <summary>
     /// Creates the network handler. Automatic redirects are disabled, because they would send the token to the redirect target.
     /// </summary>
-    public static HttpMessageHandler Network(ForgeOptions options)
+    public static HttpMessageHandler CreateNetworkHandler(ForgeOptions options)
     {
-        var proxy = ProxyChoice.ClientFor(options.Api, options.Proxy);
+        var proxy = ProxyChoice.CreateWebProxy(options.Api, options.Proxy);
         return new SocketsHttpHandler
         {
             SslOptions = options.CaFile is null
                 ? new()
-                : new() { RemoteCertificateValidationCallback = new PrivateAuthority(options.CaFile, isBesideOthers: true).Accepts },
+                : new() { RemoteCertificateValidationCallback = new PrivateAuthority(options.CaFile, trustsSystemCas: true).Accepts },
             AllowAutoRedirect = false,
             UseProxy = proxy is not null,
             Proxy = proxy,
@@ -40,7 +40,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         RequireConfiguredHost(request.RequestUri!);
-        var call = _rules.Describe(request);
+        var call = _rules.IdentifyCall(request);
         return request.Method == HttpMethod.Get || request.Method == HttpMethod.Head
             ? await ExchangeAsync(request, call, cancellationToken)
             : await _backoffs.ThrottleWriteAsync(
@@ -58,14 +58,14 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
             throw ForgeBackoffRules.ToException(backoff);
         }
 
-        var remembered = _remembered.MakeConditional(request);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(options.Timeout);
+        var cachedResponse = _cache.MakeConditional(request);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(options.Timeout);
         try
         {
-            var response = await base.SendAsync(request, limit.Token);
+            var response = await base.SendAsync(request, timeout.Token);
             var type = response.Content.Headers.ContentType;
-            var body = await ReadAsync(response, limit.Token);
+            var body = await ReadBodyAsync(response, timeout.Token);
             response.Content = new ByteArrayContent(body) { Headers = { ContentType = type } };
             if (_rules.FindFailure(response, body) is { } failure)
             {
@@ -77,39 +77,43 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
                 _backoffs.RecordSuccess(call);
             }
 
-            return _remembered.ResolveResponse(request, response, remembered);
+            return _cache.ResolveResponse(request, response, cachedResponse);
         }
-        catch (Exception e) when (e is HttpRequestException or IOException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
-            throw Unreachable(call, Redaction.Printable((e.InnerException as AuthenticationException ?? e).Message), e);
+            throw RecordUnreachable(
+                call,
+                Redaction.Sanitize((exception.InnerException as AuthenticationException ?? exception).Message),
+                exception
+            );
         }
-        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Unreachable(call, $"no response within {options.Timeout.TotalSeconds:0.###} s", e);
+            throw RecordUnreachable(call, $"no response within {options.Timeout.TotalSeconds:0.###} s", exception);
         }
     }
 
-    private async Task<byte[]> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private async Task<byte[]> ReadBodyAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         if (response.Content.Headers.ContentLength > options.MaxResponseBytes)
         {
-            throw TooLong();
+            throw CreateTooLargeException();
         }
 
         await using var stream = await response.Content.ReadAsStreamAsync(cancellationToken);
-        using var read = new MemoryStream();
+        using var body = new MemoryStream();
         var buffer = new byte[64 * 1024];
         while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var count)
         {
-            if (read.Length + count > options.MaxResponseBytes)
+            if (body.Length + count > options.MaxResponseBytes)
             {
-                throw TooLong();
+                throw CreateTooLargeException();
             }
 
-            read.Write(buffer, 0, count);
+            body.Write(buffer, 0, count);
         }
 
-        return read.ToArray();
+        return body.ToArray();
     }
 
     private void RequireConfiguredHost(Uri uri)
@@ -124,18 +128,18 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         }
     }
 
-    private ForgeException TooLong() =>
+    private ForgeException CreateTooLargeException() =>
         new(
             ForgeErrorKind.BadResponse,
             $"Discarded a response from {options.Api.Host} because it exceeds the limit of {options.MaxResponseBytes} bytes."
         );
 
-    private ForgeException Unreachable(ServerCall call, string why, Exception cause)
+    private ForgeException RecordUnreachable(ServerCall call, string reason, Exception cause)
     {
         var message =
-            $"Cannot reach {options.Api.Host} ({why.TrimEnd('.')}). The operator retries automatically. Check pullRequests.api, "
+            $"Cannot reach {options.Api.Host} ({reason.TrimEnd('.')}). The operator retries automatically. Check pullRequests.api, "
             + "DNS and the network. If the server uses a private CA, check caFile."
-            + ProxyChoice.NoteOnIgnored(options.Api, options.Proxy, Environment.GetEnvironmentVariable);
+            + ProxyChoice.DescribeIgnored(options.Api, options.Proxy, Environment.GetEnvironmentVariable);
         return ForgeBackoffRules.ToException(_backoffs.RecordFailure(call, new(BackoffCause.Unreachable, message)), cause);
     }
 }

@@ -21,25 +21,25 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
 
         var path = url.AbsolutePath.Trim('/');
         path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
-        if (ForgeFactory.Kinds.FirstOrDefault(forge => forge.PublicHosts.Contains(url.Host)) is { } known)
+        if (ForgeFactory.Kinds.FirstOrDefault(forge => forge.PublicHosts.Contains(url.Host)) is { } publicKind)
         {
-            return new($"https://{url.Host}/{path}", known.Pages);
+            return new($"https://{url.Host}/{path}", publicKind.Pages);
         }
 
-        return url.Scheme is "https" or "http" && ForgeFactory.Kinds.FirstOrDefault(forge => forge.Name == kind) is { } configured
-            ? new($"{url.Scheme}://{url.Authority}/{path}", configured.Pages)
+        return url.Scheme is "https" or "http" && ForgeFactory.Kinds.FirstOrDefault(forge => forge.Name == kind) is { } configuredKind
+            ? new($"{url.Scheme}://{url.Authority}/{path}", configuredKind.Pages)
             : null;
     }
 
-    public string Commit(string commit) => $"{repository}/{pages.Commit}/{commit}";
+    public string GetCommitUrl(string commit) => $"{repository}/{pages.Commit}/{commit}";
 
     /// <param name="path">The path relative to the repository root.</param>
-    public string File(string commit, string path) =>
+    public string GetFileUrl(string commit, string path) =>
         $"{repository}/{pages.File}/{commit}/{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
 
     /// <param name="line">The line number, starting at 1. All supported providers use the same anchor format.</param>
-    public string Line(string commit, string path, int line) =>
-        string.Create(CultureInfo.InvariantCulture, $"{File(commit, path)}#L{line}");
+    public string GetLineUrl(string commit, string path, int line) =>
+        string.Create(CultureInfo.InvariantCulture, $"{GetFileUrl(commit, path)}#L{line}");
 
-    public string Pull(int number) => string.Create(CultureInfo.InvariantCulture, $"{repository}/{pages.Pull}/{number}");
+    public string GetPullUrl(int number) => string.Create(CultureInfo.InvariantCulture, $"{repository}/{pages.Pull}/{number}");
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Sync.Forges;
 internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body, string Links, Redaction Redaction)
 {
     /// <summary>The provider's error message with secrets redacted, or an empty string if the body contains no message.</summary>
-    public string Said
+    public string ErrorMessage
     {
         get
         {
@@ -20,10 +20,10 @@ internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body,
                 return
                     document.RootElement.ValueKind == JsonValueKind.Object
                     && (
-                        document.RootElement.TryGetProperty("message", out var said)
-                        || document.RootElement.TryGetProperty("error", out said)
+                        document.RootElement.TryGetProperty("message", out var message)
+                        || document.RootElement.TryGetProperty("error", out message)
                     )
-                    ? Redaction.Apply(said.ValueKind == JsonValueKind.String ? said.GetString()! : said.GetRawText())
+                    ? Redaction.Apply(message.ValueKind == JsonValueKind.String ? message.GetString()! : message.GetRawText())
                     : "";
             }
             catch (JsonException)
@@ -38,18 +38,18 @@ internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body,
     /// The query string of the next page, or null on the last page. The host and path in the <c>Link</c> header are ignored, because a
     /// server behind a proxy may not know its public address.
     /// </summary>
-    public string? NextQuery => Next().Match(Links) is { Success: true } next ? next.Groups[1].Value : null;
+    public string? NextQuery => NextLinkPattern().Match(Links) is { Success: true } next ? next.Groups[1].Value : null;
 
     /// <summary>The number of the last page, or null if the <c>Link</c> header has no such link.</summary>
     public int? LastPage =>
-        Last().Match(Links) is { Success: true } last ? int.Parse(last.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : null;
+        LastLinkPattern().Match(Links) is { Success: true } last ? int.Parse(last.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : null;
 
     [GeneratedRegex(
         """<[^>]*[?&]page=([0-9]{1,9})\b[^>]*>\s*;[^,]*\brel="?last\b""",
         RegexOptions.CultureInvariant | RegexOptions.IgnoreCase
     )]
-    private static partial Regex Last();
+    private static partial Regex LastLinkPattern();
 
     [GeneratedRegex("""<[^>?]*\?([^>]*)>\s*;[^,]*\brel="?next\b""", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
-    private static partial Regex Next();
+    private static partial Regex NextLinkPattern();
 }

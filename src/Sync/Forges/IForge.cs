@@ -23,7 +23,7 @@ public interface IForge
     /// Returns the name of the ref in the target repository that points to a pull request's head commit. The ref also exists for pull
     /// requests from forks.
     /// </summary>
-    string HeadRef(int number);
+    string GetHeadRef(int number);
 
     /// <summary>
     /// Lists the open pull requests that target a branch. If the provider cannot filter by branch, the result also includes pull requests
@@ -36,14 +36,14 @@ public interface IForge
     /// Returns a small number of merged pull requests, with the most recently updated first. The result may also include pull requests that
     /// were closed without a merge.
     /// </summary>
-    Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken);
+    Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the entries that are waiting for checks in a branch's merge queue. The list is empty if the provider does not expose a merge
     /// queue.
     /// </summary>
     /// <param name="target">The short name of the branch.</param>
-    Task<IReadOnlyList<QueuedMerge>> QueuedAsync(string target, CancellationToken cancellationToken) =>
+    Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string target, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<QueuedMerge>>([]);
 
     /// <summary>Returns the current state of a pull request, or null if the pull request does not exist.</summary>
@@ -53,10 +53,10 @@ public interface IForge
     /// Returns the operator's comment that starts with the given text, or null if no match is found. Comments from other accounts are
     /// ignored. The search reads a limited number of pages, starting with the oldest comments and continuing with the newest.
     /// </summary>
-    Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken);
+    Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken);
 
     /// <summary>Posts a comment on a pull request and returns the new comment.</summary>
-    Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken);
+    Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken);
 
     /// <returns>The current version of the comment, or null if the comment was deleted.</returns>
     Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken);
@@ -117,8 +117,8 @@ public sealed record PullRequest(
 /// queue.
 /// </summary>
 /// <param name="Ref">The ref under which the provider stores the combined commit.</param>
-/// <param name="Last">The entry's pull request. Its head is set to the combined commit.</param>
-public sealed record QueuedMerge(string Ref, PullRequest Last);
+/// <param name="Pull">The entry's pull request. Its head is set to the combined commit.</param>
+public sealed record QueuedMerge(string Ref, PullRequest Pull);
 
 public enum PullRequestState
 {
@@ -149,15 +149,15 @@ public sealed record CommitStatus(string Context, CommitState State, string Desc
     public override int GetHashCode() => HashCode.Combine(Context, State, Description, Url);
 
     /// <summary>Returns the description, truncated to the given length without splitting a grapheme cluster.</summary>
-    public string DescriptionWithin(int longest)
+    public string TruncateDescription(int maxLength)
     {
-        if (Description.Length <= longest)
+        if (Description.Length <= maxLength)
         {
             return Description;
         }
 
         var ends = StringInfo.ParseCombiningCharacters(Description);
-        return Description[..ends.Last(end => end < longest)] + "…";
+        return Description[..ends.Last(end => end < maxLength)] + "…";
     }
 }
 

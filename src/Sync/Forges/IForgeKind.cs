@@ -25,7 +25,7 @@ public interface IForgeKind
     ForgePages Pages { get; }
 
     /// <summary>Derives the API root and the repository name from a repository URL. Returns null if they cannot be derived.</summary>
-    (Uri Api, string Repository)? Implied(Uri repositoryUrl);
+    (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl);
 
     bool IsRepository(string repository);
 
@@ -33,7 +33,7 @@ public interface IForgeKind
     /// Returns the validation errors for the app options. Each error starts with the option's name, such as <c>id: …</c>. A provider
     /// without app support always returns an error.
     /// </summary>
-    IEnumerable<string> AppErrors(ForgeAppOptions app) =>
+    IEnumerable<string> ValidateApp(ForgeAppOptions app) =>
         [$"id: app authentication is not supported for {Name}. Remove the app section and set tokenFile instead"];
 
     IForge Open(ForgeOptions options, TimeProvider time);

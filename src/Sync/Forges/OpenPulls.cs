@@ -10,18 +10,18 @@ public sealed class OpenPulls
     private readonly SortedDictionary<int, PullRequest> _pulls = [];
 
     /// <summary>True if reading stopped at <c>MaxRows</c>, so more pull requests may be open.</summary>
-    public bool IsCut => _numbers.Count >= MaxRows;
+    public bool IsTruncated => _numbers.Count >= MaxRows;
 
     public bool HasUnreadableRows => _numbers.Count > _pulls.Count;
 
     /// <summary>Returns the pull requests that target a branch, oldest first.</summary>
-    public IReadOnlyList<PullRequest> Into(string target) => [.. _pulls.Values.Where(pull => pull.Target == target)];
+    public IReadOnlyList<PullRequest> ListByTarget(string target) => [.. _pulls.Values.Where(pull => pull.Target == target)];
 
     /// <summary>Adds the pull requests from one page. Returns true if the caller should request the next page.</summary>
     /// <param name="rows">The rows of the page. A row with a null pull request is skipped but does not stop the pagination.</param>
-    internal bool Add(IEnumerable<(int Number, PullRequest? Pull)> rows)
+    internal bool AddPage(IEnumerable<(int Number, PullRequest? Pull)> rows)
     {
-        var before = _numbers.Count;
+        var countBefore = _numbers.Count;
         foreach (var (number, pull) in rows)
         {
             // A row can appear twice, because rows shift between pages when other pull requests are closed.
@@ -33,6 +33,6 @@ public sealed class OpenPulls
         }
 
         // Also stop if a page has no new rows. A proxy that drops the query string would otherwise return the first page forever.
-        return _numbers.Count > before && !IsCut;
+        return _numbers.Count > countBefore && !IsTruncated;
     }
 }

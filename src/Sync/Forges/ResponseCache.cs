@@ -23,7 +23,7 @@ internal sealed class ResponseCache
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<Uri, CachedResponse> _answers = [];
+    private readonly Dictionary<Uri, CachedResponse> _responses = [];
     private long _clock;
 
     /// <summary>Makes a GET request conditional if its response is cached.</summary>
@@ -35,81 +35,81 @@ internal sealed class ResponseCache
     {
         lock (_lock)
         {
-            if (request.Method != HttpMethod.Get || !_answers.TryGetValue(request.RequestUri!, out var known))
+            if (request.Method != HttpMethod.Get || !_responses.TryGetValue(request.RequestUri!, out var entry))
             {
                 return null;
             }
 
-            request.Headers.IfNoneMatch.Add(known.Tag);
-            return known;
+            request.Headers.IfNoneMatch.Add(entry.Tag);
+            return entry;
         }
     }
 
-    /// <param name="asked">The value that <see cref="MakeConditional"/> returned for this request.</param>
-    public HttpResponseMessage ResolveResponse(HttpRequestMessage request, HttpResponseMessage response, CachedResponse? asked)
+    /// <param name="cachedResponse">The value that <see cref="MakeConditional"/> returned for this request.</param>
+    public HttpResponseMessage ResolveResponse(HttpRequestMessage request, HttpResponseMessage response, CachedResponse? cachedResponse)
     {
-        if (response.StatusCode == HttpStatusCode.NotModified && asked is not null)
+        if (response.StatusCode == HttpStatusCode.NotModified && cachedResponse is not null)
         {
             response.StatusCode = HttpStatusCode.OK;
-            response.Content = new ByteArrayContent(Decompress(asked.Body)) { Headers = { ContentType = asked.Type } };
-            foreach (var link in asked.Link)
+            response.Content = new ByteArrayContent(Decompress(cachedResponse.Body)) { Headers = { ContentType = cachedResponse.Type } };
+            foreach (var link in cachedResponse.Link)
             {
                 response.Headers.TryAddWithoutValidation("Link", link);
             }
 
-            Confirm(request.RequestUri!, asked);
+            MarkUsed(request.RequestUri!, cachedResponse);
         }
         else if (request.Method == HttpMethod.Get && response is { StatusCode: HttpStatusCode.OK, Headers.ETag: { } tag })
         {
-            Remember(request.RequestUri!, tag, response);
+            Store(request.RequestUri!, tag, response);
         }
 
         return response;
     }
 
-    private void Confirm(Uri uri, CachedResponse asked)
+    private void MarkUsed(Uri uri, CachedResponse cachedResponse)
     {
         lock (_lock)
         {
-            if (_answers.TryGetValue(uri, out var known) && known.Tag.Equals(asked.Tag))
+            if (_responses.TryGetValue(uri, out var entry) && entry.Tag.Equals(cachedResponse.Tag))
             {
-                _answers[uri] = known with { Used = ++_clock };
+                _responses[uri] = entry with { LastUsed = ++_clock };
             }
         }
     }
 
-    private void Remember(Uri uri, EntityTagHeaderValue tag, HttpResponseMessage response)
+    private void Store(Uri uri, EntityTagHeaderValue tag, HttpResponseMessage response)
     {
         var body = Compress(response.Content);
         var link = response.Headers.TryGetValues("Link", out var links) ? links.ToArray() : [];
         lock (_lock)
         {
-            _answers[uri] = new(tag, body, response.Content.Headers.ContentType, link, ++_clock);
-            while (_answers.Count > MaxResponses || _answers.Values.Sum(answer => answer.Body.Length) > MaxBytes)
+            _responses[uri] = new(tag, body, response.Content.Headers.ContentType, link, ++_clock);
+            while (_responses.Count > MaxResponses || _responses.Values.Sum(entry => entry.Body.Length) > MaxBytes)
             {
-                _answers.Remove(_answers.MinBy(answer => answer.Value.Used).Key);
+                _responses.Remove(_responses.MinBy(entry => entry.Value.LastUsed).Key);
             }
         }
     }
 
     private static byte[] Compress(HttpContent content)
     {
-        using var packed = new MemoryStream();
-        using (var packing = new BrotliStream(packed, CompressionLevel.Fastest))
+        using var compressed = new MemoryStream();
+        using (var compressor = new BrotliStream(compressed, CompressionLevel.Fastest))
         {
-            content.CopyTo(packing, null, CancellationToken.None);
+            content.CopyTo(compressor, null, CancellationToken.None);
         }
 
-        return packed.ToArray();
+        return compressed.ToArray();
     }
 
-    private static byte[] Decompress(byte[] packed)
+    private static byte[] Decompress(byte[] compressed)
     {
-        using var unpacking = new BrotliStream(new MemoryStream(packed), CompressionMode.Decompress);
+        using var decompressor = new BrotliStream(new MemoryStream(compressed), CompressionMode.Decompress);
         using var body = new MemoryStream();
-        unpacking.CopyTo(body);
+        decompressor.CopyTo(body);
         return body.ToArray();
     }
 
-    internal sealed record CachedResponse(EntityTagHeaderValue Tag, byte[] Body, MediaTypeHeaderValue? Type, string[] Link, long Used);
+    internal sealed record CachedResponse(EntityTagHeaderValue Tag, byte[] Body, MediaTypeHeaderValue? Type, string[] Link, long LastUsed);
 }

@@ -10,13 +10,13 @@ public static class CheckoutHistory
     /// <exception cref="IOException">The history cannot be read, or the clone is too shallow to determine the result.</exception>
     public static bool Contains(string root, string commit)
     {
-        LibGit2.Isolate();
+        LibGit2.IgnoreHostConfiguration();
         try
         {
             using var repository = new Repository(root);
             var head = repository.Head.Tip;
-            var wanted = repository.Lookup<Commit>(commit);
-            if (head is not null && wanted is not null && repository.ObjectDatabase.FindMergeBase(head, wanted)?.Id == wanted.Id)
+            var target = repository.Lookup<Commit>(commit);
+            if (head is not null && target is not null && repository.ObjectDatabase.FindMergeBase(head, target)?.Id == target.Id)
             {
                 return true;
             }

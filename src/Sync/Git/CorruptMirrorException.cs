@@ -9,17 +9,17 @@ internal sealed class CorruptMirrorException(string message, Exception? inner = 
     public SyncErrorKind Kind => kind;
 
     /// <summary>Converts a libgit2 error to an exception that distinguishes a disk problem from a corrupt mirror.</summary>
-    public static IOException FromError(string directory, LibGit2SharpException e) =>
-        LibGit2.IsResourceError(e.Message)
+    public static IOException FromError(string directory, LibGit2SharpException exception) =>
+        LibGit2.IsResourceError(exception.Message)
             ? new IOException(
                 $"Cannot use the folder {directory}: "
-                    + $"{(e.Message == "no error" ? "writing a file failed" : Redaction.Printable(e.Message).TrimEnd('.'))}. "
+                    + $"{(exception.Message == "no error" ? "writing a file failed" : Redaction.Sanitize(exception.Message).TrimEnd('.'))}. "
                     + "Check that the disk is not full and that stateDirectory is writable.",
-                e
+                exception
             )
             : new CorruptMirrorException(
-                $"The local Git mirror in {directory} is corrupt: {Redaction.Printable(e.Message).TrimEnd('.')}. "
+                $"The local Git mirror in {directory} is corrupt: {Redaction.Sanitize(exception.Message).TrimEnd('.')}. "
                     + "The operator rebuilds the mirror automatically.",
-                e
+                exception
             );
 }

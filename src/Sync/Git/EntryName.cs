@@ -9,7 +9,7 @@ internal static class EntryName
     /// <summary>
     /// Returns the validation error, or null if the name is valid. The error is a sentence fragment, such as <c>is empty</c>.
     /// </summary>
-    public static string? Error(string name) =>
+    public static string? FindError(string name) =>
         name switch
         {
             "" => "is empty",
@@ -24,15 +24,18 @@ internal static class EntryName
             _ => null,
         };
 
-    public static string? PathError(string path) => path.Split('/').Select(Error).FirstOrDefault(error => error is not null);
+    public static string? FindPathError(string path) => path.Split('/').Select(FindError).FirstOrDefault(error => error is not null);
 
     // Also matches names that are equivalent to .git on Windows or macOS. Windows accepts the short name git~1 and ignores trailing dots
     // and spaces. macOS ignores some invisible Unicode characters.
     private static bool IsDotGit(string name)
     {
-        var seen = new string([.. name.Where(c => char.GetUnicodeCategory(c) != System.Globalization.UnicodeCategory.Format)])
+        var normalized = new string([
+            .. name.Where(letter => char.GetUnicodeCategory(letter) != System.Globalization.UnicodeCategory.Format),
+        ])
             .Split(':')[0]
             .TrimEnd('.', ' ');
-        return seen.Equals(".git", StringComparison.OrdinalIgnoreCase) || seen.Equals("git~1", StringComparison.OrdinalIgnoreCase);
+        return normalized.Equals(".git", StringComparison.OrdinalIgnoreCase)
+            || normalized.Equals("git~1", StringComparison.OrdinalIgnoreCase);
     }
 }

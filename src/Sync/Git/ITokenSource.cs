@@ -22,5 +22,5 @@ public interface ITokenSource
     Task<bool> WaitIfNewAsync(CancellationToken cancellationToken);
 
     /// <summary>Discards the cached token, so that the next token includes any newly granted permissions.</summary>
-    void Forget();
+    void DiscardToken();
 }

@@ -8,7 +8,7 @@ internal static class LibGit2
     /// Message fragments that indicate a resource or permission problem on the host. Fetching the repository again would not fix these
     /// errors.
     /// </summary>
-    private static readonly string[] Unwritable =
+    private static readonly string[] ResourceErrors =
     [
         "no space left",
         // libgit2 misleadingly reports "no error" when it fails to write a small file.
@@ -39,9 +39,9 @@ internal static class LibGit2
     /// could send requests and tokens to an unintended host. This method affects the whole process and must be called before any repository
     /// is opened.
     /// </summary>
-    public static void Isolate() => _ = Isolated.Value;
+    public static void IgnoreHostConfiguration() => _ = Isolated.Value;
 
     /// <summary>Returns whether a libgit2 message reports a resource or permission problem rather than corrupt data.</summary>
     public static bool IsResourceError(string message) =>
-        Array.Exists(Unwritable, text => message.Contains(text, StringComparison.OrdinalIgnoreCase));
+        Array.Exists(ResourceErrors, text => message.Contains(text, StringComparison.OrdinalIgnoreCase));
 }

@@ -67,11 +67,11 @@ public sealed record RepositoryLimits
             return null;
         }
 
-        var otherWays =
+        var alternatives =
             bytes > new ReadingLimits().FileBytes
                 ? "or add it to .gitopsignore"
                 : "add it to .gitopsignore, or raise repositories.limits.maxFileBytes in the operator's configuration";
-        return $"the file is too large ({bytes} bytes). The limit is {MaxFileBytes} bytes. Split the file, {otherWays}";
+        return $"the file is too large ({bytes} bytes). The limit is {MaxFileBytes} bytes. Split the file, {alternatives}";
     }
 
     internal IEnumerable<string> Validate()
@@ -90,8 +90,8 @@ public sealed record RepositoryLimits
             ("maxReadSeconds", MaxReadSeconds),
         ];
         return limits
-            .Select(limit => (limit.Name, limit.Value, Least: limit.Name == "maxMemoryBytes" ? MinMemoryBytes : 1))
-            .Where(limit => limit.Value < limit.Least)
-            .Select(limit => $"limits.{limit.Name} must be at least {limit.Least}, but is {limit.Value}");
+            .Select(limit => (limit.Name, limit.Value, Min: limit.Name == "maxMemoryBytes" ? MinMemoryBytes : 1))
+            .Where(limit => limit.Value < limit.Min)
+            .Select(limit => $"limits.{limit.Name} must be at least {limit.Min}, but is {limit.Value}");
     }
 }

@@ -89,27 +89,27 @@ public sealed record RepositoryOptions
     public IReadOnlyList<string> Validate()
     {
         var errors = new List<string>();
-        if (RepositoryUrl.Error(Url) is { } url)
+        if (RepositoryUrl.FindError(Url) is { } urlError)
         {
-            errors.Add(url);
+            errors.Add(urlError);
         }
         else if (RepositoryUrl.IsSsh(Url))
         {
-            errors.AddRange(SshFile("sshKeyFile", SshKeyFile).Concat(SshFile("knownHostsFile", KnownHostsFile)));
+            errors.AddRange(ValidateSshFile("sshKeyFile", SshKeyFile).Concat(ValidateSshFile("knownHostsFile", KnownHostsFile)));
         }
 
         if (!RefSelector.IsUsable(Ref))
         {
             errors.Add(
-                $"ref '{Redaction.Printable(Ref)}' is invalid. Specify a branch (main), a tag (refs/tags/v1) or a full commit SHA. "
+                $"ref '{Redaction.Sanitize(Ref)}' is invalid. Specify a branch (main), a tag (refs/tags/v1) or a full commit SHA. "
                     + "Names can contain letters, digits and these characters: . _ / + = @ # ( ) , ! % -"
             );
         }
 
-        if (Path.Length > 0 && EntryName.PathError(Path) is { } path)
+        if (Path.Length > 0 && EntryName.FindPathError(Path) is { } pathError)
         {
             errors.Add(
-                $"path '{Redaction.Printable(Path)}' {path}. Specify a folder relative to the repository root, such as clusters/prod"
+                $"path '{Redaction.Sanitize(Path)}' {pathError}. Specify a folder relative to the repository root, such as clusters/prod"
             );
         }
 
@@ -123,16 +123,16 @@ public sealed record RepositoryOptions
             errors.Add("username is invalid for HTTP authentication. It must not be empty or contain colons or control characters");
         }
 
-        if (ProxyChoice.Error(Proxy) is { } proxy)
+        if (ProxyChoice.FindError(Proxy) is { } proxyError)
         {
-            errors.Add(proxy);
+            errors.Add(proxyError);
         }
 
         foreach (var (option, file) in ((string, string?)[])[("keys", KeysFile), ("openPgpKeys", OpenPgpKeysFile)])
         {
             if (file is not null && !System.IO.Path.IsPathRooted(file))
             {
-                errors.Add($"verify.{option} '{Redaction.Printable(file)}' must be an absolute path");
+                errors.Add($"verify.{option} '{Redaction.Sanitize(file)}' must be an absolute path");
             }
         }
 
@@ -141,7 +141,7 @@ public sealed record RepositoryOptions
         return errors;
     }
 
-    private static IEnumerable<string> SshFile(string option, string? file)
+    private static IEnumerable<string> ValidateSshFile(string option, string? file)
     {
         if (file is null)
         {
@@ -150,6 +150,6 @@ public sealed record RepositoryOptions
 
         return SshCommand.IsUsable(file)
             ? []
-            : [$"{option} '{Redaction.Printable(file)}' must be an absolute path without spaces or special characters"];
+            : [$"{option} '{Redaction.Sanitize(file)}' must be an absolute path without spaces or special characters"];
     }
 }

@@ -34,16 +34,16 @@ public static partial class RepositoryUrl
     /// Returns a host and path that identify a repository regardless of the transport. A non-default port is included, because a different
     /// server may listen on that port.
     /// </summary>
-    public static string IdentityOf(string url)
+    public static string GetIdentity(string url)
     {
         url = Normalize(url);
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed.IsFile)
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.IsFile)
         {
-            return $"/{Trimmed(parsed?.LocalPath ?? url)}";
+            return $"/{TrimPath(uri?.LocalPath ?? url)}";
         }
 
-        var server = parsed is { Scheme: "ssh", Port: 22 } ? parsed.Host : parsed.Authority;
-        var path = Trimmed(parsed.AbsolutePath);
+        var server = uri is { Scheme: "ssh", Port: 22 } ? uri.Host : uri.Authority;
+        var path = TrimPath(uri.AbsolutePath);
         if (!PublicServers.TryGetValue(server, out var forge))
         {
             return $"{server}/{path}";
@@ -63,23 +63,23 @@ public static partial class RepositoryUrl
     /// </summary>
     public static string Normalize(string url)
     {
-        if (ScpForm().Match(url) is { Success: true } scp)
+        if (ScpFormPattern().Match(url) is { Success: true } scp)
         {
             return $"ssh://{scp.Groups["login"].Value}/{scp.Groups["path"].Value}";
         }
 
         return
-            Uri.TryCreate(url, UriKind.Absolute, out var parsed)
-            && parsed is { Scheme: "https", Host: AzureHost, UserInfo.Length: > 0 }
-            && parsed.AbsolutePath.StartsWith($"/{parsed.UserInfo}/", StringComparison.Ordinal)
-            ? url.Replace($"{parsed.UserInfo}@", "", StringComparison.Ordinal)
+            Uri.TryCreate(url, UriKind.Absolute, out var uri)
+            && uri is { Scheme: "https", Host: AzureHost, UserInfo.Length: > 0 }
+            && uri.AbsolutePath.StartsWith($"/{uri.UserInfo}/", StringComparison.Ordinal)
+            ? url.Replace($"{uri.UserInfo}@", "", StringComparison.Ordinal)
             : url;
     }
 
     /// <summary>
     /// Returns the validation error, or null if the URL is valid. The message never includes the URL, which may contain a password.
     /// </summary>
-    internal static string? Error(string url)
+    internal static string? FindError(string url)
     {
         if (url.Length == 0)
         {
@@ -98,42 +98,42 @@ public static partial class RepositoryUrl
 
         if (IsSsh(url))
         {
-            return SshForm().IsMatch(url)
+            return SshFormPattern().IsMatch(url)
                 ? null
                 : "url is not a valid SSH URL. Use ssh://USER@HOST/PATH or ssh://USER@HOST:PORT/PATH, without a password "
                     + "or special characters";
         }
 
         if (
-            !Uri.TryCreate(url, UriKind.Absolute, out var parsed)
-            || parsed.Scheme is not ("file" or "http" or "https")
-            || !url.StartsWith(parsed.Scheme, StringComparison.OrdinalIgnoreCase)
+            !Uri.TryCreate(url, UriKind.Absolute, out var uri)
+            || uri.Scheme is not ("file" or "http" or "https")
+            || !url.StartsWith(uri.Scheme, StringComparison.OrdinalIgnoreCase)
         )
         {
             return "url has an unsupported scheme. Specify an https://, ssh://, http:// or file:// URL, an absolute path, "
                 + "or USER@HOST:PATH for SSH";
         }
 
-        if (parsed.UserInfo.Length > 0)
+        if (uri.UserInfo.Length > 0)
         {
             return "url must not contain credentials, because they could appear in logs. Set username and tokenFile instead";
         }
 
-        if (parsed.Query.Length > 0 || parsed.Fragment.Length > 0)
+        if (uri.Query.Length > 0 || uri.Fragment.Length > 0)
         {
             return "url must not contain a query string or fragment. To use a token, set tokenFile";
         }
 
-        return parsed.Scheme != "file" && parsed.Host.Length == 0 ? "url has no host name" : null;
+        return uri.Scheme != "file" && uri.Host.Length == 0 ? "url has no host name" : null;
     }
 
     /// <summary>Returns the host and port, or an empty string for a local folder.</summary>
-    internal static string ServerOf(string url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed) ? parsed.Authority : "";
+    internal static string GetServer(string url) => Uri.TryCreate(url, UriKind.Absolute, out var uri) ? uri.Authority : "";
 
     /// <summary>Returns the file system path of a local repository.</summary>
-    internal static string FolderOf(string url) => url.StartsWith('/') ? url : new Uri(url).LocalPath;
+    internal static string GetFolder(string url) => url.StartsWith('/') ? url : new Uri(url).LocalPath;
 
-    private static string Trimmed(string path)
+    private static string TrimPath(string path)
     {
         path = path.Trim('/');
         return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
@@ -146,14 +146,14 @@ public static partial class RepositoryUrl
         @"\A(?<login>[A-Za-z0-9_][A-Za-z0-9_.-]*@[A-Za-z0-9][A-Za-z0-9.-]*):/?(?<path>[^/].*)\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex ScpForm();
+    private static partial Regex ScpFormPattern();
 
     /// <summary>Rejects any URL that a local or remote program could interpret as an option or as shell syntax.</summary>
     [GeneratedRegex(
         @"\Assh://[A-Za-z0-9_][A-Za-z0-9_.-]*@[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?/[A-Za-z0-9_~]([A-Za-z0-9._~/+-]|%20)*\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex SshForm();
+    private static partial Regex SshFormPattern();
 
     /// <summary>Returns whether the URL refers to a local folder.</summary>
     internal static bool IsLocal(string url) => url.StartsWith('/') || url.StartsWith("file:", StringComparison.OrdinalIgnoreCase);

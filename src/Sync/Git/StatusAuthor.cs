@@ -24,13 +24,13 @@ public sealed record StatusAuthor
         {
             if (!value.Any(char.IsLetterOrDigit) || value.Any(letter => char.IsControl(letter) || letter is '<' or '>'))
             {
-                yield return $"statusAuthor.{option} '{Redaction.Printable(value)}' is invalid. Specify one line of text without < or >";
+                yield return $"statusAuthor.{option} '{Redaction.Sanitize(value)}' is invalid. Specify one line of text without < or >";
             }
         }
 
         if (SigningKeyFile.Length > 0 && !Path.IsPathRooted(SigningKeyFile))
         {
-            yield return $"statusAuthor.signingKeyFile '{Redaction.Printable(SigningKeyFile)}' must be an absolute path";
+            yield return $"statusAuthor.signingKeyFile '{Redaction.Sanitize(SigningKeyFile)}' must be an absolute path";
         }
     }
 }

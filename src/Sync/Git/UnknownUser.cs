@@ -5,5 +5,5 @@ internal static class UnknownUser
 {
     public const string Remedy = "OpenSSH requires a user entry in /etc/passwd. Run the operator as the image's default user, UID 1654";
 
-    public static bool IsIn(string said) => said.Contains("No user exists for uid", StringComparison.Ordinal);
+    public static bool IsReportedIn(string output) => output.Contains("No user exists for uid", StringComparison.Ordinal);
 }

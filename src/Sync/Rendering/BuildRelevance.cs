@@ -18,9 +18,9 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     public HashSet<string> VariableSourceNames { get; } = new(StringComparer.Ordinal);
 
     public bool IsRelevant(Kustomization root) =>
-        root.All.Any(one =>
-            one.Resources.Any(file => Summarize(file) is var summary && (summary.IsDamaged || IsRelevant(summary)))
-            || one.Settings.Any(file => tree.Find(file)?.Size is not null && IsRelevant(Summarize(file)))
+        root.All.Any(kustomization =>
+            kustomization.Resources.Any(file => Summarize(file) is var summary && (summary.IsDamaged || IsRelevant(summary)))
+            || kustomization.Settings.Any(file => tree.Find(file)?.Size is not null && IsRelevant(Summarize(file)))
         );
 
     public bool MentionsOwnKind(string file) => Summarize(file).MentionsOwnKind;
@@ -32,13 +32,13 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     private bool IsRelevant(FileSummary summary) =>
         summary.MentionsOwnKind
         || summary.MayContainDelivery
-        || summary.DataNames.Any(name => VariableSourceNames.Any(wanted => wanted.Contains(name, StringComparison.Ordinal)));
+        || summary.DataNames.Any(name => VariableSourceNames.Any(sourceName => sourceName.Contains(name, StringComparison.Ordinal)));
 
     private FileSummary Summarize(string file)
     {
-        if (_files.TryGetValue(file, out var known))
+        if (_files.TryGetValue(file, out var summary))
         {
-            return known;
+            return summary;
         }
 
         var text = tree.ReadText(file);
@@ -46,15 +46,17 @@ internal sealed partial class BuildRelevance(SourceTree tree)
             tree.Filter.MentionsOwnKind(text),
             DeliveryManifests.MayContain(text, tree.Filter),
             IsDamaged: !text.Contains("apiVersion", StringComparison.Ordinal) && DocumentSplitter.Count(text) > 0,
-            DefinesData().IsMatch(text) ? [.. Name().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)] : []
+            DefinesDataPattern().IsMatch(text)
+                ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)]
+                : []
         );
     }
 
     [GeneratedRegex("""kind["']?: *["']?(?:ConfigMap|Secret)|(?:configMap|secret)Generator""", RegexOptions.CultureInvariant)]
-    private static partial Regex DefinesData();
+    private static partial Regex DefinesDataPattern();
 
     [GeneratedRegex("""\bname["']?: *["']?(?<name>[a-z0-9][a-z0-9.-]{0,252})""", RegexOptions.CultureInvariant)]
-    private static partial Regex Name();
+    private static partial Regex NamePattern();
 
     /// <param name="IsDamaged">
     /// True if the file is not empty but contains no Kubernetes manifest. An example is a Git LFS pointer, which may stand in for a file

@@ -18,11 +18,11 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
 
     public void Add(BuiltManifest manifest)
     {
-        var traced = sources.Trace(manifest);
+        var trace = sources.Trace(manifest);
         if (manifest.ContainsSecret)
         {
-            Refuse(
-                traced.File,
+            RefuseFile(
+                trace.File,
                 RenderRules.SecretInManifest.Id,
                 $"the build copies a Secret's value into {manifest.Kind} {DisplayText.Shorten(manifest.Name)}, which would expose the "
                     + "value in plans and pull request comments. Reference the Secret by name instead"
@@ -34,42 +34,46 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         var result = variables is null
             ? new(manifest.Text, [])
             : VariableSubstitution.Apply(manifest.Text, variables.Values.GetValueOrDefault);
-        tree.Spend(ReferenceEquals(result.Text, manifest.Text) ? 0 : result.Text.Length * (long)sizeof(char));
+        tree.ChargeBytes(ReferenceEquals(result.Text, manifest.Text) ? 0 : result.Text.Length * (long)sizeof(char));
         if (manifest.IsOwn)
         {
-            AddOwn(manifest.Text, traced, result, variables);
+            AddOwnManifest(manifest.Text, trace, result, variables);
         }
         else
         {
-            AddDelivery(traced, variables is null ? result : WithoutUntrustedDefaults(manifest.Text, result, variables), variables);
+            AddDelivery(trace, variables is null ? result : WithoutUntrustedDefaults(manifest.Text, result, variables), variables);
         }
     }
 
-    private void AddOwn(string builtText, ManifestSources traced, SubstitutionResult result, VariableSet? variables)
+    private void AddOwnManifest(string builtText, ManifestSources trace, SubstitutionResult result, VariableSet? variables)
     {
         var content = Encoding.UTF8.GetBytes(result.Text);
-        if (tree.Limits.ExplainTooLarge(content.Length) is { } tooLarge)
+        if (tree.Limits.ExplainTooLarge(content.Length) is { } sizeError)
         {
-            Refuse(traced.File, RepositoryLimits.FileTooLargeRule, tooLarge);
+            RefuseFile(trace.File, RepositoryLimits.FileTooLargeRule, sizeError);
             return;
         }
 
-        var start = tree.StartOf(traced.File);
+        var start = tree.GetStart(trace.File);
         var defaultNamespace = source.DefaultNamespace;
 
-        var identity = BuildInput.Digest([result.Text, defaultNamespace?.Text ?? "", .. result.Problems.Select(p => $"{p}")]);
+        var identity = BuildInput.ComputeDigest([
+            result.Text,
+            defaultNamespace?.Text ?? "",
+            .. result.Problems.Select(problem => $"{problem}"),
+        ]);
         rendered.Files.Add(
-            new(traced.File, content, identity, InputsOf(traced))
+            new(trace.File, content, identity, GetInputs(trace))
             {
-                Complete = Complete,
+                Complete = CompleteManifest,
                 IsBuilt = true,
                 IsSubstituted = source.Variables is not null,
             }
         );
 
-        void Complete(YamlDocument manifest)
+        void CompleteManifest(YamlDocument manifest)
         {
-            var root = traced.MapToSources(manifest.Root ?? YamlTrees.Mapping(start));
+            var root = trace.MapToSources(manifest.Root ?? YamlTrees.ToMapping(start));
             manifest.ReplaceRoot(root);
             manifest.Findings.MoveTo(root.Location);
             DefaultNamespace.Apply(manifest, defaultNamespace);
@@ -77,8 +81,8 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             {
                 // Look for the variables in the original text. A variable that was replaced by its default value no longer appears in the
                 // substituted text.
-                var original = traced.MapToSources(YamlTrees.Parse(start.Path, new(builtText, 1)).Root ?? root);
-                FluxVariables.Report(original, result.Problems, variables, manifest.Findings);
+                var original = trace.MapToSources(YamlTrees.Parse(start.Path, new(builtText, 1)).Root ?? root);
+                FluxVariables.ReportProblems(original, result.Problems, variables, manifest.Findings);
             }
         }
     }
@@ -97,40 +101,40 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             return result;
         }
 
-        var required = untrusted.Aggregate(
+        var strictText = untrusted.Aggregate(
             text,
             (edited, problem) => edited.Replace(problem.Expression, $"${{{problem.Name}}}", StringComparison.Ordinal)
         );
-        return VariableSubstitution.Apply(required, variables.Values.GetValueOrDefault);
+        return VariableSubstitution.Apply(strictText, variables.Values.GetValueOrDefault);
     }
 
-    private void AddDelivery(ManifestSources traced, SubstitutionResult result, VariableSet? variables)
+    private void AddDelivery(ManifestSources trace, SubstitutionResult result, VariableSet? variables)
     {
-        var parsed = YamlTrees.Parse(tree.Show(traced.File), new(result.Text, 1));
-        if (!parsed.IsWhole || traced.MapToSources(parsed.Root!) is not YamlMapping root)
+        var document = YamlTrees.Parse(tree.ToDisplay(trace.File), new(result.Text, 1));
+        if (!document.IsComplete || trace.MapToSources(document.Root!) is not YamlMapping root)
         {
             throw new BuildException(
-                tree.StartOf(traced.File),
+                tree.GetStart(trace.File),
                 "the manifest is not valid YAML after variable substitution. Check the values of the variables"
             );
         }
 
         List<string> unresolved =
         [
-            .. result.Problems.Where(problem => FluxVariables.IsError(problem, variables!)).Select(p => p.Expression),
+            .. result.Problems.Where(problem => FluxVariables.IsError(problem, variables!)).Select(problem => problem.Expression),
         ];
-        var inputs = InputsOf(traced).Append(traced.File).Where(file => tree.Find(file) is not null);
+        var inputs = GetInputs(trace).Append(trace.File).Where(file => tree.Find(file) is not null);
         rendered.DeliveryManifests.Add(new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolved));
     }
 
-    private IReadOnlyList<string> InputsOf(ManifestSources traced) =>
-        _inputs.TryGetValue(traced.Inputs, out var known)
-            ? known
-            : _inputs[traced.Inputs] = [.. traced.Inputs, .. source.Variables?.Inputs ?? []];
+    private IReadOnlyList<string> GetInputs(ManifestSources trace) =>
+        _inputs.TryGetValue(trace.Inputs, out var inputs)
+            ? inputs
+            : _inputs[trace.Inputs] = [.. trace.Inputs, .. source.Variables?.Inputs ?? []];
 
-    private void Refuse(string file, string rule, string message)
+    private void RefuseFile(string file, string rule, string message)
     {
         rendered.Refused.Add(file);
-        rendered.Findings.Add(new(FindingSeverity.Error, tree.StartOf(file), "", message, rule));
+        rendered.Findings.Add(new(FindingSeverity.Error, tree.GetStart(file), "", message, rule));
     }
 }

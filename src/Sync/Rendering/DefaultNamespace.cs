@@ -15,14 +15,14 @@ internal static class DefaultNamespace
             return;
         }
 
-        var items = root.At("items") is YamlSequence list ? YamlTrees.Sequence(list.Location, list.Items.Select(ApplyToItem)) : null;
+        var items = root.Find("items") is YamlSequence list ? YamlTrees.ToSequence(list.Location, list.Items.Select(ApplyToItem)) : null;
         document.ReplaceRoot(items is null ? Apply(root, @namespace) : root.With("items", items));
 
         YamlNode ApplyToItem(YamlNode item) => item is YamlMapping manifest ? Apply(manifest, @namespace) : item;
     }
 
     public static YamlMapping Apply(YamlMapping manifest, YamlScalar? @namespace) =>
-        @namespace is { Text.Length: > 0 } && manifest.At("metadata") is YamlMapping metadata && metadata.At("namespace") is null
+        @namespace is { Text.Length: > 0 } && manifest.Find("metadata") is YamlMapping metadata && metadata.Find("namespace") is null
             ? manifest.With("metadata", metadata.With("namespace", @namespace))
             : manifest;
 }

@@ -22,7 +22,7 @@ internal sealed class FolderRenderer(
     /// The maximum number of rendering passes over the folder. A ConfigMap that provides Flux variables can itself use variables from
     /// another ConfigMap. Each pass resolves one level of such dependencies.
     /// </summary>
-    private const int MaxWalks = 10;
+    private const int MaxPasses = 10;
 
     /// <summary>
     /// The files that are already rendered through a Flux Kustomization or Argo CD Application, and are therefore not read directly.
@@ -39,32 +39,32 @@ internal sealed class FolderRenderer(
 
     public RevisionFiles Render()
     {
-        var scan = scanner.ScanFollowed(path);
+        var scan = scanner.ScanConfigured(path);
         if (scan.Files is not RevisionFiles.Read && (scan.Files is not RevisionFiles.Empty || scan.BuildFolders.Count == 0))
         {
             return scan.Files;
         }
 
-        var plain = scan.Files as RevisionFiles.Read ?? new([], ((RevisionFiles.Empty)scan.Files).Findings, []);
+        var plainFiles = scan.Files as RevisionFiles.Read ?? new([], ((RevisionFiles.Empty)scan.Files).Findings, []);
         var (buildFolders, buildInputs) = FindTopLevelBuilds(scan.BuildFolders);
-        var files = plain.Files.RemoveAll(file => buildInputs.Contains(file.Path));
+        var files = plainFiles.Files.RemoveAll(file => buildInputs.Contains(file.Path));
         SourceWalk? previous = null;
-        for (var count = 0; count < MaxWalks; count++)
+        for (var pass = 0; pass < MaxPasses; pass++)
         {
             var entries = files
                 .Where(file => IsVisible(file.Path))
                 .Select(RenderFile)
                 .Concat(buildFolders.Select(FindKustomizationFile).Where(IsVisible).Select(RenderBuild))
                 .ToList();
-            var own = entries
+            var directSources = entries
                 .Where(entry => !_included.Contains(entry.Path))
                 .Select(entry => _claims.Covers(entry.Path) ? KeepOnlySources(entry.Source) : entry.Source)
                 .ToList();
             var claimCount = _claims.Count;
             var walk = new SourceWalk(tree, sources, identity, _claims, previous, IsSkipped);
-            walk.Run(own, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
+            walk.Run(directSources, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
 
-            var hasChanged = sources.WantVariableSources(walk.Catalog.VariableSourceNames);
+            var hasChanged = sources.AddVariableSources(walk.Catalog.VariableSourceNames);
             hasChanged |= UpdateIncluded(walk, entries.Select(entry => entry.Path));
             hasChanged |= _claims.Count != claimCount;
 
@@ -72,7 +72,7 @@ internal sealed class FolderRenderer(
             {
                 return walk.Failure is { } failure
                     ? new RevisionFiles.BuildFailed(failure)
-                    : Combine(plain, [.. own, .. walk.Followed.Values], walk);
+                    : Combine(plainFiles, [.. directSources, .. walk.Followed.Values], walk);
             }
 
             previous = walk;
@@ -81,14 +81,14 @@ internal sealed class FolderRenderer(
         throw new RenderLimitException("has a circular dependency between Flux variables");
     }
 
-    private RevisionFiles.Read Combine(RevisionFiles.Read plain, List<ReachedSource> reached, SourceWalk walk)
+    private RevisionFiles.Read Combine(RevisionFiles.Read plainFiles, List<ReachedSource> reachedSources, SourceWalk walk)
     {
-        var used = reached.SelectMany(source => source.Rendered.PlainFile is { } file ? [file.Path] : source.Rendered.Inputs);
+        var usedFiles = reachedSources.SelectMany(source => source.Rendered.PlainFile is { } file ? [file.Path] : source.Rendered.Inputs);
         var omitted = new OmittedManifests(tree, scanner, _claims).Find(
             path,
-            used.Concat(plain.Findings.Select(finding => finding.Location.Path))
+            usedFiles.Concat(plainFiles.Findings.Select(finding => finding.Location.Path))
         );
-        return new RenderedFiles(tree).Combine(plain, reached, [.. walk.Warnings, .. omitted], walk.Skipped);
+        return new RenderedFiles(tree).Combine(plainFiles, reachedSources, [.. walk.Warnings, .. omitted], walk.Skipped);
     }
 
     private bool IsVisible(string file) => !_claims.Hides(file);
@@ -114,30 +114,30 @@ internal sealed class FolderRenderer(
     /// </summary>
     private (List<string> Folders, HashSet<string> Inputs) FindTopLevelBuilds(IReadOnlyList<string> folders)
     {
-        var loaded = folders.Select(folder => (Folder: folder, Kustomization: sources.TryLoad(folder))).ToList();
-        var builds = loaded
-            .Select(one => one.Kustomization)
+        var candidates = folders.Select(folder => (Folder: folder, Kustomization: sources.TryLoad(folder))).ToList();
+        var builds = candidates
+            .Select(candidate => candidate.Kustomization)
             .OfType<Kustomization>()
-            .Where(one => !one.IsComponent || one.Folder == path)
+            .Where(build => !build.IsComponent || build.Folder == path)
             .ToList();
-        var included = builds.SelectMany(one => one.All.Skip(1)).Select(one => one.Folder).ToHashSet();
-        var topLevel = loaded.Where(one =>
-            !included.Contains(one.Folder) && (one.Kustomization is null || builds.Contains(one.Kustomization))
+        var included = builds.SelectMany(build => build.All.Skip(1)).Select(build => build.Folder).ToHashSet();
+        var topLevel = candidates.Where(candidate =>
+            !included.Contains(candidate.Folder) && (candidate.Kustomization is null || builds.Contains(candidate.Kustomization))
         );
-        return ([.. topLevel.Select(one => one.Folder)], [.. builds.SelectMany(one => one.Inputs)]);
+        return ([.. topLevel.Select(build => build.Folder)], [.. builds.SelectMany(build => build.Inputs)]);
     }
 
     private (string Path, ReachedSource Source) RenderFile(SourceFile file)
     {
         var rendered = new RenderedSource { PlainFile = file };
         rendered.DeliveryManifests.AddRange(sources.FindDeliveryManifests(file, defaultNamespace: null));
-        return (file.Path, new(rendered, tree.StartOf(file.Path), []));
+        return (file.Path, new(rendered, tree.GetStart(file.Path), []));
     }
 
-    private string FindKustomizationFile(string folder) => TreePath.Child(folder, Kustomization.FindFileName(tree.Find(folder)!)!);
+    private string FindKustomizationFile(string folder) => TreePath.GetChild(folder, Kustomization.FindFileName(tree.Find(folder)!)!);
 
     private (string Path, ReachedSource Source) RenderBuild(string file) =>
-        (file, new(sources.Render(new(TreePath.Parent(file), tree.StartOf(file))), tree.StartOf(file), []));
+        (file, new(sources.Render(new(TreePath.GetParent(file), tree.GetStart(file))), tree.GetStart(file), []));
 
     /// <returns>True if <c>_included</c> has changed.</returns>
     private bool UpdateIncluded(SourceWalk walk, IEnumerable<string> entries)

@@ -15,29 +15,29 @@ internal sealed record FolderScan(RevisionFiles Files, IReadOnlyList<string> Bui
 /// one method for each tool.
 /// </summary>
 /// <param name="name">The name of the revision, for use in messages.</param>
-internal sealed class FolderScanner(SourceTree tree, Repository repository, string name, bool holesAreDamage) : IDisposable
+internal sealed class FolderScanner(SourceTree tree, Repository repository, string name, bool missingIsCorrupt) : IDisposable
 {
     private readonly IgnoreRules _ignored = new(tree, repository.Info.Path, IgnoreFiles.FileName);
     private readonly IgnoreRules _ignoredByFlux = new(tree, repository.Info.Path, ".sourceignore");
 
-    public bool IsIgnored(string folder) => _ignored.Covers(folder, isFolder: true);
+    public bool IsIgnored(string folder) => _ignored.IsIgnored(folder, isFolder: true);
 
     /// <summary>Returns true if the folder has a kustomization that <c>.gitopsignore</c> does not exclude.</summary>
     public bool IsBuildFolder(string folder) =>
         tree.Find(folder) is { } entry
         && Kustomization.FindFileName(entry) is { } file
-        && !_ignored.Covers(TreePath.Child(folder, file), isFolder: false);
+        && !_ignored.IsIgnored(TreePath.GetChild(folder, file), isFolder: false);
 
     public RevisionFiles ScanPlain(string path) => Read(path, DocumentReader.IsDocumentFile, _ => true);
 
-    public FolderScan ScanFollowed(string path) => ScanWithBuilds(path, IsYamlOrJson, _ => true);
+    public FolderScan ScanConfigured(string path) => ScanWithBuilds(path, IsYamlOrJson, _ => true);
 
     /// <summary>Lists the files that Flux includes when it generates a kustomization. Flux includes only YAML files.</summary>
     public FolderScan ScanForFlux(string folder) =>
         ScanWithBuilds(
             folder,
-            file => DocumentReader.IsDocumentFile(file) && !_ignoredByFlux.Covers(file, isFolder: false),
-            subfolder => !_ignoredByFlux.Covers(subfolder, isFolder: true)
+            file => DocumentReader.IsDocumentFile(file) && !_ignoredByFlux.IsIgnored(file, isFolder: false),
+            subfolder => !_ignoredByFlux.IsIgnored(subfolder, isFolder: true)
         );
 
     /// <summary>
@@ -45,7 +45,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
     /// </summary>
     public FolderScan ScanForArgo(string folder, DirectorySelection selection) =>
         new(
-            Read(folder, file => IsYamlOrJson(file) && selection.Includes(TreePath.Relative(folder, file)), _ => selection.IsRecursive),
+            Read(folder, file => IsYamlOrJson(file) && selection.Includes(TreePath.GetRelative(folder, file)), _ => selection.IsRecursive),
             []
         );
 
@@ -53,9 +53,9 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
     public List<string>? ListFiles(string path)
     {
         var files = new List<string>();
-        return Read(path, Collect, _ => true) is RevisionFiles.TooLarge ? null : files.FindAll(IsYamlOrJson);
+        return Read(path, CollectFile, _ => true) is RevisionFiles.TooLarge ? null : files.FindAll(IsYamlOrJson);
 
-        bool Collect(string file)
+        bool CollectFile(string file)
         {
             files.Add(file);
             return false;
@@ -78,9 +78,9 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
         }
 
         var buildFolders = new List<string>();
-        return new(Read(path, readsFile, folder => readsFolder(folder) && !Collect(folder)), buildFolders);
+        return new(Read(path, readsFile, folder => readsFolder(folder) && !TryAddBuildFolder(folder)), buildFolders);
 
-        bool Collect(string folder)
+        bool TryAddBuildFolder(string folder)
         {
             if (!IsBuildFolder(folder))
             {
@@ -93,7 +93,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
     }
 
     private RevisionFiles Read(string path, Func<string, bool> readsFile, Func<string, bool> readsFolder) =>
-        new FolderReader(repository, tree.Limits, holesAreDamage, tree.Spend)
+        new FolderReader(repository, tree.Limits, missingIsCorrupt, tree.ChargeBytes)
         {
             Filter = tree.Filter,
             Decode = tree.Decode,

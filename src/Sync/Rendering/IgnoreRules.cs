@@ -15,11 +15,11 @@ internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string file
     private Repository? _handle;
     private IgnoreFiles? _patterns;
 
-    public bool Covers(string path, bool isFolder)
+    public bool IsIgnored(string path, bool isFolder)
     {
-        foreach (var folder in TreePath.FromRoot(TreePath.Parent(path)).Where(_loaded.Add))
+        foreach (var folder in TreePath.ListFromRoot(TreePath.GetParent(path)).Where(_loaded.Add))
         {
-            var file = TreePath.Child(folder, fileName);
+            var file = TreePath.GetChild(folder, fileName);
             if (tree.Find(file) is { Kind: SourceEntryKind.File, Size: <= IgnoreFiles.MaxBytes })
             {
                 _patterns ??= new(_handle = new(gitFolder));
@@ -27,7 +27,7 @@ internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string file
             }
         }
 
-        return path.Length > 0 && _patterns is { Any: true } && _patterns.Covers(path, isFolder);
+        return path.Length > 0 && _patterns is { HasPatterns: true } && _patterns.IsIgnored(path, isFolder);
     }
 
     public void Dispose() => _handle?.Dispose();

@@ -30,19 +30,19 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
 
     internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
     {
-        if (TreePath.FromRoot(request.Path).FirstOrDefault(step => tree.Find(step)?.Kind == SourceEntryKind.SymbolicLink) is { } link)
+        if (TreePath.ListFromRoot(request.Path).FirstOrDefault(step => tree.Find(step)?.Kind == SourceEntryKind.SymbolicLink) is { } link)
         {
             var message =
-                $"the configured path uses a symbolic link to {DisplayText.Quoted(tree.Find(link)!.ReadLink())}. "
+                $"the configured path uses a symbolic link to {DisplayText.Quote(tree.Find(link)!.ReadLink())}. "
                 + "Set the repository's path to the target of the link";
-            return new RevisionFiles.BuildFailed(new(FindingSeverity.Error, tree.StartOf(link), "", message, RevisionFiles.LinkRule));
+            return new RevisionFiles.BuildFailed(new(FindingSeverity.Error, tree.GetStart(link), "", message, RevisionFiles.LinkRule));
         }
 
         tree.IsFirstVersion = request.Mode == RenderMode.KustomizeV1;
-        using var scanner = new FolderScanner(tree, repository, request.Name, request.HolesAreDamage);
+        using var scanner = new FolderScanner(tree, repository, request.Name, request.MissingIsCorrupt);
         if (request.Mode == RenderMode.Plain)
         {
-            return Show(tree, scanner.ScanPlain(request.Path));
+            return WithDisplayPaths(tree, scanner.ScanPlain(request.Path));
         }
 
         var builder = new KustomizeBuilder(tree, Program, _cache, new(tree.Limits, request.Share, request.IsPullRequest), time);
@@ -55,22 +55,22 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
         {
             return new RevisionFiles.BuildFailed(failure.Finding);
         }
-        catch (RenderLimitException limit)
+        catch (RenderLimitException exception)
         {
-            return RevisionFiles.TooLarge.Create(request.Name, limit.Message);
+            return RevisionFiles.TooLarge.Create(request.Name, exception.Message);
         }
         finally
         {
-            builder.KeepResults();
+            builder.CacheResults();
         }
     }
 
-    private static RevisionFiles Show(SourceTree tree, RevisionFiles files) =>
-        files is RevisionFiles.Read read
+    private static RevisionFiles WithDisplayPaths(SourceTree tree, RevisionFiles files) =>
+        files is RevisionFiles.Read result
             ? new RevisionFiles.Read(
-                [.. read.Files.Select(tree.Show)],
-                [.. read.Findings.Select(tree.Show)],
-                [.. read.Refused.Select(tree.Show)]
+                [.. result.Files.Select(tree.ToDisplay)],
+                [.. result.Findings.Select(tree.ToDisplay)],
+                [.. result.Refused.Select(tree.ToDisplay)]
             )
             : files;
 }
@@ -85,5 +85,5 @@ internal sealed record RenderRequest(string Name, string Path, RenderMode Mode, 
     public RepositoryShare? Share { get; init; }
 
     /// <summary>True if a missing Git object means that the local mirror of the repository is corrupt.</summary>
-    public bool HolesAreDamage { get; init; }
+    public bool MissingIsCorrupt { get; init; }
 }

@@ -7,28 +7,28 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <summary>Reports each supported manifest under the configured folder that no source has read.</summary>
 internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, FolderClaims claims)
 {
-    public const string Claimed =
+    public const string ClaimedReason =
         "Flux or Argo CD manages its folder, but the source is skipped or does not include the file. "
         + "To manage the file, include it in a source that the operator reads";
-    private const string Unlisted = "no kustomization that the operator builds lists it. To manage the file, add it to resources";
+    private const string UnlistedReason = "no kustomization that the operator builds lists it. To manage the file, add it to resources";
 
-    public static Finding Warn(SourceLocation location, string reason) =>
-        RenderRules.Warn(
+    public static Finding CreateWarning(SourceLocation location, string reason) =>
+        RenderRules.CreateWarning(
             RenderRules.ManifestOmitted,
             location,
             $"omitted this file, because {reason}. Otherwise, add it to .gitopsignore",
             reason
         );
 
-    /// <param name="used">The files that were read or already have a finding.</param>
-    public IEnumerable<Finding> Find(string folder, IEnumerable<string> used)
+    /// <param name="usedFiles">The files that were read or already have a finding.</param>
+    public IEnumerable<Finding> Find(string folder, IEnumerable<string> usedFiles)
     {
         var files = scanner.ListFiles(folder);
         var isComplete = files is not null;
         var remainingBytes = tree.Limits.MaxInspectedBytes;
-        foreach (var file in (files ?? []).Except(used))
+        foreach (var file in (files ?? []).Except(usedFiles))
         {
-            tree.Spend(0);
+            tree.ChargeBytes(0);
             if (
                 tree.Root.Find(file) is not { Size: <= RepositoryLimits.MaxInspectedFileBytes and { } size } entry
                 || (remainingBytes -= size) < 0
@@ -38,15 +38,15 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
             }
             else if (IsRelevant(file, tree.Decode(entry.Read().Content)))
             {
-                yield return Warn(tree.StartOf(file), claims.Covers(file) ? Claimed : Unlisted);
+                yield return CreateWarning(tree.GetStart(file), claims.Covers(file) ? ClaimedReason : UnlistedReason);
             }
         }
 
         if (!isComplete)
         {
-            yield return RenderRules.Warn(
+            yield return RenderRules.CreateWarning(
                 RenderRules.ManifestOmitted,
-                tree.StartOf(folder),
+                tree.GetStart(folder),
                 "cannot check all unused files for manifests, because they exceed the size limits. Add unrelated folders to .gitopsignore"
             );
         }

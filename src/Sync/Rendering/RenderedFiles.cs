@@ -24,39 +24,42 @@ internal sealed class RenderedFiles(SourceTree tree)
     )
     {
         var inputs = sources.SelectMany(source => source.Rendered.Inputs).ToHashSet();
-        var plain = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.Show).ToList();
+        var plainFiles = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.ToDisplay).ToList();
 
         // Remove duplicates, because two Flux or Argo CD sources may apply the same file with the same result.
-        var rendered = sources
+        var renderedFiles = sources
             .SelectMany(source => source.Rendered.Files, (source, file) => (Source: source, File: file))
-            .DistinctBy(one => (one.File.Path, one.File.Identity))
-            .Select(one => ToSourceFile(one.Source, one.File))
+            .DistinctBy(entry => (entry.File.Path, entry.File.Identity))
+            .Select(entry => ToSourceFile(entry.Source, entry.File))
             .ToList();
-        if (rendered.Count > tree.Limits.MaxFiles)
+        if (renderedFiles.Count > tree.Limits.MaxFiles)
         {
             throw new RenderLimitException($"renders more than {tree.Limits.MaxFiles} manifests and files");
         }
 
         var findings = scanned
             .Findings.Where(finding => !inputs.Contains(finding.Location.Path))
-            .Select(tree.Show)
+            .Select(tree.ToDisplay)
             .Concat(sources.SelectMany(source => source.Rendered.Findings))
-            .Concat(sources.SelectMany(source => source.Rendered.Skipped, (_, one) => one.Warning))
+            .Concat(sources.SelectMany(source => source.Rendered.Skipped, (_, skippedSource) => skippedSource.Warning))
             .Concat(warnings);
-        var refused = scanned.Refused.Where(path => !inputs.Contains(path)).Concat(sources.SelectMany(source => source.Rendered.Refused));
-        var including = sources
+        var refusedPaths = scanned
+            .Refused.Where(path => !inputs.Contains(path))
+            .Concat(sources.SelectMany(source => source.Rendered.Refused));
+        var entryPaths = sources
             .Where(source =>
-                source.Rendered.PlainFile is null || source.Rendered.DeliveryManifests.Exists(one => DeliveryManifests.IsOne(one.Manifest))
+                source.Rendered.PlainFile is null
+                || source.Rendered.DeliveryManifests.Exists(delivery => DeliveryManifests.IsDelivery(delivery.Manifest))
             )
             .Select(source => source.Entry.Path);
         return new(
-            [.. plain, .. rendered],
+            [.. plainFiles, .. renderedFiles],
             [.. WarningGroups.Combine(HelmCharts.WithoutRepeatedAdvice(findings))],
-            [.. refused.Distinct().Select(tree.Show)]
+            [.. refusedPaths.Distinct().Select(tree.ToDisplay)]
         )
         {
-            Inputs = [.. inputs.Select(tree.Show)],
-            Entries = [.. including],
+            Inputs = [.. inputs.Select(tree.ToDisplay)],
+            Entries = [.. entryPaths],
             Sources = new(CountManifests(sources), [.. skipped, .. sources.SelectMany(source => source.Rendered.Skipped)])
             {
                 ReaderCounts = sources
@@ -64,11 +67,11 @@ internal sealed class RenderedFiles(SourceTree tree)
                     .CountBy(path => path)
                     .ToImmutableDictionary(),
                 ClaimedFiles = warnings
-                    .Where(warning => warning.Cause == OmittedManifests.Claimed)
+                    .Where(warning => warning.Cause == OmittedManifests.ClaimedReason)
                     .ToImmutableDictionary(warning => warning.Location.Path),
                 PlainFiles =
                 [
-                    .. plain.Where(file => tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span))).Select(file => file.Path),
+                    .. plainFiles.Where(file => tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span))).Select(file => file.Path),
                 ],
             },
         };
@@ -87,23 +90,26 @@ internal sealed class RenderedFiles(SourceTree tree)
 
     private bool HasManifests(RenderedFile file) => file.IsBuilt || tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span));
 
-    private static bool IsKustomization(string path) => Kustomization.FileNames.Contains(TreePath.Name(path));
+    private static bool IsKustomization(string path) => Kustomization.FileNames.Contains(TreePath.GetName(path));
 
     private SourceFile ToSourceFile(ReachedSource source, RenderedFile file)
     {
-        if (!_origins.TryGetValue((source, file.Inputs), out var shared))
+        if (!_origins.TryGetValue((source, file.Inputs), out var cached))
         {
             var inputs = source.Inputs.Union(file.Inputs).ToList();
-            var digest = BuildInput.Digest([$"{source.Entry}", .. inputs.SelectMany(path => (string[])[path, tree.BlobIdOf(path)])]);
-            _origins[(source, file.Inputs)] = shared = (new(source.Entry, new(inputs.Select(tree.Show))), digest);
+            var digest = BuildInput.ComputeDigest([
+                $"{source.Entry}",
+                .. inputs.SelectMany(path => (string[])[path, tree.GetBlobId(path)]),
+            ]);
+            _origins[(source, file.Inputs)] = cached = (new(source.Entry, new(inputs.Select(tree.ToDisplay))), digest);
         }
 
         // DocumentReader uses the blob ID as its cache key. Compute the ID from the source files as well as the rendered text, because
         // moving a line in a source file changes the line numbers in findings.
-        var ownFile = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.BlobIdOf(file.Path);
-        return new(tree.Show(file.Path), BuildInput.Digest([file.Identity, ownFile, shared.Digest]), file.Content)
+        var blobId = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.GetBlobId(file.Path);
+        return new(tree.ToDisplay(file.Path), BuildInput.ComputeDigest([file.Identity, blobId, cached.Digest]), file.Content)
         {
-            Rendering = new Rendering(shared.Origin, file) { ArgoSource = source.ArgoSource },
+            Rendering = new Rendering(cached.Origin, file) { ArgoSource = source.ArgoSource },
         };
     }
 
@@ -117,6 +123,6 @@ internal sealed class RenderedFiles(SourceTree tree)
 
         public bool IsSubstituted => file.IsSubstituted;
 
-        public void Complete(YamlDocument manifest) => file.Complete(manifest);
+        public void ApplyTo(YamlDocument manifest) => file.Complete(manifest);
     }
 }

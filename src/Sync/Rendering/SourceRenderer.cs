@@ -22,7 +22,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     /// Registers the names of the ConfigMaps and Secrets that provide Flux variables, so that rendering searches for those objects. Returns
     /// true if any name is new. In that case, the folders must be rendered again.
     /// </summary>
-    public bool WantVariableSources(IReadOnlySet<string> names)
+    public bool AddVariableSources(IReadOnlySet<string> names)
     {
         if (names.IsSubsetOf(relevance.VariableSourceNames))
         {
@@ -76,8 +76,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         [
             .. from part in DocumentSplitter.Split(text)
             where MayBeNeeded(part.Text)
-            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.Show(file.Path), part, isTemplate, !tree.IsFirstVersion))
-            where DeliveryManifests.IsOne(manifest) || manifest.Text("kind") is "ConfigMap" or "Secret" or TemplatedSources.HelmKind
+            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, !tree.IsFirstVersion))
+            where DeliveryManifests.IsDelivery(manifest) || manifest.GetText("kind") is "ConfigMap" or "Secret" or TemplatedSources.HelmKind
             select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []),
         ];
 
@@ -93,7 +93,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         {
             throw new BuildException(
                 source.Location,
-                $"cannot render {DisplayText.Quoted($"/{source.Folder}")}: no such folder in this repository. Correct the path, or "
+                $"cannot render {DisplayText.Quote($"/{source.Folder}")}: no such folder in this repository. Correct the path, or "
                     + "skip the folder by adding it to .gitopsignore in the repository root"
             );
         }
@@ -131,7 +131,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
             throw new BuildException(source.Location, tooLarge.Message.TrimEnd('.'));
         }
 
-        if (scan.Files is not RevisionFiles.Read read)
+        if (scan.Files is not RevisionFiles.Read result)
         {
             return [];
         }
@@ -139,20 +139,23 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         // Without an unreadable override, an earlier source's definition would take effect.
         if (source.ArgoSource?.Index > 0)
         {
-            rendered.Failure = read.Findings.Select(tree.Show).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
+            rendered.Failure = result.Findings.Select(tree.ToDisplay).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
         }
 
-        rendered.Findings.AddRange(read.Findings.Select(tree.Show));
-        rendered.Refused.AddRange(read.Refused);
-        rendered.Inputs.UnionWith(read.Files.Select(file => file.Path).Concat(read.Refused));
+        rendered.Findings.AddRange(result.Findings.Select(tree.ToDisplay));
+        rendered.Refused.AddRange(result.Refused);
+        rendered.Inputs.UnionWith(result.Files.Select(file => file.Path).Concat(result.Refused));
         var marker = Encoding.UTF8.GetBytes(ArgoSkipMarker);
-        var marked = read.Files.RemoveAll(file => source.Directory is null || file.Content.Span.IndexOf(marker) < 0);
+        var skippedFiles = result.Files.RemoveAll(file => source.Directory is null || file.Content.Span.IndexOf(marker) < 0);
         rendered.Findings.AddRange(
-            from file in marked
+            from file in skippedFiles
             where tree.Filter.ContainsOwnManifest(tree.Decode(file.Content.Span))
-            select OmittedManifests.Warn(tree.StartOf(file.Path), $"it contains {ArgoSkipMarker}. To manage it, remove that comment")
+            select OmittedManifests.CreateWarning(
+                tree.GetStart(file.Path),
+                $"it contains {ArgoSkipMarker}. To manage it, remove that comment"
+            )
         );
-        return read.Files.Except(marked);
+        return result.Files.Except(skippedFiles);
     }
 
     private void AddFile(SourceFile file, YamlScalar? defaultNamespace, RenderedSource rendered)
@@ -168,18 +171,18 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
 
     private void AddBuild(Kustomization root, ManifestSource source, RenderedSource rendered)
     {
-        var resources = root.All.SelectMany(one => one.Resources).Distinct().ToList();
+        var resources = root.All.SelectMany(kustomization => kustomization.Resources).Distinct().ToList();
         rendered.Inputs.UnionWith(root.Inputs);
-        rendered.Skipped.AddRange(root.All.SelectMany(one => one.Skipped));
+        rendered.Skipped.AddRange(root.All.SelectMany(kustomization => kustomization.Skipped));
         rendered.Files.AddRange(resources.Where(file => !relevance.MentionsOwnKind(file)).Select(RenderedFile.WithoutManifests));
         if (!relevance.IsRelevant(root))
         {
             return;
         }
 
-        if (root.All.Select(one => one.SettingsError).FirstOrDefault(error => error is not null) is { } invalid)
+        if (root.All.Select(kustomization => kustomization.SettingsError).FirstOrDefault(error => error is not null) is { } settingsError)
         {
-            throw invalid;
+            throw settingsError;
         }
 
         var input = new BuildInput(tree, root);

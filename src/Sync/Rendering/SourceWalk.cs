@@ -87,12 +87,14 @@ internal sealed class SourceWalk
         var level = entries.ToList();
         level.ForEach(Register);
         var selfReferences = included
-            .SelectMany(one => Follow(one.Entry, source => TreePath.IsWithin(one.Path, source.Folder), warns: false))
+            .SelectMany(inclusion =>
+                FollowSources(inclusion.Entry, source => TreePath.IsWithin(inclusion.Path, source.Folder), warns: false)
+            )
             .ToList();
         selfReferences.ForEach(Register);
         for (level.AddRange(selfReferences); level.Count > 0; level.ForEach(Register))
         {
-            level = [.. level.SelectMany(parent => Follow(parent, _ => true, warns: true))];
+            level = [.. level.SelectMany(parent => FollowSources(parent, _ => true, warns: true))];
         }
     }
 
@@ -102,16 +104,16 @@ internal sealed class SourceWalk
         source.Rendered.DeliveryManifests.ForEach(Catalog.Add);
     }
 
-    private List<ReachedSource> Follow(ReachedSource parent, Func<ManifestSource, bool> isWanted, bool warns)
+    private List<ReachedSource> FollowSources(ReachedSource parent, Func<ManifestSource, bool> shouldFollow, bool warns)
     {
-        var reached = new List<ReachedSource>();
+        var children = new List<ReachedSource>();
         var warningCount = Warnings.Count;
         _claims.Origin = parent.Entry.Path;
         foreach (var manifest in parent.Rendered.DeliveryManifests.SelectMany(_sets.Expand))
         {
             try
             {
-                var sources = ToSources(manifest).FindAll(source => isWanted(source) && !_isSkipped(source));
+                var sources = ToSources(manifest).FindAll(source => shouldFollow(source) && !_isSkipped(source));
                 sources.ForEach(source => _claims.Add(source.Folder, isFollowed: true));
                 foreach (var source in sources.Where(source => !Followed.ContainsKey(source.Key)))
                 {
@@ -127,10 +129,10 @@ internal sealed class SourceWalk
                             : parent.Entry;
                     Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
                     {
-                        Owners = [.. parent.Owners, SourceMatcher.IdOf(manifest.Manifest)],
+                        Owners = [.. parent.Owners, SourceMatcher.GetId(manifest.Manifest)],
                         ArgoSource = source.ArgoSource,
                     };
-                    reached.Add(Followed[source.Key]);
+                    children.Add(Followed[source.Key]);
                 }
             }
             catch (BuildException failure)
@@ -140,7 +142,7 @@ internal sealed class SourceWalk
         }
 
         Warnings.RemoveRange(warningCount, warns ? 0 : Warnings.Count - warningCount);
-        return reached;
+        return children;
     }
 
     private List<ManifestSource> ToSources(DeliveryManifest delivery)
@@ -160,7 +162,7 @@ internal sealed class SourceWalk
             _flux.WarnOfPatchedRoot(manifest);
         }
 
-        return (manifest.Group(), delivery.Kind) switch
+        return (manifest.GetGroup(), delivery.Kind) switch
         {
             (DeliveryManifests.FluxKustomizeGroup, "Kustomization") => _flux.ToSource(delivery) is { } source ? [source] : [],
             (DeliveryManifests.ArgoGroup, "Application") => _argo.ToSources(delivery),

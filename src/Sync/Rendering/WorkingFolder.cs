@@ -22,29 +22,29 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     public static SourceFile ReadFile(string file, ManifestFilter filter)
     {
         var entry = new DiskEntry(new FileInfo(file));
-        var most = new RepositoryLimits().MaxFileBytes;
-        if (entry.Size <= most)
+        var maxBytes = new RepositoryLimits().MaxFileBytes;
+        if (entry.Size <= maxBytes)
         {
             var (blobId, content) = entry.Read();
-            return new(file, blobId, content) { IsNamed = true };
+            return new(file, blobId, content) { IsExplicit = true };
         }
 
         return entry.Size <= RepositoryLimits.MaxInspectedFileBytes && !filter.ContainsOwnManifest(File.ReadAllText(file))
-            ? new(file, BlobId: "", ReadOnlyMemory<byte>.Empty) { IsNamed = true }
-            : throw new IOException($"{file}: the file is too large ({entry.Size} bytes). The limit is {most} bytes");
+            ? new(file, BlobId: "", ReadOnlyMemory<byte>.Empty) { IsExplicit = true }
+            : throw new IOException($"{file}: the file is too large ({entry.Size} bytes). The limit is {maxBytes} bytes");
     }
 
     /// <param name="scratch">An empty folder for temporary files.</param>
-    /// <param name="followed">
+    /// <param name="renderPath">
     /// The path to render, relative to the root of the working copy. If null, the folder that the user specified is rendered.
     /// </param>
     /// <exception cref="IOException">The folder cannot be read.</exception>
-    public RevisionFiles Read(string scratch, RenderMode mode, RepositoryIdentity identity, string? followed = null)
+    public RevisionFiles Read(string scratch, RenderMode mode, RepositoryIdentity identity, string? renderPath = null)
     {
-        LibGit2.Isolate();
-        using var rules = new Repository(Repository.Init(scratch, isBare: true));
+        LibGit2.IgnoreHostConfiguration();
+        using var repository = new Repository(Repository.Init(scratch, isBare: true));
         var tree = OpenTree();
-        return renderer.Render(tree, rules, new(folder, followed ?? tree.ShownFrom, mode, identity));
+        return renderer.Render(tree, repository, new(folder, renderPath ?? tree.DisplayRoot, mode, identity));
     }
 
     /// <summary>
@@ -54,22 +54,22 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     public string? FindKustomizationOfPatch()
     {
         var tree = OpenTree();
-        var file = tree.ShownFrom;
+        var file = tree.DisplayRoot;
         var loader = new KustomizationLoader(tree);
-        var folders = TreePath.FromRoot(TreePath.Parent(file)).Reverse();
+        var folders = TreePath.ListFromRoot(TreePath.GetParent(file)).Reverse();
         var owner = folders
             .Where(parent => tree.Find(parent) is { } entry && Kustomization.FindFileName(entry) is not null)
             .Select(loader.TryLoad)
             .FirstOrDefault(kustomization => kustomization?.Settings.Contains(file) == true && kustomization.Path != file);
-        return owner is null ? null : TreePath.Relative(TreePath.Parent(file), owner.Path);
+        return owner is null ? null : TreePath.GetRelative(TreePath.GetParent(file), owner.Path);
     }
 
     private SourceTree OpenTree()
     {
         var rootFolder = RealPath.Resolve(root ?? "/");
-        return new(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), renderer.Filter, spend: null)
+        return new(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), renderer.Filter, chargeBytes: null)
         {
-            ShownFrom = Path.GetRelativePath(rootFolder, RealPath.Resolve(folder)) is var relative and not "." ? relative : "",
+            DisplayRoot = Path.GetRelativePath(rootFolder, RealPath.Resolve(folder)) is var relative and not "." ? relative : "",
             IsRootUnknown = root is null,
         };
     }

@@ -122,7 +122,8 @@ internal static class AlertmanagerScene
         throw new InvalidOperationException($"No end after {string.Join(", ", steps.TakeLast(5))}");
     }
 
-    public static AlertmanagerLive With(this AlertmanagerLive live, Func<ShardLive, ShardLive> change) => ServerModel.With(live, 0, change);
+    public static AlertmanagerLive With(this AlertmanagerLive live, Func<ShardLive, ShardLive> change) =>
+        ServerModel.WithShard(live, 0, change);
 
     public static AlertmanagerLive With(this AlertmanagerLive live, int ordinal, Func<ReplicaLive, ReplicaLive> change) =>
         live.WithAll(replica => replica.Ordinal == ordinal ? change(replica) : replica);

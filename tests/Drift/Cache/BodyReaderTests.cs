@@ -29,8 +29,8 @@ public sealed class BodyReaderTests
         var reflectors = new ReflectorFactory(connection.Reader, connection.Liveness, maxAge, TimeProvider.System, NullLogger.Instance);
         var arrived = new ConcurrentQueue<string>();
         var reader = new BodyReader<V1ConfigMap>(reflectors, ApiResources.ConfigMaps, (key, _) => arrived.Enqueue(key.Name));
-        reader.FindOrRead(new("default", "broken"), "1");
-        reader.FindOrRead(new("default", "good"), "1");
+        reader.FindOrRequest(new("default", "broken"), "1");
+        reader.FindOrRequest(new("default", "good"), "1");
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
 
         var running = reader.RunAsync(stop.Token);
@@ -52,9 +52,9 @@ public sealed class BodyReaderTests
         var reflectors = new ReflectorFactory(connection.Reader, connection.Liveness, maxAge, time, NullLogger.Instance);
         var reader = new BodyReader<V1ConfigMap>(reflectors, ApiResources.ConfigMaps, (_, _) => { });
 
-        reader.FindOrRead(new("default", "queued"), "1");
+        reader.FindOrRequest(new("default", "queued"), "1");
         time.Advance(TimeSpan.FromSeconds(8));
-        reader.FindOrRead(new("default", "queued"), "2");
+        reader.FindOrRequest(new("default", "queued"), "2");
         time.Advance(TimeSpan.FromSeconds(4));
 
         Assert.Equal(TimeSpan.FromSeconds(12), reader.Age?.Age);

@@ -26,7 +26,7 @@ internal sealed class FragileLine(Random random) : DelegatingHandler
         switch (Next(10))
         {
             case 0:
-                throw Met(
+                throw RecordInjection(
                     "refused",
                     new HttpRequestException(
                         "connection refused",
@@ -34,15 +34,17 @@ internal sealed class FragileLine(Random random) : DelegatingHandler
                     )
                 );
             case 1:
-                return Met("500", Answer(HttpStatusCode.InternalServerError, request));
+                return RecordInjection("500", CreateResponse(HttpStatusCode.InternalServerError, request));
             case 2:
-                return Met("410", Answer(HttpStatusCode.Gone, request));
+                return RecordInjection("410", CreateResponse(HttpStatusCode.Gone, request));
             case 3:
-                return Met("429", Answer(HttpStatusCode.TooManyRequests, request));
+                return RecordInjection("429", CreateResponse(HttpStatusCode.TooManyRequests, request));
             default:
                 var response = await base.SendAsync(request, cancellationToken);
                 var stream = await response.Content.ReadAsStreamAsync(cancellationToken);
-                var content = new StreamContent(new FragileStream(stream, Next(6000), (StreamEnd)Next(3), end => Met(end, end)));
+                var content = new StreamContent(
+                    new FragileStream(stream, Next(6000), (StreamEnd)Next(3), end => RecordInjection(end, end))
+                );
                 foreach (var (name, values) in response.Content.Headers.Where(header => header.Key != "Content-Length"))
                 {
                     content.Headers.TryAddWithoutValidation(name, values);
@@ -53,7 +55,7 @@ internal sealed class FragileLine(Random random) : DelegatingHandler
         }
     }
 
-    private static HttpResponseMessage Answer(HttpStatusCode status, HttpRequestMessage request) =>
+    private static HttpResponseMessage CreateResponse(HttpStatusCode status, HttpRequestMessage request) =>
         new(status)
         {
             RequestMessage = request,
@@ -72,9 +74,9 @@ internal sealed class FragileLine(Random random) : DelegatingHandler
         }
     }
 
-    private T Met<T>(string fault, T with)
+    private T RecordInjection<T>(string injectedFault, T with)
     {
-        _faults.AddOrUpdate(fault, 1, (_, count) => count + 1);
+        _faults.AddOrUpdate(injectedFault, 1, (_, count) => count + 1);
         return with;
     }
 }

@@ -32,8 +32,8 @@ public sealed class KubernetesCacheTests
         Assert.Equal("stripped", maps.Find("default", "stripped")?.Data["of"]);
         Assert.Equal(("others", null), (maps.Find("default", "others")?.Name(), maps.Find("default", "others")?.Data));
         Assert.Equal(("nobodys", null), (maps.Find("default", "nobodys")?.Name(), maps.Find("default", "nobodys")?.Data));
-        Assert.False(Ownership.IsOurs(maps.Find("default", "others")!.Metadata, Owner));
-        Assert.False(Ownership.IsOurs(maps.Find("default", "nobodys")!.Metadata, Owner));
+        Assert.False(Ownership.IsOwned(maps.Find("default", "others")!.Metadata, Owner));
+        Assert.False(Ownership.IsOwned(maps.Find("default", "nobodys")!.Metadata, Owner));
         Assert.DoesNotContain(world.Sent, text => text.Contains("body-of-others", StringComparison.Ordinal));
         Assert.DoesNotContain(world.Sent, text => text.Contains("body-of-nobodys", StringComparison.Ordinal));
         Assert.Contains(world.Sent, text => text.Contains("body-of-ours", StringComparison.Ordinal));
@@ -100,12 +100,12 @@ public sealed class KubernetesCacheTests
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         await using var world = World.Start(server);
-        var one = new KubernetesView(world.Cache);
+        var firstView = new KubernetesView(world.Cache);
         var another = new KubernetesView(world.Cache, secrets: true);
         await world.RunAsync();
-        await Task.WhenAll(one.WaitSyncedAsync(Token), another.WaitSyncedAsync(Token));
+        await Task.WhenAll(firstView.WaitSyncedAsync(Token), another.WaitSyncedAsync(Token));
 
-        Assert.Same(one.ConfigMaps, another.ConfigMaps);
+        Assert.Same(firstView.ConfigMaps, another.ConfigMaps);
         await Eventually.TrueAsync(() => world.Calls.Watches.Length == 11, () => string.Join('\n', world.Calls.Watches), Token);
     }
 
@@ -118,7 +118,7 @@ public sealed class KubernetesCacheTests
         var view = new KubernetesView(world.Cache);
         await world.RunAsync();
         await view.WaitSyncedAsync(Token);
-        var orders = view.ChangesOf("default", "orders");
+        var orders = view.GetChangeSignal("default", "orders");
         var seen = orders.Count;
 
         foreach (var name in (string[])["preview-1", "preview-2", "orders"])
@@ -132,7 +132,7 @@ public sealed class KubernetesCacheTests
         }
 
         await orders.WaitAsync(seen, Token);
-        Assert.Equal(1, view.Signals);
+        Assert.Equal(1, view.SignalCount);
     }
 
     private static Task<V1ConfigMap> CreateAsync(
@@ -158,7 +158,7 @@ public sealed class KubernetesCacheTests
     private sealed class World : IAsyncDisposable
     {
         private readonly CancellationTokenSource _stop = new();
-        private readonly AnswerRecorder _recorder = new();
+        private readonly ResponseRecorder _recorder = new();
         private readonly ApiConnection _connection;
         private Task _running = Task.CompletedTask;
 
@@ -173,7 +173,7 @@ public sealed class KubernetesCacheTests
 
         public CallCounter Calls { get; } = new();
 
-        public string[] Sent => [.. _recorder.Answers];
+        public string[] Sent => [.. _recorder.Responses];
 
         private static TimeSpan MaxAge => TimeSpan.FromSeconds(30);
 
@@ -198,20 +198,20 @@ public sealed class KubernetesCacheTests
     }
 
     /// <summary>Records the body of every response, except for watch responses.</summary>
-    private sealed class AnswerRecorder : DelegatingHandler
+    private sealed class ResponseRecorder : DelegatingHandler
     {
-        public ConcurrentQueue<string> Answers { get; } = [];
+        public ConcurrentQueue<string> Responses { get; } = [];
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            var answer = await base.SendAsync(request, cancellationToken);
+            var response = await base.SendAsync(request, cancellationToken);
             if (!request.RequestUri!.Query.Contains("watch=true", StringComparison.Ordinal))
             {
-                await answer.Content.LoadIntoBufferAsync(cancellationToken);
-                Answers.Enqueue(await answer.Content.ReadAsStringAsync(cancellationToken));
+                await response.Content.LoadIntoBufferAsync(cancellationToken);
+                Responses.Enqueue(await response.Content.ReadAsStringAsync(cancellationToken));
             }
 
-            return answer;
+            return response;
         }
     }
 }

@@ -37,19 +37,19 @@ public sealed class MissingKindTests
         var running = Idle.Run(() => reflector.RunAsync(stop.Token));
 
         // A real API server returns plain text here instead of a Status object.
-        await (await api.NextListAsync()).AnswerAsync("404 page not found\n", HttpStatusCode.NotFound);
+        await (await api.NextListAsync()).RespondAsync("404 page not found\n", HttpStatusCode.NotFound);
         await reflector.Synced.WaitAsync(Token);
         Assert.False(reflector.Served);
         Assert.Equal(TimeSpan.Zero, reflector.Age.Age);
-        Assert.Empty(reflector.Now.Objects);
+        Assert.Empty(reflector.Snapshot.Objects);
 
-        await (await NextListAsync()).AnswerAsync(
+        await (await NextListAsync()).RespondAsync(
             """
             {"kind":"PodDisruptionBudgetList","apiVersion":"policy/v1","metadata":{"resourceVersion":"10"},
              "items":[{"metadata":{"namespace":"default","name":"orders-voters","resourceVersion":"3"}}]}
             """
         );
-        await Eventually.TrueAsync(() => reflector.Now.Objects.Count == 1, "listed", Token);
+        await Eventually.TrueAsync(() => reflector.Snapshot.Objects.Count == 1, "listed", Token);
         Assert.True(reflector.Served);
         var watch = await api.NextWatchAsync();
         Assert.Equal("10", watch.Query["resourceVersion"]);
@@ -57,11 +57,11 @@ public sealed class MissingKindTests
         // An API server that is starting has not loaded its CRDs yet, so the cache must keep its objects after a single 404.
         await watch.SendAsync("ERROR", """{"kind":"Status","code":410,"reason":"Expired","message":"too old"}""");
         watch.End();
-        await (await api.NextListAsync()).AnswerAsync("404 page not found\n", HttpStatusCode.NotFound);
+        await (await api.NextListAsync()).RespondAsync("404 page not found\n", HttpStatusCode.NotFound);
         await Eventually.TrueAsync(() => !reflector.Served, "not served", Token);
-        Assert.Single(reflector.Now.Objects);
-        await (await NextListAsync()).AnswerAsync("404 page not found\n", HttpStatusCode.NotFound);
-        await Eventually.TrueAsync(() => reflector.Now.Objects.IsEmpty, "given up", Token);
+        Assert.Single(reflector.Snapshot.Objects);
+        await (await NextListAsync()).RespondAsync("404 page not found\n", HttpStatusCode.NotFound);
+        await Eventually.TrueAsync(() => reflector.Snapshot.Objects.IsEmpty, "given up", Token);
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
@@ -82,7 +82,7 @@ public sealed class MissingKindTests
         var reflectors = new ReflectorFactory(connection.Reader, connection.Liveness, MaxAge, TimeProvider.System, log);
 
         // A kind can have many reflectors. Each namespace has its own, and an unused reflector is stopped and later recreated.
-        foreach (var isThere in (bool[])[false, false, true, false, false])
+        foreach (var exists in (bool[])[false, false, true, false, false])
         {
             var reflector = reflectors.Create<V1PodDisruptionBudget>(
                 new(ApiResources.DisruptionBudgets, "default"),
@@ -93,12 +93,12 @@ public sealed class MissingKindTests
             var running = reflector.RunAsync(stop.Token);
             var list = await api.NextListAsync();
             await (
-                isThere
-                    ? list.AnswerAsync("""{"kind":"PodDisruptionBudgetList","metadata":{"resourceVersion":"10"},"items":[]}""")
-                    : list.AnswerAsync("404 page not found\n", HttpStatusCode.NotFound)
+                exists
+                    ? list.RespondAsync("""{"kind":"PodDisruptionBudgetList","metadata":{"resourceVersion":"10"},"items":[]}""")
+                    : list.RespondAsync("404 page not found\n", HttpStatusCode.NotFound)
             );
             await reflector.Synced.WaitAsync(Token);
-            if (isThere)
+            if (exists)
             {
                 await api.NextWatchAsync();
             }
@@ -135,7 +135,7 @@ public sealed class MissingKindTests
         using var stop = new CancellationTokenSource();
         var running = Idle.Run(() => reflector.RunAsync(stop.Token));
 
-        await (await api.NextListAsync()).AnswerAsync("404 page not found\n", HttpStatusCode.NotFound);
+        await (await api.NextListAsync()).RespondAsync("404 page not found\n", HttpStatusCode.NotFound);
         await idle.MoveAsync(() => time.Advance(MaxAge), Token);
         Assert.True(reflector.Age.Age >= MaxAge, reflector.Age.ToString());
         Assert.False(reflector.Synced.IsCompleted);

@@ -14,7 +14,7 @@ public sealed class NodeStatesTests
     [InlineData("""{"type":"Ready","status":"False","reason":"KubeletNotReady"}""", "node node-2 is not ready: KubeletNotReady")]
     [InlineData("""{"type":"DiskPressure","status":"False"}""", "node node-2 has never reported a Ready condition")]
     public Task Node_readiness_and_reason_come_from_the_Ready_condition(string condition, string? reason) =>
-        SaysAsync(
+        AssertMessageAsync(
             $$$"""{"kind":"Node","apiVersion":"v1","metadata":{"name":"node-2"},"status":{"conditions":[{{{condition}}}]} }""",
             HttpStatusCode.OK,
             reason
@@ -27,17 +27,17 @@ public sealed class NodeStatesTests
         HttpStatusCode.ServiceUnavailable,
         "cannot check node node-2: Operation returned an invalid status code 'ServiceUnavailable', response body {}"
     )]
-    public Task Unreadable_node_is_not_reported_as_ready(HttpStatusCode code, string reason) => SaysAsync("{}", code, reason);
+    public Task Unreadable_node_is_not_reported_as_ready(HttpStatusCode code, string reason) => AssertMessageAsync("{}", code, reason);
 
-    private static async Task SaysAsync(string answer, HttpStatusCode code, string? expected)
+    private static async Task AssertMessageAsync(string response, HttpStatusCode code, string? expected)
     {
         await using var api = await ScriptedApi.StartAsync();
         using var client = api.Connect();
 
         var asking = new NodeStates(client).ReadAsync("node-2", TestContext.Current.CancellationToken);
-        var asked = await api.NextAsync();
-        Assert.Equal("/api/v1/nodes/node-2", asked.ToString());
-        await asked.AnswerAsync(answer, code);
+        var request = await api.NextAsync();
+        Assert.Equal("/api/v1/nodes/node-2", request.ToString());
+        await request.RespondAsync(response, code);
 
         Assert.Equal(expected, (await asking).NotReadyReason);
     }

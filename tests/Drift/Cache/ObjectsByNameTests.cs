@@ -37,5 +37,5 @@ public sealed class ObjectsByNameTests
             .Aggregate(ObjectsByName<V1ConfigMap>.Empty, (objects, key) => objects.With(new(key[0], key[1]), new()));
 
     private static IEnumerable<string> Beginning(ObjectsByName<V1ConfigMap> objects, string @namespace, string prefix) =>
-        objects.Beginning(@namespace, prefix).Select(entry => entry.Key.ToString());
+        objects.ListByPrefix(@namespace, prefix).Select(entry => entry.Key.ToString());
 }

@@ -8,7 +8,7 @@ public sealed class PodRefusalsTests
 {
     [Fact]
     public Task Latest_event_message_is_returned_as_the_rejection_reason() =>
-        SaysAsync(
+        AssertMessageAsync(
             """
             {"kind": "EventList", "apiVersion": "v1", "metadata": {}, "items": [
               {"metadata": {"name": "a"}, "lastTimestamp": "2026-01-02T03:04:05Z", "message": "exceeded quota: small"},
@@ -25,7 +25,7 @@ public sealed class PodRefusalsTests
     [InlineData(HttpStatusCode.Forbidden)]
     [InlineData(HttpStatusCode.ServiceUnavailable)]
     public Task Rejection_reason_is_null_without_events(HttpStatusCode code) =>
-        SaysAsync("""{"kind": "EventList", "apiVersion": "v1", "metadata": {}, "items": []}""", code, null);
+        AssertMessageAsync("""{"kind": "EventList", "apiVersion": "v1", "metadata": {}, "items": []}""", code, null);
 
     /// <summary>A quota can block the pods of many clusters for days, and the operator observes each cluster every few seconds.</summary>
     [Fact]
@@ -35,14 +35,14 @@ public sealed class PodRefusalsTests
         using var client = api.Connect();
         var time = new FakeTimeProvider();
         var refusals = new PodRefusals(client, time);
-        var asked = 0;
+        var requestCount = 0;
         for (var second = 0; second < 3600; second += 15)
         {
             var reading = refusals.ReadAsync("shop", "some-uid", TestContext.Current.CancellationToken);
             if (!reading.IsCompleted)
             {
-                asked++;
-                await (await api.NextAsync()).AnswerAsync(
+                requestCount++;
+                await (await api.NextAsync()).RespondAsync(
                     """
                     {"kind": "EventList", "apiVersion": "v1", "metadata": {},
                      "items": [{"metadata": {"name": "a"}, "message": "quota"}]}
@@ -54,18 +54,18 @@ public sealed class PodRefusalsTests
             time.Advance(TimeSpan.FromSeconds(15));
         }
 
-        Assert.InRange(asked, 6, 20);
+        Assert.InRange(requestCount, 6, 20);
     }
 
-    private static async Task SaysAsync(string answer, HttpStatusCode code, string? expected)
+    private static async Task AssertMessageAsync(string response, HttpStatusCode code, string? expected)
     {
         await using var api = await ScriptedApi.StartAsync();
         using var client = api.Connect();
 
         var asking = new PodRefusals(client, TimeProvider.System).ReadAsync("shop", "some-uid", TestContext.Current.CancellationToken);
-        var asked = await api.NextAsync();
-        Assert.StartsWith("/api/v1/namespaces/shop/events?", asked.ToString(), StringComparison.Ordinal);
-        await asked.AnswerAsync(answer, code);
+        var request = await api.NextAsync();
+        Assert.StartsWith("/api/v1/namespaces/shop/events?", request.ToString(), StringComparison.Ordinal);
+        await request.RespondAsync(response, code);
 
         Assert.Equal(expected, await asking);
     }

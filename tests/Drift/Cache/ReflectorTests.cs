@@ -16,7 +16,7 @@ public sealed class ReflectorTests
     public async Task Reflector_lists_once_and_then_applies_watch_events()
     {
         await using var world = await World.StartAsync();
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3"), Item("b", "4")));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10", Item("a", "3"), Item("b", "4")));
         var watch = await world.Api.NextWatchAsync();
         Assert.Equal("10", watch.Query["resourceVersion"]);
         Assert.Equal("true", watch.Query["allowWatchBookmarks"]);
@@ -37,13 +37,13 @@ public sealed class ReflectorTests
         await using var world = await World.StartAsync();
         var first = await world.Api.NextListAsync();
         Assert.Equal("40", first.Query["limit"]);
-        await first.AnswerAsync(FirstPage(Item("a", "3")));
+        await first.RespondAsync(FirstPage(Item("a", "3")));
         var second = await world.Api.NextListAsync();
         Assert.Equal("more", second.Query["continue"]);
         Assert.False(world.Reflector.Synced.IsCompleted);
-        Assert.Empty(world.Reflector.Now.Objects);
+        Assert.Empty(world.Reflector.Snapshot.Objects);
 
-        await second.AnswerAsync(List("10", Item("b", "4")));
+        await second.RespondAsync(List("10", Item("b", "4")));
         await world.WaitAsync("a@3", "b@4");
     }
 
@@ -51,7 +51,7 @@ public sealed class ReflectorTests
     public async Task Closed_or_broken_watch_resumes_from_the_last_bookmark_or_event()
     {
         await using var world = await World.StartAsync();
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3")));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10", Item("a", "3")));
         var watch = await world.Api.NextWatchAsync();
         await watch.SendAsync("BOOKMARK", Item("", "40"));
         watch.End();
@@ -71,7 +71,7 @@ public sealed class ReflectorTests
     public async Task Watch_that_closes_without_events_resumes_and_keeps_the_cache_fresh()
     {
         await using var world = await World.StartAsync();
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3")));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10", Item("a", "3")));
         for (var quiet = 0; quiet < 3; quiet++)
         {
             (await world.Api.NextWatchAsync()).End();
@@ -85,17 +85,17 @@ public sealed class ReflectorTests
     public async Task Expired_watch_triggers_a_relist_that_reports_missed_changes()
     {
         await using var world = await World.StartAsync();
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3"), Item("b", "4")));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10", Item("a", "3"), Item("b", "4")));
         var watch = await world.Api.NextWatchAsync();
         await watch.SendAsync("ERROR", Expired);
-        await (await world.Api.NextListAsync()).AnswerAsync(List("90", Item("a", "3"), Item("c", "80")));
+        await (await world.Api.NextListAsync()).RespondAsync(List("90", Item("a", "3"), Item("c", "80")));
         await world.WaitAsync("a@3", "c@80");
         await world.WaitChangedAsync("a", "b", "b", "c");
 
         watch = await world.Api.NextWatchAsync();
         Assert.Equal("90", watch.Query["resourceVersion"]);
-        await watch.AnswerAsync(Expired, HttpStatusCode.Gone);
-        await (await world.Api.NextListAsync()).AnswerAsync(List("95"));
+        await watch.RespondAsync(Expired, HttpStatusCode.Gone);
+        await (await world.Api.NextListAsync()).RespondAsync(List("95"));
         await world.WaitAsync();
         world.AssertFresh();
     }
@@ -104,7 +104,7 @@ public sealed class ReflectorTests
     public async Task Malformed_watch_event_restarts_the_watch_from_the_last_valid_version()
     {
         await using var world = await World.StartAsync();
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10"));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10"));
         var watch = await world.Api.NextWatchAsync();
         await watch.SendAsync("ADDED", Item("a", "11"));
         await watch.SendAsync("ADDED", "garbage");
@@ -118,21 +118,24 @@ public sealed class ReflectorTests
     {
         const string Odd = """{"metadata":{"namespace":"default","name":"odd","resourceVersion":"4"},"data":[1]}""";
         await using var world = await World.StartAsync();
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3"), Odd));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10", Item("a", "3"), Odd));
         await world.WaitAsync("a@3", "odd@4");
-        AssertFault(isExpected: true);
+        AssertInvalidObject(isExpected: true);
 
         var watch = await world.Api.NextWatchAsync();
         await watch.SendAsync("MODIFIED", Odd.Replace("\"4\"", "\"11\"", StringComparison.Ordinal));
         await world.WaitAsync("a@3", "odd@11");
-        AssertFault(isExpected: true);
+        AssertInvalidObject(isExpected: true);
 
         await watch.SendAsync("MODIFIED", Item("odd", "12"));
         await world.WaitAsync("a@3", "odd@12");
-        AssertFault(isExpected: false);
+        AssertInvalidObject(isExpected: false);
 
-        void AssertFault(bool isExpected) =>
-            Assert.Equal(isExpected ? ["odd"] : [], world.Reflector.Now.Objects.Values.Where(IsOdd).Select(item => item.Metadata.Name));
+        void AssertInvalidObject(bool isExpected) =>
+            Assert.Equal(
+                isExpected ? ["odd"] : [],
+                world.Reflector.Snapshot.Objects.Values.Where(IsOdd).Select(item => item.Metadata.Name)
+            );
 
         static bool IsOdd(V1ConfigMap item) => ObjectReading.FindError(item) is not null;
     }
@@ -142,7 +145,7 @@ public sealed class ReflectorTests
     {
         await using var world = await World.StartAsync(new FakeTimeProvider());
         var port = world.Api.Url.Port;
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3")));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10", Item("a", "3")));
         await world.Api.NextWatchAsync();
         await world.Api.DisposeAsync();
         await world.WaitBrokenAsync();
@@ -160,7 +163,7 @@ public sealed class ReflectorTests
             await Task.Delay(5, Token);
         }
 
-        await (await list).AnswerAsync(List("20", Item("b", "15")));
+        await (await list).RespondAsync(List("20", Item("b", "15")));
         await world.WaitAsync("b@15");
         world.AssertFresh();
     }
@@ -169,11 +172,11 @@ public sealed class ReflectorTests
     public async Task Forbidden_initial_list_leaves_the_cache_stale_and_unsynced()
     {
         await using var world = await World.StartAsync(new FakeTimeProvider());
-        await (await world.Api.NextListAsync()).AnswerAsync("""{"kind":"Status","message":"no"}""", HttpStatusCode.Forbidden);
+        await (await world.Api.NextListAsync()).RespondAsync("""{"kind":"Status","message":"no"}""", HttpStatusCode.Forbidden);
         await world.PassAsync(MaxAge);
         world.AssertStale();
         Assert.False(world.Reflector.Synced.IsCompleted);
-        await (await world.Api.NextListAsync()).AnswerAsync(List("20"));
+        await (await world.Api.NextListAsync()).RespondAsync(List("20"));
         await world.Reflector.Synced.WaitAsync(Token);
     }
 
@@ -181,15 +184,15 @@ public sealed class ReflectorTests
     public async Task Expired_continue_token_restarts_the_list()
     {
         await using var world = await World.StartAsync();
-        await (await world.Api.NextListAsync()).AnswerAsync(FirstPage(Item("gone-meanwhile", "3")));
+        await (await world.Api.NextListAsync()).RespondAsync(FirstPage(Item("gone-meanwhile", "3")));
         var second = await world.Api.NextListAsync();
         Assert.Equal("more", second.Query["continue"]);
-        await second.AnswerAsync(Expired, HttpStatusCode.Gone);
+        await second.RespondAsync(Expired, HttpStatusCode.Gone);
 
         var again = await world.Api.NextListAsync();
         Assert.False(again.Query.ContainsKey("continue"));
-        Assert.Empty(world.Reflector.Now.Objects);
-        await again.AnswerAsync(List("20", Item("a", "15")));
+        Assert.Empty(world.Reflector.Snapshot.Objects);
+        await again.RespondAsync(List("20", Item("a", "15")));
         await world.WaitAsync("a@15");
     }
 
@@ -197,11 +200,11 @@ public sealed class ReflectorTests
     public async Task Watch_without_pings_times_out_before_the_cache_becomes_stale()
     {
         await using var world = await World.StartAsync(new FakeTimeProvider());
-        await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3")));
+        await (await world.Api.NextListAsync()).RespondAsync(List("10", Item("a", "3")));
         var watch = await world.Api.NextWatchAsync();
         Assert.Equal($"{MaxAge.TotalSeconds / 2}", watch.Query["timeoutSeconds"]);
         await watch.SendAsync("BOOKMARK", Item("", "40"));
-        await Eventually.TrueAsync(() => world.Reflector.Now.Version == "40", "the bookmark has come", Token);
+        await Eventually.TrueAsync(() => world.Reflector.Snapshot.Version == "40", "the bookmark has come", Token);
 
         // The reflector abandons an unresponsive watch before the cache is stale. The next event resets the age of the cache.
         await world.PassAsync(MaxAge * 3 / 4);
@@ -300,7 +303,7 @@ public sealed class ReflectorTests
             Eventually.TrueAsync(
                 () =>
                     Reflector
-                        .Now.Objects.Values.Select(item => $"{item.Metadata.Name}@{item.Metadata.ResourceVersion}")
+                        .Snapshot.Objects.Values.Select(item => $"{item.Metadata.Name}@{item.Metadata.ResourceVersion}")
                         .Order()
                         .SequenceEqual(expected),
                 string.Join(',', expected),

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Drift.Tests.Cache;
 internal sealed class ScriptedApi : IAsyncDisposable
 {
     private readonly Channel<Exchange> _requests = Channel.CreateUnbounded<Exchange>();
-    private readonly CancellationTokenSource _gone = new();
+    private readonly CancellationTokenSource _disposal = new();
     private readonly WebApplication _server;
     private bool _disposed;
 
@@ -76,14 +76,14 @@ internal sealed class ScriptedApi : IAsyncDisposable
         }
 
         _disposed = true;
-        await _gone.CancelAsync();
+        await _disposal.CancelAsync();
         await _server.DisposeAsync();
-        _gone.Dispose();
+        _disposal.Dispose();
     }
 
     private async Task TakeAsync(HttpContext context)
     {
-        using var breaking = _gone.Token.Register(context.Abort);
+        using var breaking = _disposal.Token.Register(context.Abort);
         var exchange = new Exchange(context);
         await _requests.Writer.WriteAsync(exchange, context.RequestAborted);
         try
@@ -114,7 +114,7 @@ internal sealed class ScriptedApi : IAsyncDisposable
 
         public override string ToString() => _url;
 
-        public async Task AnswerAsync(string body, HttpStatusCode status = HttpStatusCode.OK)
+        public async Task RespondAsync(string body, HttpStatusCode status = HttpStatusCode.OK)
         {
             context.Response.StatusCode = (int)status;
             context.Response.ContentType = "application/json";

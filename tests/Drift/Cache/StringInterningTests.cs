@@ -12,12 +12,12 @@ public sealed class StringInterningTests
     [Fact]
     public void Equal_strings_in_two_objects_share_one_instance()
     {
-        var one = Read("""{"labels":{"app":"etcd \u00e9"}}""");
+        var first = Read("""{"labels":{"app":"etcd \u00e9"}}""");
         var other = Read("""{"labels":{"app":"etcd é"}}""");
 
-        Assert.Equal("etcd é", one.Labels["app"]);
-        Assert.Same(one.Labels["app"], other.Labels["app"]);
-        Assert.Same(one.Labels.Keys.Single(), other.Labels.Keys.Single());
+        Assert.Equal("etcd é", first.Labels["app"]);
+        Assert.Same(first.Labels["app"], other.Labels["app"]);
+        Assert.Same(first.Labels.Keys.Single(), other.Labels.Keys.Single());
     }
 
     [Theory]

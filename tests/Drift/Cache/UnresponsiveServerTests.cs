@@ -25,7 +25,7 @@ public sealed class UnresponsiveServerTests
     public async Task Unresponsive_connection_makes_the_view_stale_until_it_recovers()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
-        await using var way = new SilentWay(new Uri(server.ClientConfiguration().Host).Port);
+        await using var way = new StallingProxy(new Uri(server.ClientConfiguration().Host).Port);
         var configuration = server.ClientConfiguration();
         configuration.Host = $"https://127.0.0.1:{way.Port}";
         using var connection = ApiConnection.Open(configuration, MaxAge, TimeProvider.System);
@@ -34,7 +34,7 @@ public sealed class UnresponsiveServerTests
         var running = cache.RunAsync(stop.Token);
         await view.WaitSyncedAsync(Token);
 
-        way.FallSilent();
+        way.StopResponding();
         await Eventually.TrueAsync(() => view.Stale is not null, "stale", Token);
         Assert.Throws<StaleViewException>(view.EnsureFresh);
 
@@ -64,7 +64,7 @@ public sealed class UnresponsiveServerTests
             await PassAsync();
         }
 
-        mute.FallSilent();
+        mute.StopResponding();
         var noticed = TimeSpan.Zero;
         for (; view.Stale is null; noticed += Step)
         {
@@ -99,14 +99,14 @@ public sealed class UnresponsiveServerTests
         return (cache, new(cache));
     }
 
-    /// <summary>Holds all new requests after <c>FallSilent</c> is called. Open watches are not affected.</summary>
+    /// <summary>Holds all new requests after <c>StopResponding</c> is called. Open watches are not affected.</summary>
     private sealed class MuteCalls : DelegatingHandler
     {
         private volatile TaskCompletionSource _speaks = new();
 
         public MuteCalls() => _speaks.SetResult();
 
-        public void FallSilent() => _speaks = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public void StopResponding() => _speaks = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public void Speak() => _speaks.TrySetResult();
 
@@ -117,17 +117,17 @@ public sealed class UnresponsiveServerTests
         }
     }
 
-    /// <summary>A TCP proxy that accepts connections but drops all data after <c>FallSilent</c> is called.</summary>
-    private sealed class SilentWay : IAsyncDisposable
+    /// <summary>A TCP proxy that accepts connections but drops all data after <c>StopResponding</c> is called.</summary>
+    private sealed class StallingProxy : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
         private readonly CancellationTokenSource _stop = new();
         private readonly int _to;
         private readonly Task _accepting;
-        private volatile bool _silent;
+        private volatile bool _isUnresponsive;
         private ImmutableList<Socket> _sockets = [];
 
-        public SilentWay(int to)
+        public StallingProxy(int to)
         {
             _to = to;
             _listener.Start();
@@ -136,10 +136,10 @@ public sealed class UnresponsiveServerTests
 
         public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
-        public void FallSilent() => _silent = true;
+        public void StopResponding() => _isUnresponsive = true;
 
         /// <summary>Resumes forwarding. Connections that have already lost data remain unresponsive.</summary>
-        public void Speak() => _silent = false;
+        public void Speak() => _isUnresponsive = false;
 
         public async ValueTask DisposeAsync()
         {
@@ -175,7 +175,7 @@ public sealed class UnresponsiveServerTests
             {
                 while (await from.ReceiveAsync(buffer, _stop.Token) is > 0 and var count)
                 {
-                    lost |= _silent;
+                    lost |= _isUnresponsive;
                     if (!lost)
                     {
                         await to.SendAsync(buffer.AsMemory(0, count), _stop.Token);

@@ -18,7 +18,7 @@ namespace GitOpsOperator.Drift.Tests.Cache;
 public sealed class WatchFaultTests
 {
     private const int TimesEach = 3;
-    private const int Remembered = 20;
+    private const int HistoryLength = 20;
     private const string Anchor = "anchor";
 
     private static readonly string[] Expected = ["refused", "500", "410", "429", "broken off", "ended in the middle", "silent"];
@@ -33,7 +33,7 @@ public sealed class WatchFaultTests
     public async Task Cache_misses_no_change_under_random_list_and_watch_faults(int seed)
     {
         var random = new Random(seed);
-        var options = new ApiServerOptions { HistoryLimit = Remembered, BookmarkInterval = TimeSpan.FromMilliseconds(50) };
+        var options = new ApiServerOptions { HistoryLimit = HistoryLength, BookmarkInterval = TimeSpan.FromMilliseconds(50) };
         await using var server = await ApiServer.StartAsync(options, Token);
         using var writer = new Kubernetes(server.ClientConfiguration());
         var line = new FragileLine(new(seed));
@@ -64,10 +64,10 @@ public sealed class WatchFaultTests
         var watching = Idle.Run(() => cache.RunAsync(stop.Token));
 
         var change = 0;
-        while (Expected.Any(fault => line.Faults.GetValueOrDefault(fault) < TimesEach))
+        while (Expected.Any(kind => line.Faults.GetValueOrDefault(kind) < TimesEach))
         {
             Assert.True(
-                change < MostChanges && !watching.IsCompleted,
+                change < MaxChanges && !watching.IsCompleted,
                 $"seed {seed} has not met every fault {TimesEach} times: {string.Join(", ", line.Faults)}; {watching.Exception}"
             );
             await ChangeAsync(writer, random, ++change);
@@ -89,14 +89,14 @@ public sealed class WatchFaultTests
         );
 
         // The cache must have announced the final state of every object. Otherwise, a subscriber could wait forever.
-        Assert.All(announced, told => Assert.Equal(listed.GetValueOrDefault(told.Key)?.ResourceVersion(), told.Value));
+        Assert.All(announced, entry => Assert.Equal(listed.GetValueOrDefault(entry.Key)?.ResourceVersion(), entry.Value));
         Assert.Subset(announced.Keys.ToHashSet(), listed.Keys.ToHashSet());
 
         // The anchor object moves between two watches when its labels change. It must never disappear from the cache.
         Assert.Equal(0, lostSight);
         Assert.False(watching.IsCompleted);
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"seed {seed}, {change} changes: {string.Join(", ", line.Faults.OrderBy(fault => fault.Key))}"
+            $"seed {seed}, {change} changes: {string.Join(", ", line.Faults.OrderBy(kind => kind.Key))}"
         );
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watching);
@@ -109,7 +109,7 @@ public sealed class WatchFaultTests
     }
 
     /// <summary>A limit that is far higher than the number of changes that any seed needs.</summary>
-    private const int MostChanges = 20_000;
+    private const int MaxChanges = 20_000;
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(5);
@@ -123,7 +123,7 @@ public sealed class WatchFaultTests
     /// </summary>
     private static string Expectation(V1ConfigMap item) =>
         $"{item.Namespace()}/{item.Name()}@{item.ResourceVersion()}: "
-        + (Ownership.IsOurs(item.Metadata, Owner) ? item.Data["number"] : "a name");
+        + (Ownership.IsOwned(item.Metadata, Owner) ? item.Data["number"] : "a name");
 
     private static string Seen(V1ConfigMap item) =>
         $"{item.Namespace()}/{item.Name()}@{item.ResourceVersion()}: {(item.Data is { } data ? data["number"] : "a name")}";

@@ -23,10 +23,10 @@ public sealed class DriftLedgerTests
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
-        ledger.Take([Replicas]);
+        ledger.RecordObservation([Replicas]);
         var first = ledger.Entries;
         time.Now += TimeSpan.FromMinutes(3);
-        ledger.Take([Replicas]);
+        ledger.RecordObservation([Replicas]);
         Assert.Equal(first.AsEnumerable(), ledger.Entries);
     }
 
@@ -41,16 +41,16 @@ public sealed class DriftLedgerTests
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
-        var skipped = DriftFact.NotChecked(skippedTarget, skippedPath, "no quorum");
-        ledger.Take([Replicas]);
-        ledger.Take([skipped]);
+        var skipped = DriftFact.CreateNotChecked(skippedTarget, skippedPath, "no quorum");
+        ledger.RecordObservation([Replicas]);
+        ledger.RecordObservation([skipped]);
         time.Now += TimeSpan.FromHours(1);
 
-        Assert.Equal(skipped, Assert.Single(ledger.Take([skipped])));
+        Assert.Equal(skipped, Assert.Single(ledger.RecordObservation([skipped])));
         Assert.Equal(staysOpen, ledger.Entries.Any(entry => entry.IsOpen));
 
-        ledger.Take([]);
-        Assert.DoesNotContain(ledger.Entries, entry => entry.CuredAt is null);
+        ledger.RecordObservation([]);
+        Assert.DoesNotContain(ledger.Entries, entry => entry.ResolvedAt is null);
     }
 
     [Fact]
@@ -58,11 +58,11 @@ public sealed class DriftLedgerTests
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
-        ledger.Take([Replicas]);
-        ledger.Take([]);
-        Assert.NotNull(Assert.Single(ledger.Entries).CuredAt);
+        ledger.RecordObservation([Replicas]);
+        ledger.RecordObservation([]);
+        Assert.NotNull(Assert.Single(ledger.Entries).ResolvedAt);
         time.Now += TimeSpan.FromMinutes(1);
-        ledger.Take([]);
+        ledger.RecordObservation([]);
         Assert.Empty(ledger.Entries);
     }
 
@@ -73,20 +73,20 @@ public sealed class DriftLedgerTests
         var ledger = new DriftLedger(new(), time);
         for (var round = 0; round < 5; round++)
         {
-            Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts, $"round {round}");
-            ledger.NoteRevert(Replicas.Target);
-            ledger.Take([]);
+            Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts, $"round {round}");
+            ledger.RecordRevert(Replicas.Target);
+            ledger.RecordObservation([]);
             time.Now += TimeSpan.FromMinutes(1);
         }
 
-        Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts);
+        Assert.False(Assert.Single(ledger.RecordObservation([Replicas])).Reverts);
         Assert.Contains(
             "field manager hpa",
-            Assert.Single(ledger.Entries, entry => entry.CuredAt is null).Action,
+            Assert.Single(ledger.Entries, entry => entry.ResolvedAt is null).Action,
             StringComparison.Ordinal
         );
 
-        Assert.Equal("retrying after 1 min", Assert.Single(ledger.Entries, entry => entry.CuredAt is null).When);
+        Assert.Equal("retrying after 1 min", Assert.Single(ledger.Entries, entry => entry.ResolvedAt is null).When);
     }
 
     [Fact]
@@ -97,16 +97,16 @@ public sealed class DriftLedgerTests
         Fight(ledger, time);
         foreach (var minutes in new[] { 1, 2, 4, 8, 16, 32, 60, 60 })
         {
-            Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts, $"the pause of {minutes} min begins");
+            Assert.False(Assert.Single(ledger.RecordObservation([Replicas])).Reverts, $"the pause of {minutes} min begins");
             Assert.Equal($"retrying after {minutes} min", ledger.Entries[0].When);
             time.Now += TimeSpan.FromMinutes(minutes) - TimeSpan.FromSeconds(1);
-            Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts, $"within {minutes} min");
+            Assert.False(Assert.Single(ledger.RecordObservation([Replicas])).Reverts, $"within {minutes} min");
             time.Now += TimeSpan.FromSeconds(1);
-            Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts, $"after {minutes} min");
-            ledger.NoteRevert(Replicas.Target);
+            Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts, $"after {minutes} min");
+            ledger.RecordRevert(Replicas.Target);
 
             // The revert succeeds, and the other manager changes the field again shortly afterward.
-            ledger.Take([]);
+            ledger.RecordObservation([]);
             time.Now += TimeSpan.FromSeconds(10);
         }
     }
@@ -117,16 +117,16 @@ public sealed class DriftLedgerTests
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
         Fight(ledger, time);
-        Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts);
+        Assert.False(Assert.Single(ledger.RecordObservation([Replicas])).Reverts);
         time.Now += TimeSpan.FromMinutes(1);
-        Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts);
-        ledger.NoteRevert(Replicas.Target);
+        Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts);
+        ledger.RecordRevert(Replicas.Target);
 
         // This time, the field remains unchanged for longer than the conflict window.
-        ledger.Take([]);
+        ledger.RecordObservation([]);
         time.Now += TimeSpan.FromMinutes(10);
-        ledger.Take([]);
-        Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts);
+        ledger.RecordObservation([]);
+        Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts);
     }
 
     [Fact]
@@ -136,9 +136,9 @@ public sealed class DriftLedgerTests
         var ledger = new DriftLedger(new(), time);
         var template = Replicas with { Path = "spec.template" };
         Fight(ledger, time);
-        Assert.All(ledger.Take([Replicas, template]), fact => Assert.False(fact.Reverts));
+        Assert.All(ledger.RecordObservation([Replicas, template]), fact => Assert.False(fact.Reverts));
         time.Now += TimeSpan.FromMinutes(1);
-        Assert.All(ledger.Take([Replicas, template]), fact => Assert.True(fact.Reverts));
+        Assert.All(ledger.RecordObservation([Replicas, template]), fact => Assert.True(fact.Reverts));
     }
 
     [Fact]
@@ -148,9 +148,9 @@ public sealed class DriftLedgerTests
         var ledger = new DriftLedger(new(), time);
         for (var round = 0; round < 12; round++)
         {
-            Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts, $"round {round}");
-            ledger.NoteRevert(Replicas.Target);
-            ledger.Take([]);
+            Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts, $"round {round}");
+            ledger.RecordRevert(Replicas.Target);
+            ledger.RecordObservation([]);
             time.Now += TimeSpan.FromMinutes(2.5);
         }
     }
@@ -163,32 +163,32 @@ public sealed class DriftLedgerTests
         var ledger = new DriftLedger(new(), time);
         foreach (var pause in new[] { 10, 20, 40 })
         {
-            Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts, $"before {pause}");
-            ledger.NoteFailure(Replicas.Target, "it is somebody else's");
+            Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts, $"before {pause}");
+            ledger.RecordFailure(Replicas.Target, "it is somebody else's");
             time.Now += TimeSpan.FromSeconds(pause - 1);
-            Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts, $"within {pause}");
+            Assert.False(Assert.Single(ledger.RecordObservation([Replicas])).Reverts, $"within {pause}");
             var entry = Assert.Single(ledger.Entries);
             Assert.Equal(("could not be reverted: it is somebody else's", $"retrying after {pause} s"), (entry.Action, entry.When));
             time.Now += TimeSpan.FromSeconds(1);
         }
 
-        ledger.NoteRevert(Replicas.Target);
-        ledger.NoteFailure(Replicas.Target, "a conflict");
+        ledger.RecordRevert(Replicas.Target);
+        ledger.RecordFailure(Replicas.Target, "a conflict");
         time.Now += TimeSpan.FromSeconds(10);
-        Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts);
+        Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts);
     }
 
     [Fact]
     public void Reverted_edit_of_an_admitted_field_is_reported_as_resolved()
     {
         var ledger = new DriftLedger(new(), new Clock());
-        ledger.Take([Admitted]);
-        ledger.Take([Replicas]);
+        ledger.RecordObservation([Admitted]);
+        ledger.RecordObservation([Replicas]);
         Assert.True(Assert.Single(ledger.Entries).IsOpen);
 
-        ledger.Take([Admitted]);
+        ledger.RecordObservation([Admitted]);
 
-        Assert.Equal([(Admitted, false), (Replicas, true)], ledger.Entries.Select(entry => (entry.Fact, entry.CuredAt is not null)));
+        Assert.Equal([(Admitted, false), (Replicas, true)], ledger.Entries.Select(entry => (entry.Fact, entry.ResolvedAt is not null)));
         Assert.DoesNotContain(ledger.Entries, entry => entry.IsOpen);
     }
 
@@ -200,14 +200,14 @@ public sealed class DriftLedgerTests
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
         Fight(ledger, time);
-        Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts);
+        Assert.False(Assert.Single(ledger.RecordObservation([Replicas])).Reverts);
         time.Now += TimeSpan.FromHours(1);
-        ledger.Take([Admitted with { Class = accepted, Path = "spec.other" }]);
+        ledger.RecordObservation([Admitted with { Class = accepted, Path = "spec.other" }]);
 
-        ledger.Take([Replicas]);
-        ledger.NoteRevert(Replicas.Target);
+        ledger.RecordObservation([Replicas]);
+        ledger.RecordRevert(Replicas.Target);
 
-        Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts);
+        Assert.True(Assert.Single(ledger.RecordObservation([Replicas])).Reverts);
     }
 
     /// <summary>
@@ -217,9 +217,9 @@ public sealed class DriftLedgerTests
     {
         for (var round = 0; round < 5; round++)
         {
-            ledger.Take([Replicas]);
-            ledger.NoteRevert(Replicas.Target);
-            ledger.Take([]);
+            ledger.RecordObservation([Replicas]);
+            ledger.RecordRevert(Replicas.Target);
+            ledger.RecordObservation([]);
             time.Now += TimeSpan.FromSeconds(10);
         }
     }

@@ -195,7 +195,7 @@ public sealed class EqualValuesTests
         var differences = ObjectComparison.Compare(
             new JsonObject { ["spec"] = JsonNode.Parse(git) },
             new JsonObject { ["spec"] = JsonNode.Parse(live) },
-            isOthersAsWhole: field => field.Field != "spec"
+            isForeignAtomic: field => field.Field != "spec"
         );
 
         Assert.Equal(path, differences.SingleOrDefault()?.Path.ToString());

@@ -17,31 +17,39 @@ public sealed class FieldOwnersTests
             """{"f:spec":{"f:containers":{"k:{\"name\":\"etcd\"}":{".":{},"f:image":{},"f:ports":{"k:{\"containerPort\":2379,"""
                 + """\"protocol\":\"TCP\"}":{"f:name":{}}}}}}}"""
         );
-        var container = FieldPath.Root.Below("spec").Below("containers").At("etcd", Container);
-        Assert.Equal("kubectl-edit", owners.Other(container.Below("image"))?.Manager);
-        Assert.Null(owners.Other(container.Below("args")));
+        var container = FieldPath.Root.WithField("spec").WithField("containers").WithItem("etcd", Container);
+        Assert.Equal("kubectl-edit", owners.FindOtherManager(container.WithField("image"))?.Manager);
+        Assert.Null(owners.FindOtherManager(container.WithField("args")));
         Assert.Null(
-            owners.Other(
-                FieldPath.Root.Below("spec").Below("containers").At("other", JsonNode.Parse("""{"name":"other"}""")!).Below("image")
+            owners.FindOtherManager(
+                FieldPath
+                    .Root.WithField("spec")
+                    .WithField("containers")
+                    .WithItem("other", JsonNode.Parse("""{"name":"other"}""")!)
+                    .WithField("image")
             )
         );
 
         // The API server includes the default protocol in the key, even if the list item omits the protocol.
-        Assert.NotNull(owners.Other(container.Below("ports").At("2379", Container["ports"]![0]!).Below("name")));
+        Assert.NotNull(owners.FindOtherManager(container.WithField("ports").WithItem("2379", Container["ports"]![0]!).WithField("name")));
     }
 
     [Fact]
     public void Owner_of_an_atomic_field_owns_its_nested_fields() =>
-        Assert.NotNull(Owners("""{"f:spec":{"f:selector":{}}}""").Other(FieldPath.Root.Below("spec").Below("selector").Below("a")));
+        Assert.NotNull(
+            Owners("""{"f:spec":{"f:selector":{}}}""")
+                .FindOtherManager(FieldPath.Root.WithField("spec").WithField("selector").WithField("a"))
+        );
 
     [Fact]
     public void Other_owner_is_null_for_absent_own_or_malformed_managedFields()
     {
-        Assert.Null(new FieldOwners(new V1ObjectMeta()).Other(FieldPath.Root.Below("spec")));
+        Assert.Null(new FieldOwners(new V1ObjectMeta()).FindOtherManager(FieldPath.Root.WithField("spec")));
         Assert.Null(
-            Owners("""{"f:spec":{"f:replicas":{}}}""", ObjectLabels.FieldManager).Other(FieldPath.Root.Below("spec").Below("replicas"))
+            Owners("""{"f:spec":{"f:replicas":{}}}""", ObjectLabels.FieldManager)
+                .FindOtherManager(FieldPath.Root.WithField("spec").WithField("replicas"))
         );
-        Assert.Null(Owners("""{"f:spec":{"k:broken":{}}}""").Other(FieldPath.Root.Below("spec").At("x", Container)));
+        Assert.Null(Owners("""{"f:spec":{"k:broken":{}}}""").FindOtherManager(FieldPath.Root.WithField("spec").WithItem("x", Container)));
     }
 
     private static FieldOwners Owners(string fields, string manager = "kubectl-edit") =>

@@ -41,7 +41,7 @@ public sealed class AlertmanagerClusterInputTests
         await run.UntilFileAsync(
             StatusPath,
             "a blocker that names the ConfigMap",
-            text => StatusFiles.Read(text)?.Blocker?.Reason.Contains("ConfigMap default/texts", StringComparison.Ordinal) == true,
+            text => StatusFiles.ParseReport(text)?.Blocker?.Reason.Contains("ConfigMap default/texts", StringComparison.Ordinal) == true,
             Token
         );
         loadedAt = await ReadReloadTimeAsync(run);
@@ -83,7 +83,8 @@ public sealed class AlertmanagerClusterInputTests
         await run.UntilFileAsync(
             StatusPath,
             "a degraded status",
-            text => StatusFiles.Read(text)?.Conditions.Any(one => one is { Type: "Degraded", Reason: "ObjectsWithFaults" }) == true,
+            text =>
+                StatusFiles.ParseReport(text)?.Conditions.Any(item => item is { Type: "Degraded", Reason: "ObjectsWithFaults" }) == true,
             Token
         );
 
@@ -121,7 +122,7 @@ public sealed class AlertmanagerClusterInputTests
         const string Metric = "alertmanager_config_last_reload_success_timestamp_seconds ";
         var address = await run.AddressAsync("alertmanager-main-0", Token);
         var metrics = await run.ExecuteAsync(["curl", "-sS", "--max-time", "30", $"http://{address}:9093/metrics"], Token);
-        var line = metrics.Split('\n').Single(one => one.StartsWith(Metric, StringComparison.Ordinal));
+        var line = metrics.Split('\n').Single(item => item.StartsWith(Metric, StringComparison.Ordinal));
         return double.Parse(line[Metric.Length..], CultureInfo.InvariantCulture);
     }
 }

@@ -139,7 +139,7 @@ internal static class AlertmanagerScene
     }
 
     /// <summary>Posts a request to a member's API. Skips a member that has no pod IP, and ignores failed requests.</summary>
-    private static async Task PostAsync(PrometheusRun run, int member, string what, string body)
+    private static async Task PostAsync(PrometheusRun run, int member, string path, string body)
     {
         if (await run.AddressAsync($"alertmanager-main-{member}", Token) is { } address)
         {
@@ -147,7 +147,7 @@ internal static class AlertmanagerScene
                 [
                     "sh",
                     "-c",
-                    $"curl -s --max-time 5 -H 'Content-Type: application/json' -d '{body}' http://{address}:9093/api/v2/{what} || true",
+                    $"curl -s --max-time 5 -H 'Content-Type: application/json' -d '{body}' http://{address}:9093/api/v2/{path} || true",
                 ],
                 Token
             );
@@ -156,25 +156,25 @@ internal static class AlertmanagerScene
 
     /// <summary>Counts the members that have an active silence.</summary>
     public static async Task<int> SilencedAsync(PrometheusRun run) =>
-        (await GetAsync(run, "silences")).Count(answer => answer.Contains("\"active\"", StringComparison.Ordinal));
+        (await GetAsync(run, "silences")).Count(response => response.Contains("\"active\"", StringComparison.Ordinal));
 
     /// <summary>Returns true if every member has the alert <c>Loud</c>.</summary>
     public static async Task<bool> KnownAsync(PrometheusRun run) =>
-        (await GetAsync(run, "alerts")).Count(answer => answer.Contains("Loud", StringComparison.Ordinal)) == Members;
+        (await GetAsync(run, "alerts")).Count(response => response.Contains("Loud", StringComparison.Ordinal)) == Members;
 
-    public static async Task<IReadOnlyList<string>> GetAsync(PrometheusRun run, string what)
+    public static async Task<IReadOnlyList<string>> GetAsync(PrometheusRun run, string path)
     {
-        var answers = new List<string>();
+        var responses = new List<string>();
         for (var member = 0; member < Members; member++)
         {
             if (await run.AddressAsync($"alertmanager-main-{member}", Token) is { } address)
             {
-                answers.Add(
-                    await run.ExecuteAsync(["sh", "-c", $"curl -s --max-time 5 http://{address}:9093/api/v2/{what} || true"], Token)
+                responses.Add(
+                    await run.ExecuteAsync(["sh", "-c", $"curl -s --max-time 5 http://{address}:9093/api/v2/{path} || true"], Token)
                 );
             }
         }
 
-        return answers;
+        return responses;
     }
 }

@@ -65,17 +65,18 @@ public sealed class AlertmanagerServingTests
         Assert.Equal(before, await UidsAsync(run));
 
         using var authority = new CompanyAuthority("company");
-        await run.ApplyAsync(SecretOf(authority), Token);
+        await run.ApplyAsync(CreateSecret(authority), Token);
         await run.UntilAsync("every replica another", async _ => !(await UidsAsync(run)).Intersect(before).Any(), Token);
         await ConvergedAsync(run, Two);
         var encrypted = await UidsAsync(run);
-        Assert.Equal(Two, (await HeardOfAsync(run, authority)).Count(answer => answer.Split("\"address\"").Length == Two + 1));
+        Assert.Equal(Two, (await QueryMembersAsync(run, authority)).Count(response => response.Split("\"address\"").Length == Two + 1));
 
         // The operator reloads and confirms the new configuration over TLS, without restarting a pod.
-        await run.ApplyAsync(SecretOf("alertmanager-main", new() { ["alertmanager.yaml"] = $"{Base}\n- name: second" }), Token);
+        await run.ApplyAsync(CreateSecret("alertmanager-main", new() { ["alertmanager.yaml"] = $"{Base}\n- name: second" }), Token);
         await run.UntilAsync(
             "the second receiver at work",
-            async _ => (await HeardOfAsync(run, authority)).Count(answer => answer.Contains("second", StringComparison.Ordinal)) == Two,
+            async _ =>
+                (await QueryMembersAsync(run, authority)).Count(response => response.Contains("second", StringComparison.Ordinal)) == Two,
             Token
         );
         var status = await ConvergedAsync(run, Two);
@@ -94,9 +95,9 @@ public sealed class AlertmanagerServingTests
         await run.CommitAsync("main.yaml", Alertmanager("  listenLocal: true", Two), Token);
         await run.UntilFileAsync(StatusPath, "both ready", text => text.Contains("summary: 2/2 ready", StringComparison.Ordinal), Token);
         var before = await UidsAsync(run);
-        Assert.Equal("", await run.ExecuteAsync(["sh", "-c", await AskAsync(run, 0, "http") + " || true"], Token));
+        Assert.Equal("", await run.ExecuteAsync(["sh", "-c", await BuildCurlAsync(run, 0, "http") + " || true"], Token));
 
-        await run.ApplyAsync(SecretOf("alertmanager-main", new() { ["alertmanager.yaml"] = $"{Base}\n- name: second" }), Token);
+        await run.ApplyAsync(CreateSecret("alertmanager-main", new() { ["alertmanager.yaml"] = $"{Base}\n- name: second" }), Token);
         await run.UntilAsync(
             "the second receiver at work",
             async token =>
@@ -127,10 +128,10 @@ public sealed class AlertmanagerServingTests
         Assert.Equal(before, await UidsAsync(run));
     }
 
-    private static object SecretOf(CompanyAuthority authority)
+    private static object CreateSecret(CompanyAuthority authority)
     {
         var (certificate, key) = authority.Issue(Host);
-        return SecretOf(
+        return CreateSecret(
             "web",
             new()
             {
@@ -141,7 +142,7 @@ public sealed class AlertmanagerServingTests
         );
     }
 
-    private static object SecretOf(string name, Dictionary<string, string> entries) =>
+    private static object CreateSecret(string name, Dictionary<string, string> entries) =>
         new
         {
             apiVersion = "v1",
@@ -151,7 +152,7 @@ public sealed class AlertmanagerServingTests
         };
 
     /// <summary>Queries each replica's status over HTTPS, with a client that trusts only the given CA.</summary>
-    private static async Task<IReadOnlyList<string>> HeardOfAsync(PrometheusRun run, CompanyAuthority authority)
+    private static async Task<IReadOnlyList<string>> QueryMembersAsync(PrometheusRun run, CompanyAuthority authority)
     {
         var file = Path.GetTempFileName();
         try
@@ -159,8 +160,8 @@ public sealed class AlertmanagerServingTests
             await File.WriteAllTextAsync(file, authority.Certificate, Token);
             return
             [
-                await run.ExecuteAsync(["sh", "-c", $"{await AskAsync(run, 0, "https")} --cacert {file} || true"], Token),
-                await run.ExecuteAsync(["sh", "-c", $"{await AskAsync(run, 1, "https")} --cacert {file} || true"], Token),
+                await run.ExecuteAsync(["sh", "-c", $"{await BuildCurlAsync(run, 0, "https")} --cacert {file} || true"], Token),
+                await run.ExecuteAsync(["sh", "-c", $"{await BuildCurlAsync(run, 1, "https")} --cacert {file} || true"], Token),
             ];
         }
         finally
@@ -169,7 +170,7 @@ public sealed class AlertmanagerServingTests
         }
     }
 
-    private static async Task<string> AskAsync(PrometheusRun run, int member, string scheme) =>
+    private static async Task<string> BuildCurlAsync(PrometheusRun run, int member, string scheme) =>
         $"curl -s --max-time 5 --resolve {Host}:9093:{await run.AddressAsync($"alertmanager-main-{member}", Token)} "
         + $"{scheme}://{Host}:9093/api/v2/status";
 }

@@ -52,7 +52,7 @@ public sealed class AlertmanagerTakeoverTests
         using var resolved = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var firing = FireAsync(run, resolved.Token);
         await run.UntilAsync("the alert sent", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token);
-        var ours = await UidsAsync(run);
+        var ownedUids = await UidsAsync(run);
 
         // Roll back as described in docs/monitoring/migration.md, which requires another manifest to remain in the folder. The last step
         // simulates the response of prometheus-operator.
@@ -62,7 +62,7 @@ public sealed class AlertmanagerTakeoverTests
         await run.KubectlAsync(["delete", "statefulset", "alertmanager-main", "--cascade=orphan"], Token);
         await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: false), Token);
         await run.ApplyAsync(UpstreamAlertmanager.Objects(uid, Binaries.Alertmanager(Binaries.Newest), Base), Token);
-        await run.UntilAsync("every replica another", async _ => !(await UidsAsync(run)).Intersect(ours).Any(), Token);
+        await run.UntilAsync("every replica another", async _ => !(await UidsAsync(run)).Intersect(ownedUids).Any(), Token);
         await run.UntilAsync("the alert at every member again", async _ => await KnownAsync(run), Token);
         await Task.Delay(TimeSpan.FromSeconds(10), Token);
         await resolved.CancelAsync();
@@ -71,7 +71,7 @@ public sealed class AlertmanagerTakeoverTests
         Assert.Equal(Members, await SilencedAsync(run));
 
         // Adding the manifest to Git again must not make the two operators compete for the pods.
-        var theirs = await UidsAsync(run);
+        var foreignUids = await UidsAsync(run);
         await run.CommitAsync("main.yaml", Alertmanager(), Token);
         await run.UntilFileAsync(
             StatusPath,
@@ -79,7 +79,7 @@ public sealed class AlertmanagerTakeoverTests
             status => status.Contains("other-operator-active", StringComparison.Ordinal),
             Token
         );
-        Assert.Equal(theirs, await UidsAsync(run));
+        Assert.Equal(foreignUids, await UidsAsync(run));
     }
 
     [Fact]
@@ -157,8 +157,8 @@ public sealed class AlertmanagerTakeoverTests
         await run.UntilAsync(
             "every member",
             async _ =>
-                (await GetAsync(run, "status")).Count(answer =>
-                    answer.Contains(replicas > 1 ? "\"ready\"" : "\"disabled\"", StringComparison.Ordinal)
+                (await GetAsync(run, "status")).Count(response =>
+                    response.Contains(replicas > 1 ? "\"ready\"" : "\"disabled\"", StringComparison.Ordinal)
                 ) == replicas,
             Token
         );

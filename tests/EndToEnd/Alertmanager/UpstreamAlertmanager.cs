@@ -17,24 +17,24 @@ internal static class UpstreamAlertmanager
 
     /// <param name="uid">The UID of the Alertmanager object.</param>
     /// <param name="configuration">The merged configuration that prometheus-operator would generate.</param>
-    /// <param name="space">The namespace in which the caller creates the objects.</param>
+    /// <param name="namespaceName">The namespace in which the caller creates the objects.</param>
     public static string Objects(
         string uid,
         string version,
         string configuration,
         int replicas = 3,
         string portName = "web",
-        string space = "default"
+        string namespaceName = "default"
     ) =>
         $$"""
             apiVersion: v1
             kind: Secret
-            metadata: {name: alertmanager-main-generated, {{Made(uid)}}}
+            metadata: {name: alertmanager-main-generated, {{RenderMetadata(uid)}}}
             data: {alertmanager.yaml.gz: {{UpstreamPrometheus.Packed(configuration)}}}
             ---
             apiVersion: v1
             kind: Service
-            metadata: {name: alertmanager-operated, {{Made(uid)}}}
+            metadata: {name: alertmanager-operated, {{RenderMetadata(uid)}}}
             spec:
               clusterIP: None
               publishNotReadyAddresses: true
@@ -46,7 +46,7 @@ internal static class UpstreamAlertmanager
             ---
             apiVersion: apps/v1
             kind: StatefulSet
-            metadata: {name: alertmanager-main, {{Made(uid)}}}
+            metadata: {name: alertmanager-main, {{RenderMetadata(uid)}}}
             spec:
               serviceName: alertmanager-operated
               replicas: {{replicas}}
@@ -81,7 +81,7 @@ internal static class UpstreamAlertmanager
                     - "--cluster.listen-address={{(replicas > 1 ? "[$(POD_IP)]:9094" : "")}}"
                     - --web.listen-address=:9093
                     - --web.route-prefix=/
-                    - --cluster.label={{space}}/main
+                    - --cluster.label={{namespaceName}}/main
                     {{string.Join("\n        ", Enumerable.Range(0, replicas).Select(Peer))}}
                     - --cluster.reconnect-timeout=5m
                     env: [{name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP} } }]
@@ -101,5 +101,6 @@ internal static class UpstreamAlertmanager
 
     private static string Peer(int ordinal) => $"- --cluster.peer=alertmanager-main-{ordinal}.alertmanager-operated:9094";
 
-    private static string Made(string uid) => UpstreamPrometheus.Made(uid, "Alertmanager", label: "operated-alertmanager");
+    private static string RenderMetadata(string uid) =>
+        UpstreamPrometheus.RenderOwnership(uid, "Alertmanager", label: "operated-alertmanager");
 }

@@ -80,11 +80,11 @@ public sealed class AdmissionPolicyTests
     {
         _ = RealApiServer.Assets();
         var version = Binaries.Etcd(Binaries.Newer);
-        var said = await SandboxShell.RunAsync(Script.Replace("VERSION", version, StringComparison.Ordinal), Token);
+        var output = await SandboxShell.RunAsync(Script.Replace("VERSION", version, StringComparison.Ordinal), Token);
 
-        Assert.Matches($"orders +3 +3 +{Regex.Escape(version)} +Converged", said);
-        Assert.Contains("may write only objects that have the label gitops-operator.dev/owner", said, StringComparison.Ordinal);
-        Assert.Contains("must not use host namespaces", said, StringComparison.Ordinal);
+        Assert.Matches($"orders +3 +3 +{Regex.Escape(version)} +Converged", output);
+        Assert.Contains("may write only objects that have the label gitops-operator.dev/owner", output, StringComparison.Ordinal);
+        Assert.Contains("must not use host namespaces", output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -95,10 +95,10 @@ public sealed class AdmissionPolicyTests
             .Replace("RELEASE_2", Binaries.Prometheus(Binaries.Newer), StringComparison.Ordinal)
             .Replace("RELEASE_3", Binaries.Prometheus(Binaries.Newest), StringComparison.Ordinal);
 
-        var said = await SandboxShell.RunAsync(script, Token);
+        var output = await SandboxShell.RunAsync(script, Token);
 
-        Assert.Contains("validatingadmissionpolicybinding", said, StringComparison.Ordinal);
-        Assert.Matches("(?m)^prometheus: (?=.*phase: Converged).*2/2", said);
-        Assert.Matches("(?m)^alertmanager: (?=.*phase: Converged).*2/2", said);
+        Assert.Contains("validatingadmissionpolicybinding", output, StringComparison.Ordinal);
+        Assert.Matches("(?m)^prometheus: (?=.*phase: Converged).*2/2", output);
+        Assert.Matches("(?m)^alertmanager: (?=.*phase: Converged).*2/2", output);
     }
 }

@@ -87,13 +87,13 @@ public sealed partial class DemoTests
         environment.StartOperator();
 
         using var browser = new HttpClient();
-        var shown = "";
+        var displayText = "";
         await Eventually.SucceedsAsync(
-            async () => shown = await browser.GetStringAsync(page, cancellationToken),
+            async () => displayText = await browser.GetStringAsync(page, cancellationToken),
             () => $"{page} answers",
             cancellationToken
         );
-        Assert.Contains("GitOps Operator", shown, StringComparison.Ordinal);
+        Assert.Contains("GitOps Operator", displayText, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -118,22 +118,22 @@ public sealed partial class DemoTests
               {"sentence": "add orders-3", "minor": false},
               {"sentence": "promote orders-3", "minor": false}]}]}
             """;
-        var events = new List<JsonObject> { EventOf(1, "AddLearner", "add orders-4") };
+        var events = new List<JsonObject> { CreateEvent(1, "AddLearner", "add orders-4") };
         var kubernetes = new KubernetesEvents(
             (_, _) =>
-                Task.FromResult(new JsonObject { ["items"] = new JsonArray([.. events.Select(one => one.DeepClone())]) }.ToJsonString())
+                Task.FromResult(new JsonObject { ["items"] = new JsonArray([.. events.Select(item => item.DeepClone())]) }.ToJsonString())
         );
         var planned = await PlannedChange.ReadAsync(plan, kubernetes, TestContext.Current.CancellationToken);
 
         // Kubernetes lists Events by name, not in chronological order.
-        events.Insert(0, EventOf(100, "Converged", "converged at c0ffee0"));
-        events.AddRange(done.Split(',').Select((step, index) => EventOf(9 + index, "Step", step)));
+        events.Insert(0, CreateEvent(100, "Converged", "converged at c0ffee0"));
+        events.AddRange(done.Split(',').Select((step, index) => CreateEvent(9 + index, "Step", step)));
         var differences = await planned.CompareAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
 
         Assert.Equal(expected, differences.Count == 0 ? "as planned" : "not as planned");
     }
 
-    private static JsonObject EventOf(int version, string reason, string message) =>
+    private static JsonObject CreateEvent(int version, string reason, string message) =>
         new()
         {
             ["metadata"] = new JsonObject { ["uid"] = $"{version}", ["resourceVersion"] = $"{version}" },

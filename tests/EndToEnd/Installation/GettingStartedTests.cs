@@ -19,14 +19,14 @@ public sealed partial class GettingStartedTests
         // The script ends with a check that the guide has removed its working folder.
         var script = string.Join('\n', commands.Skip(FirstAfterBuilding).Select(match => match.Groups["commands"].Value))
             .Replace(".cache/binaries", Binaries.Folder, StringComparison.Ordinal);
-        var said = await SandboxShell.RunAsync($"{script}\n[ ! -e try ]", Token);
+        var output = await SandboxShell.RunAsync($"{script}\n[ ! -e try ]", Token);
 
-        Assert.Contains("size 3 -> 5", said, StringComparison.Ordinal);
-        Assert.Matches(@"etcd/orders: Converged for \S+\n +current +5/5 healthy", said);
-        Assert.Matches(@"status\(etcd/orders\): 5/5 healthy", said);
-        Assert.Contains("of etcd/orders was verified and stored on PVC orders-snapshots", said, StringComparison.Ordinal);
-        Assert.Matches(@"prometheus/monitoring/main +.*Converged", said);
-        Assert.Matches(@"alertmanager/monitoring/main +.*Converged", said);
+        Assert.Contains("size 3 -> 5", output, StringComparison.Ordinal);
+        Assert.Matches(@"etcd/orders: Converged for \S+\n +current +5/5 healthy", output);
+        Assert.Matches(@"status\(etcd/orders\): 5/5 healthy", output);
+        Assert.Contains("of etcd/orders was verified and stored on PVC orders-snapshots", output, StringComparison.Ordinal);
+        Assert.Matches(@"prometheus/monitoring/main +.*Converged", output);
+        Assert.Matches(@"alertmanager/monitoring/main +.*Converged", output);
     }
 
     [GeneratedRegex(@"^```sh\n(?<commands>.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)]

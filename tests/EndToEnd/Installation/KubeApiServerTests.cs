@@ -84,7 +84,7 @@ public sealed class KubeApiServerTests
         string expected,
         CancellationToken cancellationToken
     ) =>
-        Eventually.AnswersAsync(
+        Eventually.ReturnsAsync(
             () => NamesAsync(run, kind, line, cancellationToken),
             names => names == expected,
             names => $"expected {kind}:\n{expected}\nfound:\n{names}",

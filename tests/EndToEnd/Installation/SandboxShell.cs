@@ -17,7 +17,7 @@ internal static class SandboxShell
         try
         {
             var programs = Path.GetDirectoryName(DemoPrograms.Beside.Operator);
-            var whole = $"""
+            var fullScript = $"""
                 set -eu
                 cp -r '{Checkout.Deploy}' deploy
                 ln -s '{Checkout.File("examples")}' examples
@@ -27,7 +27,7 @@ internal static class SandboxShell
                 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
                 {script}
                 """;
-            var run = await ProgramRun.RunAsync(["bash", "-c", whole], folder.FullName, cancellationToken);
+            var run = await ProgramRun.RunAsync(["bash", "-c", fullScript], folder.FullName, cancellationToken);
             TestContext.Current.TestOutputHelper?.WriteLine($"{run.Output}\n{run.Error}");
             Assert.True(run.ExitCode == 0, $"It ended with {run.ExitCode}: {run.Error}");
             return run.Output;

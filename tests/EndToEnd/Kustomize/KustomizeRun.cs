@@ -178,15 +178,15 @@ internal sealed class KustomizeRun : IAsyncDisposable
 
     public Task WaitForCommentAsync(GitHubStandIn forge, int number, string text) =>
         WaitForTextAsync(
-            () => Task.FromResult(string.Join('\n', forge.Written.Where(one => one.Number == number).Select(one => one.Body))),
+            () => Task.FromResult(string.Join('\n', forge.Written.Where(item => item.Number == number).Select(item => item.Body))),
             text
         );
 
     public Task<string> WaitForTextAsync(Func<Task<string>> read, string text) =>
-        WaitAsync(read, answer => answer.Contains(text, StringComparison.Ordinal));
+        WaitAsync(read, response => response.Contains(text, StringComparison.Ordinal));
 
     public Task<string> WaitAsync(Func<Task<string>> read, Func<string, bool> condition) =>
-        Eventually.AnswersAsync(read, condition, answer => $"{answer}\n{string.Join('\n', _log.TakeLast(40))}", Token);
+        Eventually.ReturnsAsync(read, condition, response => $"{response}\n{string.Join('\n', _log.TakeLast(40))}", Token);
 
     public async ValueTask DisposeAsync()
     {

@@ -13,7 +13,7 @@ public sealed class FaultReportingTests
     private const string Options = "  options: {quotaBackendBytes: 16Mi}";
 
     /// <summary>The outputs that show the full details.</summary>
-    private static readonly string[] Whole =
+    private static readonly string[] FullOutputs =
     [
         "status CLUSTER",
         "explain",
@@ -34,11 +34,11 @@ public sealed class FaultReportingTests
     [Fact]
     public async Task Member_outage_is_reported_consistently_in_every_output()
     {
-        await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen, grace: TimeSpan.FromMinutes(10));
+        await using var run = await EtcdRun.StartAsync(Version, Token, listen: StatusOutputs.Listen, grace: TimeSpan.FromMinutes(10));
         await run.ResizeAsync(3, Token);
 
         // The kubelet restarts the paused member after a minute. If that happens while the test reads the outputs, the test starts over.
-        SeenPlaces seen;
+        StatusOutputs seen;
         string restarts;
         do
         {
@@ -47,29 +47,56 @@ public sealed class FaultReportingTests
             await run.FaultAsync("stop", "orders-1", Token);
             await run.UntilAsync("the loss", status => status.HealthyVoters == 2, Token);
             await run.FileUntilAsync(EtcdRun.StatusPath, "the reason", yaml => yaml.Contains("reason: MemberLost"), Token);
-            seen = await SeenPlaces.LookAsync(run, Token);
+            seen = await StatusOutputs.LookAsync(run, Token);
         } while (await RestartsAsync(run) != restarts);
 
         const string Waits = "orders-1 to respond again";
         const string Lost = "orders-1 is lost: does not respond";
-        foreach (var place in (string[])["status CLUSTER", "explain", "page"])
+        foreach (var location in (string[])["status CLUSTER", "explain", "page"])
         {
-            Says(seen, place, "etcd/orders", " Progressing ", "2/3 healthy, orders-1 is unhealthy", $"waiting for {Waits} ", Lost);
-            Says(seen, place, "orders-1 was lost ", "continues automatically");
+            AssertContains(
+                seen,
+                location,
+                "etcd/orders",
+                " Progressing ",
+                "2/3 healthy, orders-1 is unhealthy",
+                $"waiting for {Waits} ",
+                Lost
+            );
+            AssertContains(seen, location, "orders-1 was lost ", "continues automatically");
         }
 
-        Says(seen, "plan", $"waiting for {Waits}", "Remediation: The operator resumes automatically");
-        foreach (var place in Lines)
+        AssertContains(seen, "plan", $"waiting for {Waits}", "Remediation: The operator resumes automatically");
+        foreach (var location in Lines)
         {
-            Says(seen, place, "2/3 healthy, orders-1 is unhealthy", $"waiting for {Waits}");
+            AssertContains(seen, location, "2/3 healthy, orders-1 is unhealthy", $"waiting for {Waits}");
         }
 
-        Says(seen, "kubectl get", "phase: Progressing", "since: \"", $"currentStep: waiting for {Waits}", "because: does not respond");
-        Says(seen, "kubectl describe", "Events:", $"Warning MemberLost", Lost);
-        Says(seen, "Events", "Warning MemberLost", Lost);
-        Says(seen, "status branch", "phase: Progressing since: ", $"currentStep: waiting for {Waits}", "lastIncident: member: orders-1");
-        Says(seen, "commits", $"2/3 healthy, orders-1 is unhealthy; {Lost}");
-        Says(seen, "metrics", "healthy=\"false\"} 1", "phase=\"progressing\"} 1", "gitops_operator_cluster_phase_timestamp_seconds{");
+        AssertContains(
+            seen,
+            "kubectl get",
+            "phase: Progressing",
+            "since: \"",
+            $"currentStep: waiting for {Waits}",
+            "because: does not respond"
+        );
+        AssertContains(seen, "kubectl describe", "Events:", $"Warning MemberLost", Lost);
+        AssertContains(seen, "Events", "Warning MemberLost", Lost);
+        AssertContains(
+            seen,
+            "status branch",
+            "phase: Progressing since: ",
+            $"currentStep: waiting for {Waits}",
+            "lastIncident: member: orders-1"
+        );
+        AssertContains(seen, "commits", $"2/3 healthy, orders-1 is unhealthy; {Lost}");
+        AssertContains(
+            seen,
+            "metrics",
+            "healthy=\"false\"} 1",
+            "phase=\"progressing\"} 1",
+            "gitops_operator_cluster_phase_timestamp_seconds{"
+        );
         Assert.DoesNotMatch(@"\| (drift|domain|immutable) \|", seen["drift"]);
         Assert.DoesNotContain("[-]", seen["readyz"], StringComparison.Ordinal);
         await run.KeptItsPlansAsync(Token);
@@ -78,7 +105,7 @@ public sealed class FaultReportingTests
     [Fact]
     public async Task Lost_quorum_and_emergency_stop_are_reported_consistently_in_every_output()
     {
-        await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
+        await using var run = await EtcdRun.StartAsync(Version, Token, listen: StatusOutputs.Listen);
         await run.CommitAsync(3, Version, Token, Options);
         await WellAsync(run);
 
@@ -111,8 +138,8 @@ public sealed class FaultReportingTests
             "kubectl -n gitops-operator-system annotate configmap gitops-operator-default gitops-operator.dev/stop-",
             blocksPlan: false
         );
-        Says(seen, "plan", "size 3 -> 5", "add member orders-3 as a learner", "Plan: 2 ");
-        Says(seen, "readyz", "active, but not making changes: the operator is stopped by hand: storage is being moved");
+        AssertContains(seen, "plan", "size 3 -> 5", "add member orders-3 as a learner", "Plan: 2 ");
+        AssertContains(seen, "readyz", "active, but not making changes: the operator is stopped by hand: storage is being moved");
         var reverted = await run.CommitAsync(3, Version, Token, Options);
         await run.UntilAsync("the reverted size", status => status.Revision == reverted, Token);
         await run.KubectlAsync([.. shared, "annotate", "configmap", "gitops-operator-default", "gitops-operator.dev/stop-"], Token);
@@ -123,7 +150,7 @@ public sealed class FaultReportingTests
     [Fact]
     public async Task Lost_node_failed_update_and_full_quota_are_reported_consistently_in_every_output()
     {
-        await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
+        await using var run = await EtcdRun.StartAsync(Version, Token, listen: StatusOutputs.Listen);
         await run.CommitAsync(3, Version, Token, Options);
         await WellAsync(run);
 
@@ -151,7 +178,7 @@ public sealed class FaultReportingTests
 
         // The container keeps crashing, but further crashes must not produce new commits or warnings.
         await CrashesAgainAsync(run);
-        var later = await SeenPlaces.LookAsync(run, Token);
+        var later = await StatusOutputs.LookAsync(run, Token);
         Assert.Equal(seen["commits"], later["commits"]);
         Assert.Equal(Warnings(seen), Warnings(later));
         await run.CommitAsync(3, Version, Token, Options);
@@ -177,7 +204,7 @@ public sealed class FaultReportingTests
     [Fact]
     public async Task Forbidden_Kubernetes_write_is_reported_as_a_blocker_without_a_stack_trace()
     {
-        await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
+        await using var run = await EtcdRun.StartAsync(Version, Token, listen: StatusOutputs.Listen);
         var role = JsonNode.Parse(await run.KubectlAsync(["get", "clusterrole", "gitops-operator", "-o", "json"], Token))!.AsObject();
         role["metadata"]!.AsObject().Remove("resourceVersion");
         var less = role.DeepClone();
@@ -198,7 +225,7 @@ public sealed class FaultReportingTests
     /// <param name="reason">The expected description of the problem and the operator's response.</param>
     /// <param name="remedy">The expected instructions for the user.</param>
     /// <param name="blocksPlan">False if the rule only postpones the steps. <c>plan</c> then lists the steps instead of the rule.</param>
-    private static async Task<SeenPlaces> BlockedAsync(
+    private static async Task<StatusOutputs> BlockedAsync(
         EtcdRun run,
         string rule,
         string summary,
@@ -208,32 +235,32 @@ public sealed class FaultReportingTests
     )
     {
         await run.UntilAsync(rule, status => status.Blocked?.Rule == rule, Token);
-        var seen = await SeenPlaces.LookAsync(run, Token);
-        foreach (var place in Whole)
+        var seen = await StatusOutputs.LookAsync(run, Token);
+        foreach (var location in FullOutputs)
         {
-            Says(seen, place, rule, reason, remedy);
+            AssertContains(seen, location, rule, reason, remedy);
         }
 
         var phase = rule is "no-space" or "quorum-lost" ? "Unavailable" : "Blocked";
-        foreach (var place in Lines)
+        foreach (var location in Lines)
         {
-            Says(seen, place, $" {phase} ", summary, $"{rule}: ", reason);
+            AssertContains(seen, location, $" {phase} ", summary, $"{rule}: ", reason);
         }
 
         if (blocksPlan)
         {
-            Says(seen, "plan", $"Waiting [{rule}]: ", reason, remedy, "(since 20", "Plan: waiting.");
+            AssertContains(seen, "plan", $"Waiting [{rule}]: ", reason, remedy, "(since 20", "Plan: waiting.");
         }
 
-        Says(seen, "status CLUSTER", $"{phase} for ", summary, $"{rule} for ");
-        Says(seen, "explain", $"{phase} for ", summary, $"{rule} for ");
+        AssertContains(seen, "status CLUSTER", $"{phase} for ", summary, $"{rule} for ");
+        AssertContains(seen, "explain", $"{phase} for ", summary, $"{rule} for ");
         Assert.Matches($@"{phase} \d+[ms].* {rule} \d+[ms]", seen["page"]);
-        Says(seen, "kubectl get", "phase: Blocked", $"rule: {rule} since: \"20", $"summary: {summary}");
-        Says(seen, "kubectl describe", "Events: ", $" Warning {ConditionReason.FromRule(rule)} ");
-        Says(seen, "Events", $" Warning {ConditionReason.FromRule(rule)} ");
-        Says(seen, "status branch", "phase: Blocked since: 20", $"summary: {summary}");
-        Says(seen, "commits", $"{summary}; {rule}: ");
-        Says(seen, "metrics", $"rule=\"{rule}\"}} 1", "phase=\"blocked\"} 1", "gitops_operator_cluster_phase_timestamp_seconds{");
+        AssertContains(seen, "kubectl get", "phase: Blocked", $"rule: {rule} since: \"20", $"summary: {summary}");
+        AssertContains(seen, "kubectl describe", "Events: ", $" Warning {ConditionReason.FromRule(rule)} ");
+        AssertContains(seen, "Events", $" Warning {ConditionReason.FromRule(rule)} ");
+        AssertContains(seen, "status branch", "phase: Blocked since: 20", $"summary: {summary}");
+        AssertContains(seen, "commits", $"{summary}; {rule}: ");
+        AssertContains(seen, "metrics", $"rule=\"{rule}\"}} 1", "phase=\"blocked\"} 1", "gitops_operator_cluster_phase_timestamp_seconds{");
         Assert.DoesNotMatch(@"\| (drift|domain|immutable) \|", seen["drift"]);
         Assert.DoesNotContain("[-]", seen["readyz"], StringComparison.Ordinal);
         return seen;
@@ -263,13 +290,13 @@ public sealed class FaultReportingTests
             Token
         );
 
-    private static int Warnings(SeenPlaces seen) => seen["Events"].Split(" Warning ").Length;
+    private static int Warnings(StatusOutputs seen) => seen["Events"].Split(" Warning ").Length;
 
-    private static void Says(SeenPlaces seen, string place, params string[] words)
+    private static void AssertContains(StatusOutputs seen, string location, params string[] words)
     {
         foreach (var some in words)
         {
-            Assert.True(seen[place].Contains(some, StringComparison.Ordinal), $"{place} does not say '{some}':\n{seen[place]}");
+            Assert.True(seen[location].Contains(some, StringComparison.Ordinal), $"{location} does not say '{some}':\n{seen[location]}");
         }
     }
 }

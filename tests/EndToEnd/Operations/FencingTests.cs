@@ -92,7 +92,7 @@ public sealed class FencingTests
         Assert.Empty(late);
 
         Task ConvergedAsync(int members) =>
-            Eventually.AnswersAsync(
+            Eventually.ReturnsAsync(
                 () => clone.StatusAsync(DemoContext.StatusPath, Token),
                 text =>
                     text is not null
@@ -120,34 +120,34 @@ public sealed class FencingTests
                 victims.Add(names.Where(name => name != victims[0]).ElementAt(random.Next(names.Count - 1)));
             }
 
-            var healing = new List<(string Fault, string Pod)>();
+            var healing = new List<(string Error, string Pod)>();
             foreach (var pod in victims)
             {
-                var fault = ((string[])["kill", "stop", "stop", "partition"])[random.Next(4)];
-                var done = await DoneAsync(fault, pod);
+                var injectedFault = ((string[])["kill", "stop", "stop", "partition"])[random.Next(4)];
+                var done = await DoneAsync(injectedFault, pod);
                 TestContext.Current.TestOutputHelper?.WriteLine(
-                    $"{fault} {pod}{(pod == holder ? ", which is active" : "")}{(done ? "" : ": it is down by itself")}"
+                    $"{injectedFault} {pod}{(pod == holder ? ", which is active" : "")}{(done ? "" : ": it is down by itself")}"
                 );
-                if (done && fault != "kill")
+                if (done && injectedFault != "kill")
                 {
-                    healing.Add((fault == "stop" ? "continue" : "heal", pod));
+                    healing.Add((injectedFault == "stop" ? "continue" : "heal", pod));
                 }
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next((LeaseSeconds + 1) * 1000, (LeaseSeconds + 6) * 1000)), Token);
-            foreach (var (fault, pod) in healing)
+            foreach (var (injectedFault, pod) in healing)
             {
-                await DoneAsync(fault, pod);
+                await DoneAsync(injectedFault, pod);
             }
         }
 
         // Returns false if the pod has no running container. The liveness probe terminates a container that was paused for too long, and
         // the kubelet backs off after repeated restarts.
-        async Task<bool> DoneAsync(string fault, string pod)
+        async Task<bool> DoneAsync(string injectedFault, string pod)
         {
             try
             {
-                await environment.FaultAsync(fault, $"{OperatorAccess.Namespace}/{pod}", Token);
+                await environment.InjectFaultAsync(injectedFault, $"{OperatorAccess.Namespace}/{pod}", Token);
                 return true;
             }
             catch (DemoFailedException down) when (down.Message.Contains("has no running container", StringComparison.Ordinal))
@@ -192,14 +192,14 @@ public sealed class FencingTests
             .OrderBy(entry => entry.Revision)
             .ToList();
         leaders = holders.Where((entry, index) => entry.Pod.Length > 0 && (index == 0 || holders[index - 1].Pod != entry.Pod)).Count();
-        var judged = entries
+        var checkedEntries = entries
             .Where(entry =>
                 entry.GetProperty("resource").GetString() is not ("leases" or "events")
                 && entry.GetProperty("code").GetInt32() is >= 200 and < 300
             )
             .ToList();
-        writes = judged.Count;
-        var late = judged
+        writes = checkedEntries.Count;
+        var late = checkedEntries
             .Where(entry =>
                 pods.TryGetValue(entry.GetProperty("address").GetString()!, out var pod)
                 && holders.LastOrDefault(holder => holder.Revision <= entry.GetProperty("arrived").GetInt64()) is { Pod.Length: > 0 } holder

@@ -30,13 +30,13 @@ public sealed class OperatorCutOffTests
 
         var leader = before.Members.Single(member => member.Role == "leader").Name;
         await run.CutOperatorAsync(await run.AddressAsync(leader, Token), Token);
-        var said = await run.FileUntilAsync(
+        var statusText = await run.FileUntilAsync(
             EtcdRun.StatusPath,
             "a member out of reach",
             text => text.Contains("member-out-of-reach", StringComparison.Ordinal),
             Token
         );
-        Assert.Contains($"cannot reach {leader}, although the kubelet reports the pod as ready", said, StringComparison.Ordinal);
+        Assert.Contains($"cannot reach {leader}, although the kubelet reports the pod as ready", statusText, StringComparison.Ordinal);
 
         await run.HealOperatorAsync(Token);
         await run.ConvergedAsync(before.Revision, 3, Token);
@@ -48,7 +48,7 @@ public sealed class OperatorCutOffTests
     public static IEnumerable<TheoryDataRow<string, string>> Cases =>
         (
             from cut in (string[])["API server", "members"]
-            from change in ChangeUnderWay.All.Keys
+            from change in ChangeInProgress.All.Keys
             select new TheoryDataRow<string, string>(cut, change)
         ).SampleCovering(row => row.Data.Item1, row => row.Data.Item2);
 
@@ -56,7 +56,7 @@ public sealed class OperatorCutOffTests
     [MemberData(nameof(Cases))]
     public async Task Change_completes_after_the_operator_reconnects(string from, string change)
     {
-        var how = ChangeUnderWay.All[change];
+        var how = ChangeInProgress.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token, inPod: true);
         var before = await run.ResizeAsync(how.From, Token);
         await run.StartWriterAsync(Token);
@@ -87,7 +87,7 @@ public sealed class OperatorCutOffTests
         // The current step can still complete. During an upgrade, that step recreates one pod.
         Assert.DoesNotContain(
             identities.Except(meanwhile),
-            gone => !(how.Upgrades && gone.StartsWith($"Pod/{how.Held!.Split('/')[1]}-", StringComparison.Ordinal))
+            deletedObject => !(how.Upgrades && deletedObject.StartsWith($"Pod/{how.Held!.Split('/')[1]}-", StringComparison.Ordinal))
         );
         await run.HealOperatorAsync(Token);
         var healed = EtcdRun.Now();

@@ -48,8 +48,8 @@ internal sealed class OutsideScene : IAsyncDisposable
 
     public Task<string> KubectlAsync(params IReadOnlyList<string> arguments) => _environment.KubectlAsync(arguments, Token);
 
-    /// <inheritdoc cref="SandboxEnvironment.FaultAsync"/>
-    public Task FaultAsync(string fault, string pod) => _environment.FaultAsync(fault, pod, Token);
+    /// <inheritdoc cref="SandboxEnvironment.InjectFaultAsync"/>
+    public Task FaultAsync(string injectedFault, string pod) => _environment.InjectFaultAsync(injectedFault, pod, Token);
 
     public void Write(string file, string text) => File.WriteAllText(Path.Combine(Documents, file), text);
 
@@ -69,7 +69,7 @@ internal sealed class OutsideScene : IAsyncDisposable
     {
         var events = await Commands.RunAsync(kubeconfig, ["events", cluster, "--output", "json"], Token);
         using var read = JsonDocument.Parse(events.Output);
-        return [.. read.RootElement.GetProperty("events").EnumerateArray().Select(one => one.GetProperty("message").GetString()!)];
+        return [.. read.RootElement.GetProperty("events").EnumerateArray().Select(item => item.GetProperty("message").GetString()!)];
     }
 
     public async ValueTask DisposeAsync()

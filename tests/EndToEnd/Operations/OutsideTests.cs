@@ -50,7 +50,7 @@ public sealed class OutsideTests
 
         // The operator must run exactly the planned steps.
         Write(scene, members: 3, replicas: 2);
-        var planned = StepsOf((await RunAsync(scene, account, 1, "plan", scene.Documents, "--output", "json")).Output);
+        var planned = GetSteps((await RunAsync(scene, account, 1, "plan", scene.Documents, "--output", "json")).Output);
         var before = await DoneAsync(scene, few);
         await ConvergeAsync(scene, few);
         var after = await DoneAsync(scene, few);
@@ -61,7 +61,7 @@ public sealed class OutsideTests
             Assert.Equal(planned[cluster], done);
         }
 
-        await IsToldOfSilenceAsync(scene, account);
+        await AssertUnresponsiveAsync(scene, account);
     }
 
     [Fact]
@@ -96,11 +96,11 @@ public sealed class OutsideTests
     }
 
     /// <summary>Verifies that <c>plan</c> distinguishes an unresponsive member from a member that the command cannot reach.</summary>
-    private static async Task IsToldOfSilenceAsync(OutsideScene scene, string account)
+    private static async Task AssertUnresponsiveAsync(OutsideScene scene, string account)
     {
         await scene.FaultAsync("stop", "orders-1-0");
-        var silent = await scene.Commands.RunAsync(account, ["plan", scene.Documents], Token);
-        Assert.Contains("orders-1 is not responding to requests forwarded", silent.Output, StringComparison.Ordinal);
+        var planResult = await scene.Commands.RunAsync(account, ["plan", scene.Documents], Token);
+        Assert.Contains("orders-1 is not responding to requests forwarded", planResult.Output, StringComparison.Ordinal);
 
         // The command can no longer query the members through the operator, and this account has no permission to forward ports.
         await scene.KubectlAsync("-n", OperatorAccess.Namespace, "delete", "deployment", "gitops-operator", "--wait");
@@ -150,7 +150,7 @@ public sealed class OutsideTests
     }
 
     /// <summary>Returns the planned steps of each cluster, excluding minor steps.</summary>
-    private static Dictionary<string, List<string>> StepsOf(string json)
+    private static Dictionary<string, List<string>> GetSteps(string json)
     {
         using var plan = JsonDocument.Parse(json);
         return plan
@@ -169,9 +169,9 @@ public sealed class OutsideTests
 
     private static async Task<ProgramRun.Result> RunAsync(OutsideScene scene, string kubeconfig, int code, params string[] arguments)
     {
-        var said = await scene.Commands.RunAsync(kubeconfig, arguments, Token);
-        TestContext.Current.TestOutputHelper?.WriteLine($"{string.Join(' ', arguments)}: {said.ExitCode}\n{said.Output}{said.Error}");
-        Assert.True(said.ExitCode == code, $"{string.Join(' ', arguments)}: {said.ExitCode}\n{said.Output}{said.Error}");
-        return said;
+        var output = await scene.Commands.RunAsync(kubeconfig, arguments, Token);
+        TestContext.Current.TestOutputHelper?.WriteLine($"{string.Join(' ', arguments)}: {output.ExitCode}\n{output.Output}{output.Error}");
+        Assert.True(output.ExitCode == code, $"{string.Join(' ', arguments)}: {output.ExitCode}\n{output.Output}{output.Error}");
+        return output;
     }
 }

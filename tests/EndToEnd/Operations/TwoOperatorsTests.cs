@@ -50,7 +50,7 @@ public sealed class TwoOperatorsTests
         var five = await CloneAsync(new(environment.Git, "others.git"), repository, Path.Combine(folder, "five"));
         await five.ReplaceAsync(ClientFile, "size: 3", "size: 5", Token);
         await five.PushAsync("Five members", Token);
-        var begun = EtcdRun.Now();
+        var startedAt = EtcdRun.Now();
         await using var second = await environment.StartSecondOperatorAsync(
             first =>
                 first
@@ -71,9 +71,12 @@ public sealed class TwoOperatorsTests
 
         foreach (var clone in new[] { three, five })
         {
-            var told = await UntilAsync(clone, "the other operator", status => status.Blocked?.Rule == "other-operator");
+            var blockedStatus = await UntilAsync(clone, "the other operator", status => status.Blocked?.Rule == "other-operator");
             TestContext.Current.TestOutputHelper?.WriteLine(
-                string.Create(CultureInfo.InvariantCulture, $"after {(EtcdRun.Now() - begun) / 1000} s: {told.Blocked!.Reason}")
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"after {(EtcdRun.Now() - startedAt) / 1000} s: {blockedStatus.Blocked!.Reason}"
+                )
             );
         }
 
@@ -95,7 +98,7 @@ public sealed class TwoOperatorsTests
 
     private static async Task<StatusFile> UntilAsync(DesiredStateClone clone, string expected, Func<StatusFile, bool> holds)
     {
-        var text = await Eventually.AnswersAsync(
+        var text = await Eventually.ReturnsAsync(
             () => clone.StatusAsync(DemoContext.StatusPath, Token),
             text => text is not null && holds(StatusFile.Parse(text)),
             text => $"{clone.Folder}: no word in git of {expected}\n{text}",

@@ -18,7 +18,7 @@ public sealed class WavesTests
         await using var run = await EtcdRun.StartAsync(
             Version,
             Token,
-            listen: SeenPlaces.Listen,
+            listen: StatusOutputs.Listen,
             settings:
             [
                 "waves:",
@@ -39,7 +39,7 @@ public sealed class WavesTests
 
         // On a busy machine, the rollout may already have stopped when the test reads the status.
         await run.FileUntilAsync(
-            StatusOf("c0"),
+            GetStatusPath("c0"),
             "a wave to come",
             status => status.Contains("rule: wave-not-begun") || status.Contains("rule: rollout-stopped"),
             Token
@@ -51,7 +51,7 @@ public sealed class WavesTests
         var summary = await run.FileAsync("status/README.md", Token);
         Assert.Contains($"wave 2 of 3 (second): {canaries} of {names.Length} clusters done, ", summary, StringComparison.Ordinal);
         Assert.Contains("etcd/b0", summary, StringComparison.Ordinal);
-        Assert.Contains("rollout of clusters at ", await run.AskOperatorAsync(["status"], Token), StringComparison.Ordinal);
+        Assert.Contains("rollout of clusters at ", await run.QueryOperatorAsync(["status"], Token), StringComparison.Ordinal);
 
         await run.CommitFileAsync("fleet.yaml", Fleet(names, _ => "{}"), Token);
         await UntilAllAsync(run, names, "a cluster", status => status.Contains("phase: Converged", StringComparison.Ordinal));
@@ -63,13 +63,13 @@ public sealed class WavesTests
 
     private static IEnumerable<string> Names(string letter, int count) => Enumerable.Range(0, count).Select(number => $"{letter}{number}");
 
-    private static string StatusOf(string name) => $"status/default/{name}.yaml";
+    private static string GetStatusPath(string name) => $"status/default/{name}.yaml";
 
-    private static async Task UntilAllAsync(EtcdRun run, IEnumerable<string> names, string what, Func<string, bool> holds)
+    private static async Task UntilAllAsync(EtcdRun run, IEnumerable<string> names, string description, Func<string, bool> holds)
     {
         foreach (var name in names)
         {
-            await run.FileUntilAsync(StatusOf(name), what, holds, Token);
+            await run.FileUntilAsync(GetStatusPath(name), description, holds, Token);
         }
     }
 

@@ -87,13 +87,13 @@ public sealed class WritesRefusedTests
     private static async Task<int> FillAsync(EtcdRun run)
     {
         const string Full = "blocked by no-space";
-        for (var cured = 0; ; cured++)
+        for (var repairs = 0; ; repairs++)
         {
             var heard = run.UntilHeardAsync([Full, "disarm the NOSPACE alarm"], Token);
             await run.FillQuotaAsync(Token);
             if ((await heard).Contains(Full, StringComparison.Ordinal))
             {
-                return cured;
+                return repairs;
             }
         }
     }

@@ -54,7 +54,7 @@ internal static class AgentScene
 
     public static async Task<bool> HasSentAsync(PrometheusRun run, CancellationToken cancellationToken, string labels = "") =>
         (
-            await run.AskAsync(
+            await run.QueryAsync(
                 "prometheus-main-0",
                 $"/api/v1/query?query=up%7Bprometheus%3D%22default/edge%22,{labels}%7D%3D%3D1",
                 cancellationToken

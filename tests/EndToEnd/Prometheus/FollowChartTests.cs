@@ -32,15 +32,15 @@ public sealed class FollowChartTests
 
         await ChangeRetentionAsync(run, "2d", "NeedsApproval");
         Assert.Contains("\"10d\"", await QueryAsync(run, "status/runtimeinfo"));
-        var blocked = await run.UntilStatusAsync("an approval request", PrometheusDocuments.ApprovalAsked().IsMatch, Token);
-        await CommitAsync(run, PrometheusDocuments.ApprovalAsked().Match(blocked).Groups[1].Value);
+        var blocked = await run.UntilStatusAsync("an approval request", PrometheusDocuments.ApprovalRegex().IsMatch, Token);
+        await CommitAsync(run, PrometheusDocuments.ApprovalRegex().Match(blocked).Groups[1].Value);
 
         await run.UntilConditionAsync(Target, "Converged", Token);
         Assert.Contains("\"2d\"", await QueryAsync(run, "status/runtimeinfo"));
     }
 
     private static async Task<string> QueryAsync(PrometheusRun run, string path) =>
-        $"{await run.AskAsync("prometheus-main-0", $"/api/v1/{path}", Token)}";
+        $"{await run.QueryAsync("prometheus-main-0", $"/api/v1/{path}", Token)}";
 
     private static async Task ChangeRetentionAsync(PrometheusRun run, string retention, string expectedReason)
     {

@@ -98,10 +98,10 @@ public sealed class LoadedFilesTests
     }
 
     private static async Task<bool> HasAlertAsync(PrometheusRun run, CancellationToken cancellationToken) =>
-        (await run.AskAsync(Pod, "/api/v1/rules", cancellationToken)).ToString().Contains("PaymentsFail", StringComparison.Ordinal);
+        (await run.QueryAsync(Pod, "/api/v1/rules", cancellationToken)).ToString().Contains("PaymentsFail", StringComparison.Ordinal);
 
     private static async Task<bool> HasJobAsync(PrometheusRun run, CancellationToken cancellationToken) =>
-        (await run.AskAsync(Pod, "/api/v1/status/config", cancellationToken)).ToString().Contains(Job, StringComparison.Ordinal);
+        (await run.QueryAsync(Pod, "/api/v1/status/config", cancellationToken)).ToString().Contains(Job, StringComparison.Ordinal);
 
     private static Task<string> PatchRuleAsync(PrometheusRun run, string text) =>
         PatchAsync(
@@ -110,8 +110,8 @@ public sealed class LoadedFilesTests
             new { data = new Dictionary<string, string> { ["default-pay.yaml"] = text } }
         );
 
-    private static Task<string> PatchAsync(PrometheusRun run, string what, object patch) =>
-        run.KubectlAsync(["patch", what, "--type=merge", "--patch", JsonSerializer.Serialize(patch)], Token);
+    private static Task<string> PatchAsync(PrometheusRun run, string resource, object patch) =>
+        run.KubectlAsync(["patch", resource, "--type=merge", "--patch", JsonSerializer.Serialize(patch)], Token);
 
     /// <summary>Deletes the pod, and waits until its replacement is ready and has loaded the edit.</summary>
     private static async Task RestartedAsync(PrometheusRun run, Func<CancellationToken, Task<bool>> hasLoadedTheEdit)

@@ -165,7 +165,7 @@ public sealed class PrometheusAgentTakeoverTests
             "samples of every moment",
             async token =>
                 (
-                    await run.AskAsync(
+                    await run.QueryAsync(
                         "prometheus-main-0",
                         string.Create(CultureInfo.InvariantCulture, $"/api/v1/query_range?query={query}&start={start}&end={end}&step=1"),
                         token

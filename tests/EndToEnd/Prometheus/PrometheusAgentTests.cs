@@ -80,7 +80,7 @@ public sealed class PrometheusAgentTests
         await run.UntilAsync(
             "the configuration as git says",
             async token =>
-                (await run.AskAsync("prom-agent-edge-0", "/api/v1/status/config", token))
+                (await run.QueryAsync("prom-agent-edge-0", "/api/v1/status/config", token))
                     .GetProperty("yaml")
                     .GetString()!
                     .Contains("gitops-operator-generation-", StringComparison.Ordinal),
@@ -148,8 +148,8 @@ public sealed class PrometheusAgentTests
             StringComparison.Ordinal
         );
 
-        var gone = (await PodsAsync())[0].Node;
-        await run.FaultAsync("node-down", gone, cancellationToken);
+        var removedNode = (await PodsAsync())[0].Node;
+        await run.FaultAsync("node-down", removedNode, cancellationToken);
         await run.CommitAsync("edge.yaml", OnEachNode("  externalLabels: {site: south}"), cancellationToken);
         var status = await run.UntilFileAsync(
             Status,
@@ -158,7 +158,7 @@ public sealed class PrometheusAgentTests
             cancellationToken
         );
         Assert.Contains("node does not respond", status, StringComparison.Ordinal);
-        await run.FaultAsync("node-up", gone, cancellationToken);
+        await run.FaultAsync("node-up", removedNode, cancellationToken);
         await ConvergedAsync(run, 3, cancellationToken);
 
         async Task<(string Name, string Node, string Address)[]> PodsAsync() =>

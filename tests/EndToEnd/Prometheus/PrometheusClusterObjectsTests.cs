@@ -65,8 +65,9 @@ public sealed class PrometheusClusterObjectsTests
         await run.UntilAsync(
             "the chart's rule",
             async stop =>
-                (await run.AskAsync("prometheus-main-0", "/api/v1/query?query=test:by_chart", stop)).GetProperty("result").GetArrayLength()
-                == 1,
+                (await run.QueryAsync("prometheus-main-0", "/api/v1/query?query=test:by_chart", stop))
+                    .GetProperty("result")
+                    .GetArrayLength() == 1,
             cancellationToken
         );
         await run.UntilStatusAsync(
@@ -77,7 +78,7 @@ public sealed class PrometheusClusterObjectsTests
             cancellationToken
         );
 
-        await IsSaidOnTheObjectsAsync(run, cancellationToken);
+        await AssertObjectStatusAsync(run, cancellationToken);
         var explained = await run.ExplainAsync("prometheus/main", cancellationToken);
         Assert.Contains(
             "+ ServiceMonitor default/by-chart (in the cluster): selected: serviceMonitorSelector is empty",
@@ -93,17 +94,17 @@ public sealed class PrometheusClusterObjectsTests
             cancellationToken
         );
         Assert.Equal(uid, await Uid());
-        await IsShownUntilItIsGoneAsync(run, cancellationToken);
+        await AssertListedUntilDeletedAsync(run, cancellationToken);
 
         async Task<string> Uid() =>
             await run.KubectlAsync(["get", "pod", "prometheus-main-0", "-o", "jsonpath={.metadata.uid}"], cancellationToken);
 
         async Task<string> ConfigurationAsync() =>
-            (await run.AskAsync("prometheus-main-0", "/api/v1/status/config", cancellationToken)).GetProperty("yaml").GetString()!;
+            (await run.QueryAsync("prometheus-main-0", "/api/v1/status/config", cancellationToken)).GetProperty("yaml").GetString()!;
     }
 
     /// <summary>Verifies that the status of each in-cluster resource reports whether Prometheus accepted it.</summary>
-    private static async Task IsSaidOnTheObjectsAsync(PrometheusRun run, CancellationToken cancellationToken)
+    private static async Task AssertObjectStatusAsync(PrometheusRun run, CancellationToken cancellationToken)
     {
         await run.ApplyAsync(
             """
@@ -126,19 +127,19 @@ public sealed class PrometheusClusterObjectsTests
         );
         foreach (var kind in (string[])["servicemonitor", "podmonitor", "probe", "scrapeconfig", "prometheusrule"])
         {
-            await SaysAsync(kind, "by-chart", "default/main True");
+            await WaitForStatusAsync(kind, "by-chart", "default/main True");
         }
 
-        await SaysAsync("prometheusrule", "careless", "default/main False");
+        await WaitForStatusAsync("prometheusrule", "careless", "default/main False");
 
         // Remove the namespace label temporarily, so that no Prometheus selects the ServiceMonitor.
         await run.KubectlAsync(["label", "namespace", "default", "monitored-"], cancellationToken);
-        await SaysAsync("servicemonitor", "by-chart", "");
-        await SaysAsync("podmonitor", "by-chart", "default/main True");
+        await WaitForStatusAsync("servicemonitor", "by-chart", "");
+        await WaitForStatusAsync("podmonitor", "by-chart", "default/main True");
         await run.KubectlAsync(["label", "namespace", "default", "monitored=yes"], cancellationToken);
-        await SaysAsync("servicemonitor", "by-chart", "default/main True");
+        await WaitForStatusAsync("servicemonitor", "by-chart", "default/main True");
 
-        Task SaysAsync(string kind, string name, string expected) =>
+        Task WaitForStatusAsync(string kind, string name, string expected) =>
             run.UntilAsync(
                 $"{kind} {name} to say '{expected}'",
                 async stop =>
@@ -160,19 +161,19 @@ public sealed class PrometheusClusterObjectsTests
     /// Verifies that the ManagedPrometheus object shows the phase <c>Orphaned</c> after the manifest is removed from Git. The object must
     /// disappear after the StatefulSet is deleted.
     /// </summary>
-    private static async Task IsShownUntilItIsGoneAsync(PrometheusRun run, CancellationToken cancellationToken)
+    private static async Task AssertListedUntilDeletedAsync(PrometheusRun run, CancellationToken cancellationToken)
     {
         await PhaseAsync("Converged");
-        var shown = (await run.KubectlAsync(["get", "managedprometheuses"], cancellationToken))
+        var listing = (await run.KubectlAsync(["get", "managedprometheuses"], cancellationToken))
             .Split('\n')
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .ToList();
-        Assert.Equal(["NAME", "SHARDS", "REPLICAS", "READY", "VERSION", "PHASE", "REVISION", "AGE"], shown[0]);
-        Assert.Equal(["main", "1", "1", "1"], shown[1][..4]);
+        Assert.Equal(["NAME", "SHARDS", "REPLICAS", "READY", "VERSION", "PHASE", "REVISION", "AGE"], listing[0]);
+        Assert.Equal(["main", "1", "1", "1"], listing[1][..4]);
 
         // The column shows the version that Prometheus reports, which can have a build suffix.
-        Assert.StartsWith(Binaries.Prometheus(Binaries.Newest), shown[1][4], StringComparison.Ordinal);
-        Assert.Equal("Converged", shown[1][5]);
+        Assert.StartsWith(Binaries.Prometheus(Binaries.Newest), listing[1][4], StringComparison.Ordinal);
+        Assert.Equal("Converged", listing[1][5]);
 
         await run.CommitAsync("other.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n", cancellationToken);
         await run.CommitAsync("main.yaml", null, cancellationToken);

@@ -20,7 +20,7 @@ public sealed class PrometheusCrashTests
             async run =>
                 Assert.Contains(
                     "crossed: all",
-                    (await run.AskAsync("prometheus-main-0", "/api/v1/status/config", Token)).GetProperty("yaml").GetString()!,
+                    (await run.QueryAsync("prometheus-main-0", "/api/v1/status/config", Token)).GetProperty("yaml").GetString()!,
                     StringComparison.Ordinal
                 )
         );
@@ -38,7 +38,7 @@ public sealed class PrometheusCrashTests
                 {
                     Assert.StartsWith(
                         Newest,
-                        (await run.AskAsync(pod, "/api/v1/status/buildinfo", Token)).GetProperty("version").GetString(),
+                        (await run.QueryAsync(pod, "/api/v1/status/buildinfo", Token)).GetProperty("version").GetString(),
                         StringComparison.Ordinal
                     );
                 }
@@ -72,7 +72,7 @@ public sealed class PrometheusCrashTests
             async run =>
                 Assert.Equal(
                     "5d",
-                    (await run.AskAsync("prometheus-main-0", "/api/v1/status/runtimeinfo", Token))
+                    (await run.QueryAsync("prometheus-main-0", "/api/v1/status/runtimeinfo", Token))
                         .GetProperty("storageRetention")
                         .GetString()
                 ),
@@ -98,7 +98,7 @@ public sealed class PrometheusCrashTests
         if (needsApproval)
         {
             await run.CommitAsync("main.yaml", after, Token);
-            var digest = ApprovalAsked()
+            var digest = ApprovalRegex()
                 .Match(await run.UntilStatusAsync("the question", text => text.Contains("needs-approval", StringComparison.Ordinal), Token))
                 .Groups[1]
                 .Value;

@@ -35,8 +35,8 @@ public sealed class PrometheusDeniedAccessTests
             "the HTTP status in the Degraded condition",
             text =>
                 StatusFiles
-                    .Read(text)
-                    ?.Conditions.Any(one => one.Type == "Degraded" && one.Message.Contains("401", StringComparison.Ordinal)) == true,
+                    .ParseReport(text)
+                    ?.Conditions.Any(item => item.Type == "Degraded" && item.Message.Contains("401", StringComparison.Ordinal)) == true,
             cancellationToken
         );
     }

@@ -7,7 +7,7 @@ internal static partial class PrometheusDocuments
 {
     /// <summary>Matches the approval annotation that a status suggests. The first group captures the digest.</summary>
     [GeneratedRegex("gitops-operator.dev/approve: .{0,2}\"([0-9a-f]{16})")]
-    public static partial Regex ApprovalAsked();
+    public static partial Regex ApprovalRegex();
 
     public static readonly string Etcd = $"""
         apiVersion: gitops-operator.dev/v1alpha1

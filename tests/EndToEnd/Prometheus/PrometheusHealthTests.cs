@@ -44,8 +44,12 @@ public sealed class PrometheusHealthTests
             working.Replace("AccountName: prometheus", "AccountName: default", StringComparison.Ordinal),
             Token
         );
-        var blocked = await run.UntilStatusAsync("a worse canary", text => StatusFiles.Read(text)?.Blocker?.Rule == "canary-worse", Token);
-        Assert.Contains("default/itself", StatusFiles.Read(blocked)!.Blocker!.Reason, StringComparison.Ordinal);
+        var blocked = await run.UntilStatusAsync(
+            "a worse canary",
+            text => StatusFiles.ParseReport(text)?.Blocker?.Rule == "canary-worse",
+            Token
+        );
+        Assert.Contains("default/itself", StatusFiles.ParseReport(blocked)!.Blocker!.Reason, StringComparison.Ordinal);
 
         await run.CommitAsync("main.yaml", working, Token);
         await run.ConvergedAsync(2, Token);
@@ -53,7 +57,7 @@ public sealed class PrometheusHealthTests
     }
 
     private static bool HasBothProblems(string text) =>
-        StatusFiles.Read(text) is { Degradation.Reason: "NoAlertmanager" } report
+        StatusFiles.ParseReport(text) is { Degradation.Reason: "NoAlertmanager" } report
         && report.History.Any(entry => entry is { Reason: "MonitorsWithoutTargets", IsWarning: true });
 
     private static Task<string> GetUidAsync(PrometheusRun run) =>

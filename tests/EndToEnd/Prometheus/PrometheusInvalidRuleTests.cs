@@ -31,7 +31,7 @@ public sealed class PrometheusInvalidRuleTests
         await run.UntilAsync(
             "all rules at work",
             async token =>
-                (await run.AskAsync("prometheus-main-0", "/api/v1/rules", token)).ToString() is var rules
+                (await run.QueryAsync("prometheus-main-0", "/api/v1/rules", token)).ToString() is var rules
                 && rules.Contains("test:pay", StringComparison.Ordinal)
                 && rules.Contains("test:other", StringComparison.Ordinal)
                 && rules.Contains("test:large", StringComparison.Ordinal),
@@ -69,7 +69,7 @@ public sealed class PrometheusInvalidRuleTests
             "the new rule",
             async token =>
             {
-                rules = (await run.AskAsync("prometheus-main-0", "/api/v1/rules", token)).ToString();
+                rules = (await run.QueryAsync("prometheus-main-0", "/api/v1/rules", token)).ToString();
                 return rules.Contains("test:other", StringComparison.Ordinal);
             },
             cancellationToken
@@ -78,7 +78,8 @@ public sealed class PrometheusInvalidRuleTests
         await UntilAcceptedAsync("False");
         await run.UntilStatusAsync(
             "a degraded status",
-            text => StatusFiles.Read(text)?.Conditions.Any(one => one is { Type: "Degraded", Reason: "ObjectsWithFaults" }) == true,
+            text =>
+                StatusFiles.ParseReport(text)?.Conditions.Any(item => item is { Type: "Degraded", Reason: "ObjectsWithFaults" }) == true,
             cancellationToken
         );
 

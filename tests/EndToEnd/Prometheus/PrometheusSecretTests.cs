@@ -72,9 +72,9 @@ public sealed class PrometheusSecretTests
                 await ErrorAsync(cancellationToken) is { Length: > 0 } error && !error.Contains("401", StringComparison.Ordinal),
             cancellationToken
         );
-        var answered = await ErrorAsync(cancellationToken);
-        Assert.DoesNotContain("x509", answered, StringComparison.Ordinal);
-        Assert.DoesNotContain("HTTP status", answered, StringComparison.Ordinal);
+        var responseError = await ErrorAsync(cancellationToken);
+        Assert.DoesNotContain("x509", responseError, StringComparison.Ordinal);
+        Assert.DoesNotContain("HTTP status", responseError, StringComparison.Ordinal);
         Assert.Equal(uid, await Uid());
 
         var status = await run.UntilStatusAsync(
@@ -84,7 +84,7 @@ public sealed class PrometheusSecretTests
         );
         Assert.Contains(
             $"job_name: {Job}",
-            (await run.AskAsync("prometheus-main-0", "/api/v1/status/config", cancellationToken)).GetProperty("yaml").GetString()!,
+            (await run.QueryAsync("prometheus-main-0", "/api/v1/status/config", cancellationToken)).GetProperty("yaml").GetString()!,
             StringComparison.Ordinal
         );
         foreach (var secret in (string[])["outdated-token", token])
@@ -110,7 +110,7 @@ public sealed class PrometheusSecretTests
             await run.KubectlAsync(["get", "pod", "prometheus-main-0", "-o", "jsonpath={.metadata.uid}"], cancellationToken);
 
         async Task<string> ErrorAsync(CancellationToken cancellationToken) =>
-            (await run.AskAsync("prometheus-main-0", "/api/v1/targets?state=active", cancellationToken))
+            (await run.QueryAsync("prometheus-main-0", "/api/v1/targets?state=active", cancellationToken))
                 .GetProperty("activeTargets")
                 .EnumerateArray()
                 .Where(target => target.GetProperty("scrapePool").GetString() == Job)

@@ -104,7 +104,7 @@ public sealed class PrometheusSizeTests
 
         try
         {
-            var pools = await run.AskAsync("prometheus-main-0", "/api/v1/scrape_pools", Token);
+            var pools = await run.QueryAsync("prometheus-main-0", "/api/v1/scrape_pools", Token);
             return [.. pools.GetProperty("scrapePools").EnumerateArray().Select(pool => pool.GetString()!)];
         }
         catch (Exception e) when (e is JsonException or DemoFailedException)
@@ -153,7 +153,7 @@ public sealed class PrometheusSizeTests
         run.KubectlAsync(["get", "pod", "prometheus-main-0", "-o", "jsonpath={.metadata.uid}"], Token);
 
     private static async Task<(string State, string Since)?> AlertAsync(PrometheusRun run, CancellationToken cancellationToken) =>
-        (await run.AskAsync("prometheus-main-0", "/api/v1/alerts", cancellationToken))
+        (await run.QueryAsync("prometheus-main-0", "/api/v1/alerts", cancellationToken))
             .GetProperty("alerts")
             .EnumerateArray()
             .Select<JsonElement, (string, string)?>(alert =>

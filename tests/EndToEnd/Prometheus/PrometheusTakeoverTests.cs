@@ -145,7 +145,7 @@ public sealed class PrometheusTakeoverTests
         Assert.InRange(await serving, 1, 2);
         Assert.Equal(claims, await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken));
         Assert.True(await HasAsync(run, "test:ours", then, cancellationToken), "what was written since is gone");
-        var rules = await run.AskAsync("prometheus-main-1", "/api/v1/rules", cancellationToken);
+        var rules = await run.QueryAsync("prometheus-main-1", "/api/v1/rules", cancellationToken);
         Assert.Equal(["upstream"], rules.GetProperty("groups").EnumerateArray().Select(group => group.GetProperty("name").GetString()));
 
         // Adding the manifest to Git again must not make the two operators compete for the pods.
@@ -181,7 +181,7 @@ public sealed class PrometheusTakeoverTests
     /// <summary>Returns true if the second replica has a sample of the series at the given time.</summary>
     private static async Task<bool> HasAsync(PrometheusRun run, string series, DateTimeOffset at, CancellationToken cancellationToken) =>
         (
-            await run.AskAsync(
+            await run.QueryAsync(
                 "prometheus-main-1",
                 string.Create(CultureInfo.InvariantCulture, $"/api/v1/query?query={series}&time={at.ToUnixTimeSeconds()}"),
                 cancellationToken

@@ -37,7 +37,7 @@ public sealed class PrometheusTests
         await run.UntilAsync(
             "a value of the rule",
             async token =>
-                (await run.AskAsync("prometheus-main-0", "/api/v1/query?query=test:leader", token)).GetProperty("result").GetArrayLength()
+                (await run.QueryAsync("prometheus-main-0", "/api/v1/query?query=test:leader", token)).GetProperty("result").GetArrayLength()
                 == 1,
             cancellationToken
         );
@@ -49,7 +49,7 @@ public sealed class PrometheusTests
 
         async Task<IReadOnlyList<string>> Groups(CancellationToken cancellationToken) =>
             [
-                .. (await run.AskAsync("prometheus-main-0", "/api/v1/rules", cancellationToken))
+                .. (await run.QueryAsync("prometheus-main-0", "/api/v1/rules", cancellationToken))
                     .GetProperty("groups")
                     .EnumerateArray()
                     .Select(group => group.GetProperty("name").GetString()!),
@@ -89,7 +89,7 @@ public sealed class PrometheusTests
                 && text.Contains("runs the published configuration", StringComparison.Ordinal),
             cancellationToken
         );
-        var running = (await run.AskAsync("prometheus-main-0", "/api/v1/status/config", cancellationToken))
+        var running = (await run.QueryAsync("prometheus-main-0", "/api/v1/status/config", cancellationToken))
             .GetProperty("yaml")
             .GetString()!;
         Assert.DoesNotContain("/proc/query.log", running, StringComparison.Ordinal);
@@ -201,7 +201,7 @@ public sealed class PrometheusTests
             cancellationToken
         );
         Assert.Contains("retention from 15d to 5d deletes", held, StringComparison.Ordinal);
-        var digest = ApprovalAsked().Match(held).Groups[1].Value;
+        var digest = ApprovalRegex().Match(held).Groups[1].Value;
 
         await run.CommitAsync(
             "main.yaml",
@@ -237,7 +237,7 @@ public sealed class PrometheusTests
         );
         Assert.Equal(
             "5d",
-            (await run.AskAsync("prometheus-main-0", "/api/v1/status/runtimeinfo", cancellationToken))
+            (await run.QueryAsync("prometheus-main-0", "/api/v1/status/runtimeinfo", cancellationToken))
                 .GetProperty("storageRetention")
                 .GetString()
         );
@@ -348,7 +348,7 @@ public sealed class PrometheusTests
         );
         await run.KubectlAsync(["label", "statefulset", "prometheus-main", "app.kubernetes.io/managed-by-"], cancellationToken);
         await run.KubectlAsync(["delete", "configmap", "prometheus-main-rulefiles-0"], cancellationToken);
-        var cured = await run.UntilFileAsync(
+        var repairedReport = await run.UntilFileAsync(
             Report,
             "all cured",
             text =>
@@ -359,8 +359,8 @@ public sealed class PrometheusTests
         );
         await run.ConvergedAsync(1, cancellationToken);
 
-        Assert.DoesNotContain("hunter2", cured, StringComparison.Ordinal);
-        Assert.DoesNotContain("aHVudGVyMg", cured, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", repairedReport, StringComparison.Ordinal);
+        Assert.DoesNotContain("aHVudGVyMg", repairedReport, StringComparison.Ordinal);
         var restored = await ConfigurationAsync();
         Assert.Equal(written, restored.Where(line => !IsGeneration(line)));
         // The generation marker makes every replica reload the file, whether or not the replica had loaded the manual edit.
@@ -372,7 +372,7 @@ public sealed class PrometheusTests
         );
         Assert.Equal(uid, await run.KubectlAsync(["get", "pod", "prometheus-main-0", "-o", "jsonpath={.metadata.uid}"], cancellationToken));
 
-        Task<string> Data(string what) => run.KubectlAsync(["get", what, "-o", "jsonpath={.data}"], cancellationToken);
+        Task<string> Data(string resource) => run.KubectlAsync(["get", resource, "-o", "jsonpath={.data}"], cancellationToken);
 
         async Task<string[]> ConfigurationAsync()
         {

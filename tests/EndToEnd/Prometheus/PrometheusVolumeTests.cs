@@ -20,12 +20,13 @@ public sealed partial class PrometheusVolumeTests
         Assert.Equal("", (await run.KubectlAsync(["get", "pvc", "-o", "name"], cancellationToken)).Trim());
 
         await run.CommitAsync("main.yaml", onVolumes, cancellationToken);
-        var asks = await run.UntilStatusAsync(
+        var approvalStatus = await run.UntilStatusAsync(
             "a question",
             status => status.Contains("moving to persistent volumes deletes", StringComparison.Ordinal),
             cancellationToken
         );
-        var approval = $"  name: main\n  annotations: {{gitops-operator.dev/approve: \"{Digest().Match(asks).Groups[1].Value}\"}}";
+        var approval =
+            $"  name: main\n  annotations: {{gitops-operator.dev/approve: \"{Digest().Match(approvalStatus).Groups[1].Value}\"}}";
         await run.CommitAsync("main.yaml", onVolumes.Replace("  name: main", approval, StringComparison.Ordinal), cancellationToken);
 
         await run.UntilAsync(

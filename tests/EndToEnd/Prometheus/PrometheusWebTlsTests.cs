@@ -34,22 +34,22 @@ public sealed class PrometheusWebTlsTests
 
         using var first = new CompanyAuthority("first");
         await run.ApplyAsync(Secret(first), cancellationToken);
-        await UntilShownAsync(first);
+        await WaitForCertificateAsync(first);
         await run.ConvergedAsync(2, cancellationToken);
         var encrypted = await UidsAsync();
 
         await run.CommitAsync("one.yaml", Rule("one", "vector(1)"), cancellationToken);
-        await run.UntilStatusAsync("one rule at work", text => IsAtWork(text, "1 rule group"), cancellationToken);
+        await run.UntilStatusAsync("one rule at work", text => IsActive(text, "1 rule group"), cancellationToken);
 
         using var second = new CompanyAuthority("second");
         await run.ApplyAsync(Secret(second), cancellationToken);
-        await UntilShownAsync(second);
+        await WaitForCertificateAsync(second);
         await run.CommitAsync("two.yaml", Rule("two", "vector(2)"), cancellationToken);
-        await run.UntilStatusAsync("two rules at work", text => IsAtWork(text, "2 rule groups"), cancellationToken);
+        await run.UntilStatusAsync("two rules at work", text => IsActive(text, "2 rule groups"), cancellationToken);
         Assert.Equal(encrypted, await UidsAsync());
         await run.AgreesWithTheModelAsync(cancellationToken);
 
-        static bool IsAtWork(string status, string groups) =>
+        static bool IsActive(string status, string groups) =>
             status.Contains("phase: Converged", StringComparison.Ordinal)
             && status.Split($"runs the published configuration, {groups}\n").Length == 3;
 
@@ -75,7 +75,7 @@ public sealed class PrometheusWebTlsTests
                 cancellationToken
             );
 
-        Task UntilShownAsync(CompanyAuthority authority) =>
+        Task WaitForCertificateAsync(CompanyAuthority authority) =>
             run.UntilAsync(
                 "the certificate of each replica",
                 async token =>

@@ -78,7 +78,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
         Assert.Equal(0, unscraped);
 
         // The samples that the second shard collected must still be queryable.
-        var kept = await run.AskAsync(
+        var kept = await run.QueryAsync(
             "prometheus-main-shard-1-0",
             $"/api/v1/query?query=count(count_over_time(up%7Bjob%3D%22{Uri.EscapeDataString(Job)}%22%7D%5B5m%5D))",
             cancellationToken
@@ -113,7 +113,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
 
         async Task<bool> HasAsync(DateTimeOffset at, CancellationToken cancellationToken) =>
             (
-                await run.AskAsync(
+                await run.QueryAsync(
                     removed,
                     string.Create(CultureInfo.InvariantCulture, $"/api/v1/query?query=up&time={at.ToUnixTimeSeconds()}"),
                     cancellationToken

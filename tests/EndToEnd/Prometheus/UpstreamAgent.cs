@@ -37,12 +37,12 @@ internal sealed class UpstreamAgent(bool onEachNode)
         $$"""
             apiVersion: v1
             kind: Secret
-            metadata: {name: prom-agent-edge, {{Made(uid)}}}
+            metadata: {name: prom-agent-edge, {{RenderOwnership(uid)}}}
             data: {prometheus.yaml.gz: {{UpstreamPrometheus.Packed(Configuration)}}}
             ---
             apiVersion: v1
             kind: Service
-            metadata: {name: prometheus-agent-operated, {{Made(uid)}}}
+            metadata: {name: prometheus-agent-operated, {{RenderOwnership(uid)}}}
             spec:
               clusterIP: None
               ports: [{name: web, port: 9090, targetPort: web}]
@@ -57,7 +57,7 @@ internal sealed class UpstreamAgent(bool onEachNode)
             metadata:
               name: prom-agent-edge
               {{(onEachNode ? "" : "annotations: {prometheus-operator-input-hash: \"13370421\"}")}}
-              {{Made(uid).Replace(", ownerReferences", "\n  ownerReferences", StringComparison.Ordinal)}}
+              {{RenderOwnership(uid).Replace(", ownerReferences", "\n  ownerReferences", StringComparison.Ordinal)}}
             spec:
               {{(onEachNode ? "" : "serviceName: prometheus-agent-operated\n  replicas: 2\n  podManagementPolicy: Parallel")}}
               selector:
@@ -105,5 +105,5 @@ internal sealed class UpstreamAgent(bool onEachNode)
             spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi} } }
         """;
 
-    private static string Made(string uid) => UpstreamPrometheus.Made(uid, "PrometheusAgent", "edge", "v1alpha1");
+    private static string RenderOwnership(string uid) => UpstreamPrometheus.RenderOwnership(uid, "PrometheusAgent", "edge", "v1alpha1");
 }

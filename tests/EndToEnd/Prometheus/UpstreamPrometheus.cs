@@ -49,23 +49,23 @@ internal static class UpstreamPrometheus
         $$"""
             apiVersion: v1
             kind: Secret
-            metadata: {name: prometheus-main, {{Made(uid)}}}
+            metadata: {name: prometheus-main, {{RenderOwnership(uid)}}}
             data: {prometheus.yaml.gz: {{Packed(configuration)}}}
             ---
             apiVersion: v1
             kind: Secret
-            metadata: {name: prometheus-main-tls-assets-0, {{Made(uid)}}}
+            metadata: {name: prometheus-main-tls-assets-0, {{RenderOwnership(uid)}}}
             ---
             apiVersion: v1
             kind: ConfigMap
-            metadata: {name: prometheus-main-rulefiles-0, {{Made(uid)}}}
+            metadata: {name: prometheus-main-rulefiles-0, {{RenderOwnership(uid)}}}
             data:
               default-upstream-2b1c7e0a-5d34-4f6b-9a21-0c8e4d7f3b65.yaml: |
                 {{rules}}
             ---
             apiVersion: v1
             kind: Service
-            metadata: {name: prometheus-operated, {{Made(uid)}}}
+            metadata: {name: prometheus-operated, {{RenderOwnership(uid)}}}
             spec:
               clusterIP: None
               ports: [{name: {{portName}}, port: 9090, targetPort: {{portName}} }]
@@ -79,7 +79,7 @@ internal static class UpstreamPrometheus
             metadata:
               name: prometheus-main
               annotations: {prometheus-operator-input-hash: "13370421"}
-              {{Made(uid).Replace(", ownerReferences", "\n  ownerReferences", StringComparison.Ordinal)}}
+              {{RenderOwnership(uid).Replace(", ownerReferences", "\n  ownerReferences", StringComparison.Ordinal)}}
             spec:
               serviceName: prometheus-operated
               replicas: {{replicas}}
@@ -130,7 +130,7 @@ internal static class UpstreamPrometheus
 
     /// <summary>Returns the labels and the owner reference that prometheus-operator sets on its objects.</summary>
     /// <param name="label">The label that identifies the type of server.</param>
-    public static string Made(
+    public static string RenderOwnership(
         string uid,
         string kind = "Prometheus",
         string name = "main",

@@ -108,15 +108,15 @@ internal sealed class MigrationScenario(ClusterRun run)
         );
     }
 
-    /// <param name="longestGap">The longest acceptable time between two notifications.</param>
-    public static async Task AssertWatchdogNeverStoppedAsync(TimeSpan longestGap)
+    /// <param name="maxGap">The longest acceptable time between two notifications.</param>
+    public static async Task AssertWatchdogNeverStoppedAsync(TimeSpan maxGap)
     {
         var notifications = await ReadLogAsync(GatewayPod.Namespace, GatewayPod.Name);
         Assert.DoesNotContain(notifications, line => line.Text.Contains("resolved Watchdog", StringComparison.Ordinal));
         var times = notifications.Where(line => line.Text.Contains(Watchdog, StringComparison.Ordinal)).Select(line => line.Time).ToList();
         var (gap, start) = times.Zip(times.Skip(1), (earlier, later) => (later - earlier, earlier)).Max();
         ClusterRun.Log($"Watchdog arrived {times.Count} times. The longest gap began at {start:T} and lasted {gap.TotalSeconds:0} s");
-        Assert.InRange(gap, TimeSpan.Zero, longestGap);
+        Assert.InRange(gap, TimeSpan.Zero, maxGap);
     }
 
     private static Task<string> RunAmtoolAsync(params string[] arguments) =>

@@ -34,7 +34,7 @@ internal sealed class OperatorChart(ClusterRun run)
     public static async Task UninstallAsync()
     {
         await HelmAsync("uninstall", Release, "-n", OperatorAccess.Namespace, "--wait");
-        await Eventually.AnswersAsync(
+        await Eventually.ReturnsAsync(
             () => ListPodsAsync("{.items[*].metadata.name}"),
             pods => pods.Length == 0,
             pods => $"these operator pods remain: {string.Join(", ", pods)}",

@@ -58,7 +58,7 @@ public sealed class RealClusterTests
     public async Task Migration_from_a_chart_takes_five_commands_and_Watchdog_keeps_arriving(
         int replicas,
         bool followsChart,
-        int longestGapInSeconds
+        int maxGapInSeconds
     )
     {
         await using var run = await StartAsync();
@@ -74,7 +74,7 @@ public sealed class RealClusterTests
             await StepAsync("Upgrade the chart", migration.UpgradeChartAsync);
         }
 
-        await MigrationScenario.AssertWatchdogNeverStoppedAsync(TimeSpan.FromSeconds(longestGapInSeconds));
+        await MigrationScenario.AssertWatchdogNeverStoppedAsync(TimeSpan.FromSeconds(maxGapInSeconds));
         await OperatorChart.UninstallAsync();
         await StackRelease.ClearAsync();
         await ClearAsync();

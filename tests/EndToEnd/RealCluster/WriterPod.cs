@@ -48,7 +48,7 @@ internal static partial class WriterPod
     public static async Task AssertWritingAsync()
     {
         int? first = null;
-        var last = await Eventually.AnswersAsync(
+        var last = await Eventually.ReturnsAsync(
             VerifyAsync,
             result => CountAcknowledged(result) is { } count && count > (first ??= count),
             result => $"no new write was acknowledged: {result.Output}{result.Error}",

@@ -52,7 +52,7 @@ public sealed class MonitoringStoryTests
         await run.ConvergedAsync(1, Token);
 
         Assert.Equal(["firing OrdersHasLeader by default/orders/web"], await AlertmanagerScene.SentAsync(run));
-        Assert.Equal(1, (await run.AskAsync(Pod, "/api/v1/query?query=test:leader", Token)).GetProperty("result").GetArrayLength());
+        Assert.Equal(1, (await run.QueryAsync(Pod, "/api/v1/query?query=test:leader", Token)).GetProperty("result").GetArrayLength());
         Assert.Equal(uid, await ReadUidAsync(run));
         await run.AgreesWithTheModelAsync(Token);
     }
@@ -78,7 +78,7 @@ public sealed class MonitoringStoryTests
 
     private static async Task<string?[]> ReadRuleGroupsAsync(PrometheusRun run) =>
         [
-            .. (await run.AskAsync(Pod, "/api/v1/rules", Token))
+            .. (await run.QueryAsync(Pod, "/api/v1/rules", Token))
                 .GetProperty("groups")
                 .EnumerateArray()
                 .Select(group => group.GetProperty("name").GetString()),

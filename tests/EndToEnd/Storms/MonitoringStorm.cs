@@ -7,7 +7,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
 {
     private static readonly string[] NothingToDisturb = ["no pod ", "no running container", "not on the network"];
 
-    private readonly Dictionary<string, Silence> _silent = [];
+    private readonly Dictionary<string, Silence> _unresponsive = [];
     private bool _operatorRuns = true;
 
     /// <summary>
@@ -54,7 +54,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         }
 
         // Let some outages last until both the operator and the kubelet's probes treat the replica as failed.
-        if (_silent.Count > 0 && random.Next(3) == 0)
+        if (_unresponsive.Count > 0 && random.Next(3) == 0)
         {
             await Task.Delay(TimeSpan.FromSeconds(60), Token);
         }
@@ -63,7 +63,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     /// <summary>Restarts the operator if necessary, and restores all unresponsive replicas. Invalid manifests remain in Git.</summary>
     public async Task CalmAsync()
     {
-        foreach (var server in _silent.Keys.ToList())
+        foreach (var server in _unresponsive.Keys.ToList())
         {
             await EndSilenceAsync(server);
         }
@@ -179,33 +179,33 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     /// </summary>
     private async Task SilenceAsync(string server)
     {
-        if (_silent.ContainsKey(server))
+        if (_unresponsive.ContainsKey(server))
         {
             await EndSilenceAsync(server);
             return;
         }
 
-        var (fault, cure) = random.Next(2) == 0 ? ("stop", "continue") : ("partition", "heal");
+        var (injectedFault, repair) = random.Next(2) == 0 ? ("stop", "continue") : ("partition", "heal");
         var pod = $"{server}-main-{random.Next(StormDocuments.Replicas(server))}";
         var from = Now;
-        var hasHappened = await TryFaultAsync(fault, pod);
-        _silent[server] = new(pod, hasHappened ? cure : null, from);
+        var hasHappened = await TryFaultAsync(injectedFault, pod);
+        _unresponsive[server] = new(pod, hasHappened ? repair : null, from);
         if (hasHappened)
         {
-            Note($"silent {server}", $"{fault} {pod}");
+            Note($"silent {server}", $"{injectedFault} {pod}");
         }
     }
 
     private async Task EndSilenceAsync(string server)
     {
-        _silent.Remove(server, out var silence);
-        if (silence?.Cure is not { } cure)
+        _unresponsive.Remove(server, out var silence);
+        if (silence?.Repair is not { } repair)
         {
             return;
         }
 
-        await TryFaultAsync(cure, silence.Pod);
-        Log($"{cure}: {silence.Pod}");
+        await TryFaultAsync(repair, silence.Pod);
+        Log($"{repair}: {silence.Pod}");
         if (server == StormDocuments.Alertmanager)
         {
             AlertmanagerSilences.Add((silence.From, Now));
@@ -213,16 +213,16 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     }
 
     /// <summary>Injects a fault. Returns false if the pod is being replaced.</summary>
-    private async Task<bool> TryFaultAsync(string fault, string pod)
+    private async Task<bool> TryFaultAsync(string injectedFault, string pod)
     {
         try
         {
-            await run.FaultAsync(fault, pod, Token);
+            await run.FaultAsync(injectedFault, pod, Token);
             return true;
         }
         catch (DemoFailedException e) when (NothingToDisturb.Any(words => e.Message.Contains(words, StringComparison.Ordinal)))
         {
-            Log($"nothing to {fault}: {pod} is not there");
+            Log($"nothing to {injectedFault}: {pod} is not there");
             return false;
         }
     }
@@ -233,6 +233,6 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         Log($"{action}: {detail}");
     }
 
-    /// <param name="Cure">The command that ends the outage. Null if the pod was not running, so that no fault was injected.</param>
-    private sealed record Silence(string Pod, string? Cure, DateTimeOffset From);
+    /// <param name="Repair">The command that ends the outage. Null if the pod was not running, so that no fault was injected.</param>
+    private sealed record Silence(string Pod, string? Repair, DateTimeOffset From);
 }

@@ -28,7 +28,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
     public async Task Replicas_converge_to_Git_and_alerts_are_delivered_once_under_random_faults()
     {
         var seed = TestSeed.Choose();
-        var minutes = Environment.GetEnvironmentVariable("TEST_STORM_MINUTES") is { Length: > 0 } given ? given : DefaultMinutes;
+        var minutes = Environment.GetEnvironmentVariable("TEST_STORM_MINUTES") is { Length: > 0 } value ? value : DefaultMinutes;
         output.WriteLine($"TEST_STORM_MINUTES={minutes}");
         await using var run = await PrometheusRun.StartAsync(Token, null, AlertDeliveryCheck.Receiver, MismatchedPair());
         var storm = new MonitoringStorm(run, new Random(seed), output);
@@ -68,7 +68,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
     {
         var before = "the first look";
         IReadOnlyList<StormReplica> replicas = [];
-        await Eventually.AnswersAsync(IsAtRestAsync, isAtRest => isAtRest, _ => $"no rest: {before}", Token);
+        await Eventually.ReturnsAsync(IsAtRestAsync, isAtRest => isAtRest, _ => $"no rest: {before}", Token);
         foreach (var file in storm.Files)
         {
             file.NoteRunning(Running(file));
@@ -79,7 +79,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
         async Task<bool> IsAtRestAsync()
         {
             await Task.Delay(BetweenLooks, Token);
-            replicas = await StormReplica.AskAllAsync(run, Token);
+            replicas = await StormReplica.QueryAllAsync(run, Token);
             var wrong = string.Join("; ", [.. StormReplica.Differences(replicas, storm.Files), .. await UnfinishedAsync(run, storm)]);
             if (wrong.Length > 0 && wrong != before)
             {
@@ -91,7 +91,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
             return isAtRest;
         }
 
-        int Running(StormFile file) => replicas.First(replica => replica.Server == file.Server).VersionOf(file);
+        int Running(StormFile file) => replicas.First(replica => replica.Server == file.Server).GetVersion(file);
 
         string Describe(StormFile file) =>
             file.Flaw == StormFlaw.None ? $"{file.Name} {Running(file)}" : $"{file.Name} {Running(file)} ({file.Flaw})";

@@ -28,27 +28,27 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
         output.WriteLine($"TEST_STORM_MINUTES={minutes}");
         var random = new Random(seed);
         await using var run = await PrometheusRun.StartAsync(Token);
-        var wanted = new Wanted(Binaries.Prometheus(Binaries.Newer), 1, 1, ["a"], new() { ["a"] = 1 }, 0);
-        await ReachAsync(run, wanted);
+        var desired = new StormTarget(Binaries.Prometheus(Binaries.Newer), 1, 1, ["a"], new() { ["a"] = 1 }, 0);
+        await ReachAsync(run, desired);
 
         var end = TimeProvider.System.GetUtcNow().AddMinutes(minutes);
         var rounds = 0;
         for (; TimeProvider.System.GetUtcNow() < end; rounds++)
         {
-            wanted = wanted.Next(random);
+            desired = desired.Next(random);
 
             // The faults of a round run concurrently, and the operator cannot be killed twice at the same time.
             var faults = Enumerable.Range(0, random.Next(3)).Select(_ => random.Next(Faults.Length)).Distinct().ToArray();
-            TestContext.Current.SendDiagnosticMessage("round {0}: {1}, with {2}", rounds, wanted, string.Join(", ", faults));
+            TestContext.Current.SendDiagnosticMessage("round {0}: {1}, with {2}", rounds, desired, string.Join(", ", faults));
             if (random.Next(2) == 0)
             {
-                await Task.WhenAll(faults.Select(fault => Faults[fault](run, random.Next(wanted.Replicas))));
-                await ReachAsync(run, wanted);
+                await Task.WhenAll(faults.Select(injectedFault => Faults[injectedFault](run, random.Next(desired.Replicas))));
+                await ReachAsync(run, desired);
             }
             else
             {
-                var reached = ReachAsync(run, wanted);
-                await Task.WhenAll(faults.Select(fault => Faults[fault](run, random.Next(wanted.Replicas))));
+                var reached = ReachAsync(run, desired);
+                await Task.WhenAll(faults.Select(injectedFault => Faults[injectedFault](run, random.Next(desired.Replicas))));
                 await reached;
             }
         }
@@ -58,16 +58,16 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     }
 
     private static int Number(string variable, string other) =>
-        int.Parse(Environment.GetEnvironmentVariable(variable) is { Length: > 0 } given ? given : other, CultureInfo.InvariantCulture);
+        int.Parse(Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value ? value : other, CultureInfo.InvariantCulture);
 
     /// <summary>The faults that the test can inject. Each fault has been injected completely when its task finishes.</summary>
     private static readonly Func<PrometheusRun, int, Task>[] Faults =
     [
-        (run, replica) => IfThereAsync(run, "pod", $"prometheus-main-{replica}"),
-        (run, _) => IfThereAsync(run, "configmap", "prometheus-main-rulefiles-0"),
-        (run, _) => IfThereAsync(run, "secret", "prometheus-main"),
-        (run, _) => IfThereAsync(run, "statefulset", "prometheus-main"),
-        (run, replica) => UnlessGoneAsync(run.FaultAsync("kill", $"prometheus-main-{replica}", Token)),
+        (run, replica) => DeleteIfExistsAsync(run, "pod", $"prometheus-main-{replica}"),
+        (run, _) => DeleteIfExistsAsync(run, "configmap", "prometheus-main-rulefiles-0"),
+        (run, _) => DeleteIfExistsAsync(run, "secret", "prometheus-main"),
+        (run, _) => DeleteIfExistsAsync(run, "statefulset", "prometheus-main"),
+        (run, replica) => IgnoreMissingAsync(run.FaultAsync("kill", $"prometheus-main-{replica}", Token)),
         async (run, _) =>
         {
             await run.KillOperatorAsync();
@@ -85,22 +85,22 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
             if (map.RootElement.TryGetProperty("data", out var data) && data.EnumerateObject().Any())
             {
                 var emptied = new Dictionary<string, string> { [data.EnumerateObject().First().Name] = "groups: []\n" };
-                await UnlessGoneAsync(
+                await IgnoreMissingAsync(
                     run.KubectlAsync(["patch", Rules, "--type=merge", "--patch", JsonSerializer.Serialize(new { data = emptied })], Token)
                 );
             }
         },
     ];
 
-    private static Task<string> IfThereAsync(PrometheusRun run, string kind, string name) =>
+    private static Task<string> DeleteIfExistsAsync(PrometheusRun run, string kind, string name) =>
         run.KubectlAsync(["delete", kind, name, "--ignore-not-found", "--wait=false"], Token);
 
     /// <summary>Ignores a fault whose target was already removed by another fault or by the operator.</summary>
-    private static async Task UnlessGoneAsync(Task fault)
+    private static async Task IgnoreMissingAsync(Task injectedFault)
     {
         try
         {
-            await fault;
+            await injectedFault;
         }
         catch (DemoFailedException e)
             when (e.Message.Contains("(NotFound)", StringComparison.Ordinal)
@@ -112,26 +112,26 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task ReachAsync(PrometheusRun run, Wanted wanted)
+    private static async Task ReachAsync(PrometheusRun run, StormTarget desired)
     {
-        var commit = await run.CommitAsync("main.yaml", wanted.Text, Token);
+        var commit = await run.CommitAsync("main.yaml", desired.Text, Token);
         await ConvergedAsync();
 
         // The operator may have written that status before it noticed the last fault.
         await Task.Delay(AtRest, Token);
         await ConvergedAsync();
-        for (var shard = 0; shard < wanted.Shards; shard++)
+        for (var shard = 0; shard < desired.Shards; shard++)
         {
-            for (var replica = 0; replica < wanted.Replicas; replica++)
+            for (var replica = 0; replica < desired.Replicas; replica++)
             {
                 var pod = shard == 0 ? $"prometheus-main-{replica}" : $"prometheus-main-shard-{shard}-{replica}";
-                Assert.Equal(wanted.InForce, await InForceAsync(run, pod));
+                Assert.Equal(desired.EffectiveState, await ReadEffectiveStateAsync(run, pod));
             }
         }
 
         Task<string> ConvergedAsync() =>
             run.UntilStatusAsync(
-                $"{commit} at work: {wanted}",
+                $"{commit} at work: {desired}",
                 status =>
                     status.Contains("phase: Converged", StringComparison.Ordinal)
                     && status.Contains($"revision: {commit}", StringComparison.Ordinal),
@@ -139,29 +139,29 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
             );
     }
 
-    private static async Task<string> InForceAsync(PrometheusRun run, string pod)
+    private static async Task<string> ReadEffectiveStateAsync(PrometheusRun run, string pod)
     {
-        var rules = (await run.AskAsync(pod, "/api/v1/rules", Token))
+        var rules = (await run.QueryAsync(pod, "/api/v1/rules", Token))
             .GetProperty("groups")
             .EnumerateArray()
             .SelectMany(group => group.GetProperty("rules").EnumerateArray())
             .Select(rule => $"{rule.GetProperty("name").GetString()} = {rule.GetProperty("query").GetString()}")
             .Where(rule => rule.StartsWith("test:", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal);
-        var configuration = (await run.AskAsync(pod, "/api/v1/status/config", Token)).GetProperty("yaml").GetString()!.Split('\n');
+        var configuration = (await run.QueryAsync(pod, "/api/v1/status/config", Token)).GetProperty("yaml").GetString()!.Split('\n');
         var jobs = configuration
             .Select(line => line.Trim())
             .Where(line => line.StartsWith("- job_name: serviceMonitor/", StringComparison.Ordinal))
             .Select(line => line["- job_name: ".Length..]);
         var round = configuration.Single(line => line.Contains("round:", StringComparison.Ordinal)).Trim();
-        var version = (await run.AskAsync(pod, "/api/v1/status/buildinfo", Token)).GetProperty("version").GetString()!.Split('+')[0];
+        var version = (await run.QueryAsync(pod, "/api/v1/status/buildinfo", Token)).GetProperty("version").GetString()!.Split('+')[0];
         return $"{version}; {string.Join(", ", jobs)}; {string.Join(", ", rules)}; {round}";
     }
 
     /// <param name="Monitors">The names of the ServiceMonitors.</param>
     /// <param name="Recorded">The names and values of the recording rules.</param>
     /// <param name="Round">The round number, which is used as an external label.</param>
-    private sealed record Wanted(
+    private sealed record StormTarget(
         string Version,
         int Replicas,
         int Shards,
@@ -172,8 +172,8 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     {
         private const string Letters = "abcdef";
 
-        /// <summary>The expected state, in the format that <see cref="InForceAsync"/> returns.</summary>
-        public string InForce =>
+        /// <summary>The expected state, in the format that <see cref="ReadEffectiveStateAsync"/> returns.</summary>
+        public string EffectiveState =>
             $"{Version}; {string.Join(", ", Monitors.Select(name => $"serviceMonitor/default/{name}/0"))}; "
             + $"{string.Join(", ", Recorded.Select(rule => $"test:{rule.Key} = vector({rule.Value})"))}; round: r{Round}";
 
@@ -187,9 +187,9 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
                 ]
             );
 
-        public override string ToString() => $"{Replicas} replicas of {Shards} shards: {InForce}";
+        public override string ToString() => $"{Replicas} replicas of {Shards} shards: {EffectiveState}";
 
-        public Wanted Next(Random random)
+        public StormTarget Next(Random random)
         {
             var monitors = new SortedSet<string>(Monitors);
             var recorded = new SortedDictionary<string, int>(Recorded);

@@ -8,7 +8,7 @@ public sealed class StormJudgeTests
 {
     /// <summary>
     /// A single alert is due at second 1000. An Alertmanager replica is unresponsive for one minute, starting at second
-    /// <paramref name="silent"/>.
+    /// <paramref name="unresponsive"/>.
     /// </summary>
     [Theory]
     [InlineData(0, "", 1002)]
@@ -20,14 +20,18 @@ public sealed class StormJudgeTests
     [InlineData(990, "repeated", 1002, 1051, 1171)]
     [InlineData(1020, "repeated", 1002, 1081)]
     [InlineData(900, "repeated", 1002, 1017)]
-    public void Duplicate_is_allowed_only_if_an_unresponsive_replica_missed_the_notification(int silent, string verdict, params int[] sent)
+    public void Duplicate_is_allowed_only_if_an_unresponsive_replica_missed_the_notification(
+        int unresponsive,
+        string verdict,
+        params int[] sent
+    )
     {
         var received = new AlertCount(StormDocuments.Pager, "firing", "", new Dictionary<string, string> { ["tick"] = "100" }, sent.Length)
         {
             Arrivals = [.. sent.Select(second => new AlertArrival(At(second), ""))],
         };
 
-        var alerts = new StormAlerts(At(995), At(1005), [received], [(At(silent), At(silent + 60))]);
+        var alerts = new StormAlerts(At(995), At(1005), [received], [(At(unresponsive), At(unresponsive + 60))]);
 
         string[] found =
         [

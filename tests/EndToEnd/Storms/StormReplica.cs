@@ -4,10 +4,10 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Holds the configuration that one replica reports through its API.</summary>
-/// <param name="Answers">The concatenated API responses.</param>
-internal sealed record StormReplica(string Pod, string Server, string Answers)
+/// <param name="Responses">The concatenated API responses.</param>
+internal sealed record StormReplica(string Pod, string Server, string Responses)
 {
-    private const string Silent = "<no answer>";
+    private const string NoResponse = "<no answer>";
 
     private static readonly string[] PrometheusPaths =
     [
@@ -18,7 +18,7 @@ internal sealed record StormReplica(string Pod, string Server, string Answers)
     ];
     private static readonly string[] AlertmanagerPaths = ["-/ready", "debug/pprof/cmdline", "api/v2/status"];
 
-    public static async Task<IReadOnlyList<StormReplica>> AskAllAsync(PrometheusRun run, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<StormReplica>> QueryAllAsync(PrometheusRun run, CancellationToken cancellationToken)
     {
         var pods = await run.KubectlAsync(
             ["get", "pods", "-o", "jsonpath={range .items[*]}{.metadata.name}={.status.podIP} {end}"],
@@ -28,8 +28,9 @@ internal sealed record StormReplica(string Pod, string Server, string Answers)
         foreach (var pod in pods.Split(' ').Select(pod => pod.Split('=')).Where(pod => pod[0].Contains("-main-", StringComparison.Ordinal)))
         {
             var server = pod[0].Split('-')[0];
-            var answers = pod[1].Length == 0 ? Silent : await run.ExecuteAsync(["sh", "-c", Script(server, pod[1])], cancellationToken);
-            replicas.Add(new(pod[0], server, answers));
+            var responses =
+                pod[1].Length == 0 ? NoResponse : await run.ExecuteAsync(["sh", "-c", Script(server, pod[1])], cancellationToken);
+            replicas.Add(new(pod[0], server, responses));
         }
 
         return replicas;
@@ -49,14 +50,14 @@ internal sealed record StormReplica(string Pod, string Server, string Answers)
                 continue;
             }
 
-            foreach (var replica in serving.Where(replica => replica.Answers.Contains("query_log_file", StringComparison.Ordinal)))
+            foreach (var replica in serving.Where(replica => replica.Responses.Contains("query_log_file", StringComparison.Ordinal)))
             {
                 yield return $"{replica.Pod} runs a refused configuration";
             }
 
             foreach (var file in server)
             {
-                var running = serving.Select(replica => replica.VersionOf(file)).ToList();
+                var running = serving.Select(replica => replica.GetVersion(file)).ToList();
                 if (running.Distinct().Count() > 1 || !file.Allowed(files).Contains(running[0]))
                 {
                     yield return $"{file.Name} runs as {string.Join('/', running)}, git says {string.Join(" or ", file.Allowed(files))}";
@@ -65,15 +66,15 @@ internal sealed record StormReplica(string Pod, string Server, string Answers)
         }
     }
 
-    private bool IsServing => !Answers.Contains(Silent, StringComparison.Ordinal);
+    private bool IsServing => !Responses.Contains(NoResponse, StringComparison.Ordinal);
 
-    public int VersionOf(StormFile file)
+    public int GetVersion(StormFile file)
     {
         var pattern = file.IsServer
             ? """(?:"query\.max-concurrency":"|--web\.get-concurrency=)(\d+)"""
             : $"""(?:"test:{file.Name}","query":"vector\(|job_name: serviceMonitor/default/{file.Name}/0.*?sample_limit: """
                 + $"""|- name: default/{file.Name}/web.*?max_alerts: )(\d+)""";
-        return Regex.Match(Answers, pattern) is { Success: true } match
+        return Regex.Match(Responses, pattern) is { Success: true } match
             ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)
             : StormFile.Absent;
     }
@@ -82,6 +83,6 @@ internal sealed record StormReplica(string Pod, string Server, string Answers)
     {
         var (port, paths) = server == StormDocuments.Prometheus ? (9090, PrometheusPaths) : (9093, AlertmanagerPaths);
         var urls = string.Join(' ', paths.Select(path => $"'http://{address}:{port}/{path}'"));
-        return $"curl -sf --fail-early --max-time 10 {urls} || echo '{Silent}'";
+        return $"curl -sf --fail-early --max-time 10 {urls} || echo '{NoResponse}'";
     }
 }

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Operator.Tests.Accepted;
 internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
 {
     /// <summary>Includes the kinds of other operators, which a repository can enable with <c>alsoRead</c>.</summary>
-    private static readonly DocumentKind[] Kinds = [.. Modules.AllKinds, .. Modules.Create().SelectMany(module => module.KindsOfOthers)];
+    private static readonly DocumentKind[] Kinds = [.. Modules.AllKinds, .. Modules.Create().SelectMany(module => module.ForeignKinds)];
 
     /// <summary>Fragments of the errors that the API server may return for a valid manifest.</summary>
     private static readonly string[] Expected =
@@ -73,7 +73,7 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
     {
         // The namespace allows only the Secrets and service accounts that the manifest names. It does not list names that the operator
         // generates.
-        var pods = written.Select(PodOf).OfType<JsonNode>().ToList();
+        var pods = written.Select(FindPod).OfType<JsonNode>().ToList();
         var @namespace = await kubernetes.AddNamespaceAsync(
             Named(pods.SelectMany(SecretNames)),
             Named(pods.SelectMany(pod => Texts(pod, "serviceAccountName"))),
@@ -84,9 +84,9 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
         {
             var refusal = await kubernetes.ApplyAsync(item, @namespace, cancellationToken);
             Interlocked.Increment(ref _objects);
-            foreach (var made in refusal is null ? ControllerWrites.Of(item) : [])
+            foreach (var created in refusal is null ? ControllerWrites.Of(item) : [])
             {
-                refusal ??= await kubernetes.CreateAsync(made, @namespace, cancellationToken);
+                refusal ??= await kubernetes.CreateAsync(created, @namespace, cancellationToken);
                 Interlocked.Increment(ref _objects);
             }
 
@@ -102,7 +102,7 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
             string.Join(',', names.Distinct().Where(name => text.Contains(name, StringComparison.Ordinal)));
     }
 
-    private static JsonNode? PodOf(IKubernetesObject<V1ObjectMeta> item) =>
+    private static JsonNode? FindPod(IKubernetesObject<V1ObjectMeta> item) =>
         item switch
         {
             V1Pod pod => JsonNode.Parse(KubernetesJson.Serialize(pod.Spec)),

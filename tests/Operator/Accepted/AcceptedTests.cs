@@ -15,7 +15,7 @@ namespace GitOpsOperator.Operator.Tests.Accepted;
 public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<RealKubernetes>
 {
     private const int AtOnce = 8;
-    private const int ShownAtMost = 40;
+    private const int MaxDisplayed = 40;
 
     /// <summary>The folders that contain manifests. They also contain other YAML files.</summary>
     private static readonly string[][] Folders =
@@ -67,7 +67,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
         TestContext.Current.TestOutputHelper?.WriteLine($"shown to Kubernetes: {_check.Objects} objects");
         Assert.True(
             refused.IsEmpty,
-            $"{refused.Count} objects were refused:\n{string.Join('\n', refused.Order(StringComparer.Ordinal).Take(ShownAtMost))}"
+            $"{refused.Count} objects were refused:\n{string.Join('\n', refused.Order(StringComparer.Ordinal).Take(MaxDisplayed))}"
         );
         Assert.NotEqual(0, _check.Objects);
     }

@@ -42,11 +42,11 @@ internal static partial class AlertmanagerWrites
 
         return
         [
-            AlertmanagerRendering.GoverningService(desired, there: null),
-            AlertmanagerRendering.Configuration(desired, files),
-            AlertmanagerRendering.Confirmed(desired, new() { Cluster = document.Key, Confirmed = files }),
-            AlertmanagerRendering.DisruptionBudget(desired),
-            AlertmanagerRendering.StatefulSet(desired, desired.Replicas),
+            AlertmanagerRendering.RenderGoverningService(desired, liveHash: null),
+            AlertmanagerRendering.RenderConfigSecret(desired, files),
+            AlertmanagerRendering.RenderConfirmedSecret(desired, new() { Cluster = document.Key, Confirmed = files }),
+            AlertmanagerRendering.RenderDisruptionBudget(desired),
+            AlertmanagerRendering.RenderStatefulSet(desired, desired.Replicas),
         ];
     }
 

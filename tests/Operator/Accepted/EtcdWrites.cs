@@ -25,16 +25,21 @@ internal static class EtcdWrites
         var desired = Desired(document);
         var names = new EtcdNames(desired.Cluster);
         yield return Record(desired);
-        yield return EtcdRendering.PeerService(desired);
-        yield return EtcdRendering.ClientService(desired);
-        yield return EtcdRendering.DisruptionBudget(desired, 2);
-        yield return EtcdRendering.NetworkPolicy(desired);
+        yield return EtcdRendering.RenderPeerService(desired);
+        yield return EtcdRendering.RenderClientService(desired);
+        yield return EtcdRendering.RenderDisruptionBudget(desired, 2);
+        yield return EtcdRendering.RenderNetworkPolicy(desired);
         foreach (var index in Indexes)
         {
-            yield return EtcdRendering.NewClusterBoot(desired, index, Incarnation);
-            yield return EtcdRendering.SealedBoot(desired, index, Incarnation);
-            yield return EtcdRendering.JoiningBoot(desired, index, [new(7, "", names.PeerUrl(index), IsLearner: true)], Incarnation);
-            yield return EtcdRendering.StatefulSet(desired, index, voter: true);
+            yield return EtcdRendering.RenderNewClusterBoot(desired, index, Incarnation);
+            yield return EtcdRendering.RenderSealedBoot(desired, index, Incarnation);
+            yield return EtcdRendering.RenderJoiningBoot(
+                desired,
+                index,
+                [new(7, "", names.GetPeerUrl(index), IsLearner: true)],
+                Incarnation
+            );
+            yield return EtcdRendering.RenderStatefulSet(desired, index, voter: true);
         }
 
         foreach (var item in Certificates(desired, names).Concat(Snapshots(desired)).Concat(Restore(desired)))
@@ -84,23 +89,23 @@ internal static class EtcdWrites
             yield break;
         }
 
-        yield return EtcdRendering.AuthoritySecret(desired, Authority, Authority.Certificate, former: Authority, rotation: "today");
+        yield return EtcdRendering.RenderAuthoritySecret(desired, Authority, Authority.Certificate, previous: Authority, rotation: "today");
         string[] holders =
         [
             names.OperatorCertificate,
-            names.MemberCertificate(Indexes[^1]),
+            names.GetMemberSecretName(Indexes[^1]),
             names.ClientCertificate,
-            .. (desired.Spec.Auth?.Users ?? []).Select(user => names.UserCertificate(user.Name)),
+            .. (desired.Spec.Auth?.Users ?? []).Select(user => names.GetUserSecretName(user.Name)),
         ];
         foreach (var holder in holders)
         {
-            yield return EtcdRendering.CertificateSecretOf(
+            yield return EtcdRendering.RenderCertificateSecret(
                 desired,
                 holder,
-                names.IndexOfCertificate(holder),
+                names.ParseSecretIndex(holder),
                 Authority,
                 Authority.Certificate,
-                new TrustHistory { Written = Now, Rotation = "today" }
+                new TrustHistory { WrittenAt = Now, Rotation = "today" }
             );
         }
     }
@@ -108,7 +113,7 @@ internal static class EtcdWrites
     /// <summary>Renders the objects for a backup, and for the snapshot that is used to test a new etcd version before an upgrade.</summary>
     private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Snapshots(EtcdTarget desired)
     {
-        if (EtcdRendering.SnapshotClaim(desired) is { } claim)
+        if (EtcdRendering.RenderSnapshotClaim(desired) is { } claim)
         {
             yield return claim;
         }
@@ -117,7 +122,7 @@ internal static class EtcdWrites
         var encrypted = desired.Transport.Clients != TlsMode.Disabled;
         foreach (var servedBy in (string[])[spec.Image, "registry.example/etcd:3.9.0"])
         {
-            yield return EtcdRendering.SnapshotPod(
+            yield return EtcdRendering.RenderSnapshotPod(
                 desired,
                 "backup of 2026-01-31T03:00:00Z",
                 "snapshot-1.db",
@@ -141,12 +146,12 @@ internal static class EtcdWrites
         }
 
         var index = Indexes[^1];
-        yield return EtcdRendering.RestoredClaim(desired, index);
+        yield return EtcdRendering.RenderRestoredClaim(desired, index);
         foreach (var from in (EtcdRestore?[])[desired.Spec.Restore, new(null, "snapshot-1.db")])
         {
             if (from is not null)
             {
-                yield return EtcdRendering.RestorePod(desired, index, Incarnation, from, OwnImage);
+                yield return EtcdRendering.RenderRestorePod(desired, index, Incarnation, from, OwnImage);
             }
         }
     }

@@ -161,10 +161,10 @@ internal sealed class PolicyRules(RealKubernetes kubernetes, CancellationToken c
         return await kubernetes.ChangeAsync(item, Namespace, patch, cancellationToken);
     }
 
-    private void Refused(string? answer, string word)
+    private void Refused(string? response, string word)
     {
-        Assert.Contains("ValidatingAdmissionPolicy", answer, StringComparison.Ordinal);
-        Assert.Contains(word, answer, StringComparison.Ordinal);
-        Refusals.Add(answer!);
+        Assert.Contains("ValidatingAdmissionPolicy", response, StringComparison.Ordinal);
+        Assert.Contains(word, response, StringComparison.Ordinal);
+        Refusals.Add(response!);
     }
 }

@@ -22,7 +22,7 @@ internal static class PrometheusWrites
         CancellationToken cancellationToken
     )
     {
-        var asked = new PrometheusDesired(
+        var requested = new PrometheusDesired(
             document.Key,
             new OwnerId("default"),
             "https://git.example/platform.git",
@@ -31,7 +31,7 @@ internal static class PrometheusWrites
             DriftMode.Correct
         );
         using var promtool = new PromtoolCheck("/there/is/none");
-        var rendered = await new PrometheusAssembly(promtool, referenced: null).RenderAsync(document, asked.Shards, cancellationToken);
+        var rendered = await new PrometheusAssembly(promtool, referenced: null).RenderAsync(document, requested.Shards, cancellationToken);
         if (rendered.Files is not { } files)
         {
             return [];
@@ -43,25 +43,27 @@ internal static class PrometheusWrites
             Rendered = rendered,
             Confirmed = files,
         };
-        var desired = asked.For(live);
+        var desired = requested.AdjustTo(live);
 
         // Shards differ only in their number, and the last shard has the longest name.
         int[] shards = [.. new[] { 0, desired.Shards - 1 }.Distinct()];
         return
         [
-            PrometheusRendering.GoverningService(desired, there: null),
-            PrometheusRendering.Confirmed(desired, live),
-            .. files.Rules.Select((_, index) => PrometheusRendering.Rules(desired, files, index, "generation")),
-            .. shards.Select(shard => PrometheusRendering.Configuration(desired, files, shard, "generation")),
-            .. shards.SelectMany(shard => files.JobsOf(shard).Select((_, index) => PrometheusRendering.Jobs(desired, files, shard, index))),
-            .. shards.Select(shard => PrometheusRendering.DisruptionBudget(desired, shard)),
+            PrometheusRendering.RenderGoverningService(desired, liveHash: null),
+            PrometheusRendering.RenderConfirmed(desired, live),
+            .. files.Rules.Select((_, index) => PrometheusRendering.RenderRules(desired, files, index, "generation")),
+            .. shards.Select(shard => PrometheusRendering.RenderConfiguration(desired, files, shard, "generation")),
+            .. shards.SelectMany(shard =>
+                files.GetJobs(shard).Select((_, index) => PrometheusRendering.RenderJobs(desired, files, shard, index))
+            ),
+            .. shards.Select(shard => PrometheusRendering.RenderDisruptionBudget(desired, shard)),
             .. shards.Select(shard => Set(desired, shard)),
         ];
     }
 
     private static IKubernetesObject<V1ObjectMeta> Set(PrometheusDesired desired, int shard)
     {
-        var set = PrometheusRendering.StatefulSet(desired, shard, desired.Replicas);
+        var set = PrometheusRendering.RenderStatefulSet(desired, shard, desired.Replicas);
         return desired.OnEachNode ? NodeSet.ToDaemonSet(set) : set;
     }
 }

@@ -77,7 +77,7 @@ public sealed class RealKubernetes : IAsyncDisposable
                 Labels = new Dictionary<string, string> { ["gitops-operator.dev/owner"] = "a" },
             },
         };
-        await Eventually.AnswersAsync(
+        await Eventually.ReturnsAsync(
             () => ApplyAsync(probe, name, cancellationToken),
             refusal => refusal is null,
             refusal => refusal!,
@@ -225,15 +225,17 @@ public sealed class RealKubernetes : IAsyncDisposable
         sent.Content = new StringContent(body, Encoding.UTF8);
         sent.Content.Headers.ContentType = new MediaTypeHeaderValue(contentType);
         await _client!.Credentials.ProcessHttpRequestAsync(sent, cancellationToken);
-        using var answer = await _client.HttpClient.SendAsync(sent, cancellationToken);
-        if (answer.IsSuccessStatusCode)
+        using var response = await _client.HttpClient.SendAsync(sent, cancellationToken);
+        if (response.IsSuccessStatusCode)
         {
             return null;
         }
 
-        var said = await answer.Content.ReadAsStringAsync(cancellationToken);
-        return answer.StatusCode == HttpStatusCode.TooManyRequests
-            ? throw new InvalidOperationException($"{item.Kind} {item.Metadata.Name} was not looked at: {(int)answer.StatusCode} {said}")
-            : $"{item.Kind} {item.Metadata.Name}: {JsonNode.Parse(said)!["message"]}";
+        var responseText = await response.Content.ReadAsStringAsync(cancellationToken);
+        return response.StatusCode == HttpStatusCode.TooManyRequests
+            ? throw new InvalidOperationException(
+                $"{item.Kind} {item.Metadata.Name} was not looked at: {(int)response.StatusCode} {responseText}"
+            )
+            : $"{item.Kind} {item.Metadata.Name}: {JsonNode.Parse(responseText)!["message"]}";
     }
 }

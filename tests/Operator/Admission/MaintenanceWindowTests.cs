@@ -86,7 +86,7 @@ public sealed class MaintenanceWindowTests
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 0, "w[0].duration: 0 s is too short")]
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 200, "w[0].duration: 8.33")]
     [InlineData("0 0 0 30 2 ?", "UTC", 4, "w[0]: ")]
-    public void Invalid_window_is_a_configuration_error(string cron, string zone, int hours, string? fault)
+    public void Invalid_window_is_a_configuration_error(string cron, string zone, int hours, string? expected)
     {
         var faults = new MaintenanceWindowConfiguration
         {
@@ -94,11 +94,11 @@ public sealed class MaintenanceWindowTests
             TimeZone = zone,
             Duration = TimeSpan.FromHours(hours),
         }
-            .Errors("w[0]")
+            .Validate("w[0]")
             .ToArray();
 
-        Assert.Equal(fault is not null, faults.Length > 0);
-        Assert.All(faults, told => Assert.StartsWith(fault!, told, StringComparison.Ordinal));
+        Assert.Equal(expected is not null, faults.Length > 0);
+        Assert.All(faults, message => Assert.StartsWith(expected!, message, StringComparison.Ordinal));
     }
 
     private static MaintenanceWindowConfiguration Window(string cron = "0 0 22 ? * MON-FRI") =>
@@ -113,5 +113,5 @@ public sealed class MaintenanceWindowTests
         new MaintenanceWindows(
             windows.Select(window => window.Window),
             new FakeTimeProvider(DateTimeOffset.Parse(now, CultureInfo.InvariantCulture))
-        ).State(Orders);
+        ).FindDenial(Orders);
 }

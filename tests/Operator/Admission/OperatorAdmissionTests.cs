@@ -17,7 +17,7 @@ public sealed class OperatorAdmissionTests
     public void Restarted_operator_finishes_a_started_change_after_the_window_closes()
     {
         Assert.Equal("maintenance-window", Started().Admit(Restart)?.Rule.Id);
-        Assert.Null(Started().Admit(Restart with { HasBegun = true }));
+        Assert.Null(Started().Admit(Restart with { HasStarted = true }));
     }
 
     [Fact]
@@ -25,18 +25,18 @@ public sealed class OperatorAdmissionTests
     {
         var denied = new Denied(AdmissionBlockers.OperatorStopped, "storage is being moved", "Resume");
 
-        Assert.Equal(denied, Started(denied).Admit(Restart with { HasBegun = true }));
+        Assert.Equal(denied, Started(denied).Admit(Restart with { HasStarted = true }));
     }
 
     [Fact]
     public void Superseded_manifest_postpones_only_a_planned_disruption_that_has_not_begun()
     {
         _time.Advance(TimeSpan.FromHours(11));
-        var held = new Denied(AdmissionBlockers.WaveNotBegun, "the canary is not done", "Wait");
+        var held = new Denied(AdmissionBlockers.WaveNotStarted, "the canary is not done", "Wait");
         var restart = Restart with { Superseded = held };
 
         Assert.Equal(held, Started().Admit(restart));
-        Assert.Null(Started().Admit(restart with { HasBegun = true }));
+        Assert.Null(Started().Admit(restart with { HasStarted = true }));
         Assert.Null(Started().Admit(restart with { Urgent = true }));
         Assert.Null(Started().Admit(restart with { Disruptive = false }));
         var changing = Started();

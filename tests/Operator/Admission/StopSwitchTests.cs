@@ -72,7 +72,7 @@ public sealed class StopSwitchTests
 
         // The deletion arrives on a different watch, so wait until the operator has observed the stop switch.
         await OperatorWorld.UntilAsync(
-            () => Task.FromResult(OperatorWorld.State(host).StoppedBecause is not null),
+            () => Task.FromResult(OperatorWorld.State(host).StopReason is not null),
             "the operator knows that it is stopped"
         );
         await client.AppsV1.DeleteNamespacedStatefulSetAsync("orders-0", "default", cancellationToken: Token);

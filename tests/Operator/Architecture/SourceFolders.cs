@@ -19,14 +19,14 @@ internal static partial class SourceFolders
             .Where(file => Path.GetExtension(file) is ".cs" or ".razor")
             .Where(file => Path.GetRelativePath(root, file).Split(Path.DirectorySeparatorChar)[0] is not ("obj" or "bin"))
             .Select(file => (Path: file, Text: File.ReadAllText(file)))
-            .Select(file => (Folder: FindDeclaredNamespace(file.Text) ?? FolderOf(root, file.Path, rootNamespace), file.Text))
+            .Select(file => (Folder: FindDeclaredNamespace(file.Text) ?? GetFolder(root, file.Path, rootNamespace), file.Text))
             .ToList();
         Assert.True(files.Count > 10, $"only {files.Count} sources in {root}");
         var folders = files.Select(file => file.Folder).ToHashSet();
         return files
             .GroupBy(
                 file => file.Folder,
-                file => Named().Matches(file.Text).Select(match => NamespaceOf(match.Value, folders, rootNamespace))
+                file => Named().Matches(file.Text).Select(match => GetNamespace(match.Value, folders, rootNamespace))
             )
             .ToDictionary(
                 group => group.Key,
@@ -66,13 +66,13 @@ internal static partial class SourceFolders
     private static string? FindDeclaredNamespace(string text) =>
         text.Split('\n').FirstOrDefault(line => line.StartsWith("namespace ", StringComparison.Ordinal))?["namespace ".Length..^1];
 
-    private static string FolderOf(string root, string file, string rootNamespace) =>
+    private static string GetFolder(string root, string file, string rootNamespace) =>
         Path.GetRelativePath(root, Path.GetDirectoryName(file)!) is var folder and not "."
             ? $"{rootNamespace}.{folder.Replace(Path.DirectorySeparatorChar, '.')}"
             : rootNamespace;
 
     /// <summary>Returns the namespace that contains a qualified name, which may be the name of a type.</summary>
-    private static string NamespaceOf(string name, HashSet<string> folders, string rootNamespace) =>
+    private static string GetNamespace(string name, HashSet<string> folders, string rootNamespace) =>
         folders.Where(folder => IsWithin(name, folder)).MaxBy(folder => folder.Length) ?? rootNamespace;
 
     /// <summary>

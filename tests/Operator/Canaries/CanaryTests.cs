@@ -55,19 +55,19 @@ public sealed class CanaryTests : IDisposable
         var options = new RepositoryOptions { Url = _repository.FileUrl, TokenFile = token };
         var babbling = new GitNetwork(TimeProvider.System, _repository.Program(Babble));
         using var mirror = GitMirror.Open(_repository.Folder($"mirror-{Guid.NewGuid()}"), options, babbling);
-        await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), new(), Shard.Whole, _ => { });
+        await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), new(), Shard.Unsharded, _ => { });
         var log = new KeptLog<RepositoryFollower>();
         var follower = FollowedRepository.Of("platform", mirror, clusters, new([new("platform", mirror.Options.Url)]), log: log);
         switch (channel)
         {
             case "log":
-                await follower.PassAsync(Token);
+                await follower.SyncAsync(Token);
                 return log.ToString();
             case "status file":
-                await follower.PassAsync(Token);
+                await follower.SyncAsync(Token);
                 return Files(follower);
             case "status commit":
-                await follower.PassAsync(Token);
+                await follower.SyncAsync(Token);
                 return await CommittedAsync(follower, source);
             case "exception":
                 return (await Assert.ThrowsAsync<IOException>(() => follower.ReadWithoutApplyingAsync(Token))).ToString();
@@ -77,7 +77,7 @@ public sealed class CanaryTests : IDisposable
         }
     }
 
-    private static string Files(RepositoryFollower follower) => string.Concat(StatusTree.Files([], follower.Report).Values);
+    private static string Files(RepositoryFollower follower) => string.Concat(StatusTree.RenderFiles([], follower.Report).Values);
 
     private async Task<string> CommittedAsync(RepositoryFollower follower, string source)
     {
@@ -91,7 +91,7 @@ public sealed class CanaryTests : IDisposable
             await branch.WriteAsync(
                 new()
                 {
-                    Files = StatusTree.Files([], follower.Report),
+                    Files = StatusTree.RenderFiles([], follower.Report),
                     SourceCommit = source,
                     Time = DateTimeOffset.UnixEpoch,
                     Subject = $"status: {follower.Report.Error}",

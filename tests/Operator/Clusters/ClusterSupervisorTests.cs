@@ -15,10 +15,10 @@ public sealed class ClusterSupervisorTests
     [Fact]
     public async Task Supervisor_is_not_idle_while_a_cluster_is_progressing_or_its_last_pass_failed()
     {
-        var seen = ClusterReport.Unseen(Orders, revision: null);
+        var seen = ClusterReport.CreateUnobserved(Orders, revision: null);
 
         Assert.True(await IsIdleAsync(seen));
-        Assert.False(await IsIdleAsync(seen.AfterFailure(new TimeoutException("no answer"))));
+        Assert.False(await IsIdleAsync(seen.WithFailure(new TimeoutException("no answer"))));
         Assert.False(await IsIdleAsync(seen with { Phase = ClusterPhase.Progressing }));
     }
 
@@ -27,8 +27,8 @@ public sealed class ClusterSupervisorTests
     public async Task Report_of_a_kept_cluster_is_pending_until_the_next_observation()
     {
         var known = new ClusterReportStore();
-        await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), known, Shard.Whole, _ => { });
-        known.Report("platform", ClusterReport.Unseen(Orders, revision: null) with { Phase = ClusterPhase.Converged });
+        await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), known, Shard.Unsharded, _ => { });
+        known.StoreReport("platform", ClusterReport.CreateUnobserved(Orders, revision: null) with { Phase = ClusterPhase.Converged });
 
         clusters.KeepAccepted(Orders, "platform", new DocumentSource("https://git.example/platform.git", ""));
 
@@ -37,7 +37,13 @@ public sealed class ClusterSupervisorTests
 
     private static async Task<bool> IsIdleAsync(ClusterReport report)
     {
-        await using var clusters = new ClusterSupervisor([new RecordingDomain { Report = report }], new(), new(), Shard.Whole, _ => { });
+        await using var clusters = new ClusterSupervisor(
+            [new RecordingDomain { Report = report }],
+            new(),
+            new(),
+            Shard.Unsharded,
+            _ => { }
+        );
         clusters.KeepAccepted(Orders, "platform", new DocumentSource("https://git.example/platform.git", ""));
         return clusters.IsIdle;
     }

@@ -25,10 +25,10 @@ public sealed class OrphanRenewalTests
     public async Task Certificates_are_still_renewed_while_the_repository_is_unreadable()
     {
         var domain = new RecordingDomain { Renew = _ => [new("orders-tls-0", Expires, Expires.AddDays(-30))] };
-        domain.There[Orders] = new("https://git.example/fleet.git", "orders.yaml");
+        domain.LiveOrigins[Orders] = new("https://git.example/fleet.git", "orders.yaml");
         var known = new ClusterReportStore();
         var scopes = new RepositoryScopes([new("fleet", "https://git.example/fleet.git", "", [])]);
-        await using var clusters = new ClusterSupervisor([domain], scopes, known, Shard.Whole, _ => { });
+        await using var clusters = new ClusterSupervisor([domain], scopes, known, Shard.Unsharded, _ => { });
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var renewal = new OrphanRenewal([domain], scopes, known, new FakeTimeProvider(), NullLogger<OrphanRenewal>.Instance);
         KeepUnread();
@@ -42,7 +42,12 @@ public sealed class OrphanRenewalTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
         void KeepUnread() =>
-            clusters.KeepUnread("fleet", "no answer", new HashSet<ClusterKey> { Orders }, new("https://git.example/fleet.git", ""));
+            clusters.KeepAcceptedWhileUnreadable(
+                "fleet",
+                "no answer",
+                new HashSet<ClusterKey> { Orders },
+                new("https://git.example/fleet.git", "")
+            );
     }
 
     [Fact]
@@ -57,7 +62,7 @@ public sealed class OrphanRenewalTests
                     : throw new IOException("no answer"),
         };
         var known = new ClusterReportStore();
-        known.Settle("fleet", [], [Broken, Orders]);
+        known.MarkFullyListed("fleet", [], [Broken, Orders]);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var renewal = new OrphanRenewal([domain], new(), known, time, NullLogger<OrphanRenewal>.Instance).RunAsync(stop.Token);
 
@@ -69,8 +74,8 @@ public sealed class OrphanRenewalTests
         Assert.Equal(ClusterPhase.Orphaned, known.Find("fleet", Broken)?.Phase);
 
         // After the manifest is restored, a late renewal result must not overwrite the cluster's report.
-        known.Manage("fleet", Orders);
-        known.Renewed(new("fleet", Orders), []);
+        known.MarkManaged("fleet", Orders);
+        known.UpdateOrphanCertificates(new("fleet", Orders), []);
         Assert.Null(known.Find("fleet", Orders));
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => renewal);

@@ -237,7 +237,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         // The operator has no permission to query the access of other accounts or to list namespaces.
         var (_, inPod) = await RunAsync(
             "--kubeconfig",
-            await world.KubeconfigOfAsync(Namespace, "gitops-operator"),
+            await world.CreateKubeconfigAsync(Namespace, "gitops-operator"),
             "--config",
             configuration
         );
@@ -285,14 +285,14 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
             text
         );
 
-        var (planned, said) = await Programs.RunAsync(
+        var (planned, planOutput) = await Programs.RunAsync(
             Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
             ["plan", "--kubeconfig", kubeconfig, "--config", Configuration(world)],
             "",
             Token
         );
         Assert.Equal(2, planned);
-        Assert.Matches($@"\ACannot reach the Kubernetes API at {LoopbackPorts.RefusingUrl}/: .+\n\z", said);
+        Assert.Matches($@"\ACannot reach the Kubernetes API at {LoopbackPorts.RefusingUrl}/: .+\n\z", planOutput);
     }
 
     private static string Configuration(OperatorWorld world) =>
@@ -300,8 +300,8 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
     private async Task<(int Code, string Text)> RunAsync(params string[] arguments)
     {
-        var answer = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), ["check", .. arguments], "", Token);
-        output.WriteLine(answer.Text);
-        return answer;
+        var result = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), ["check", .. arguments], "", Token);
+        output.WriteLine(result.Text);
+        return result;
     }
 }

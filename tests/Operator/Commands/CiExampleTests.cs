@@ -76,10 +76,13 @@ public sealed class CiExampleTests : IDisposable
     private async Task StartOperatorAsync(OperatorWorld world)
     {
         using var client = new Kubernetes(world.Api.ClientConfiguration());
-        await client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = OperatorOptions.Namespace } }, cancellationToken: Token);
+        await client.CoreV1.CreateNamespaceAsync(
+            new() { Metadata = new() { Name = OperatorConnectionOptions.Namespace } },
+            cancellationToken: Token
+        );
         var host = await world.StartOperatorAsync(
             "operator",
-            leaseNamespace: OperatorOptions.Namespace,
+            leaseNamespace: OperatorConnectionOptions.Namespace,
             configure: configuration =>
             {
                 var options = configuration.Modules.Select(module => module.Options?.Values).ToList();

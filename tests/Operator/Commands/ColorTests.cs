@@ -18,7 +18,7 @@ public sealed partial class ColorTests : IDisposable
     [InlineData(true, "1", "xterm", false)]
     [InlineData(true, null, "dumb", false)]
     public void Colors_require_a_capable_terminal_and_respect_NO_COLOR(bool isTerminal, string? noColor, string term, bool expected) =>
-        Assert.Equal(expected, CommonOptions.AreColorsWanted(isTerminal, variable => variable == "NO_COLOR" ? noColor : term));
+        Assert.Equal(expected, CommonOptions.ShouldUseColors(isTerminal, variable => variable == "NO_COLOR" ? noColor : term));
 
     [Fact]
     public async Task Colors_are_off_for_redirected_output_and_do_not_change_the_text()

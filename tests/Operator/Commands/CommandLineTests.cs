@@ -53,7 +53,7 @@ public sealed class CommandLineTests : IDisposable
     public void Plugin_name_replaces_the_program_name_in_usage_text_but_not_in_paths() =>
         Assert.Equal(
             "Usage:\n  kubectl gitops plan\n/etc/gitops-operator/config.yaml gitops-operator-system/default",
-            ProgramName.In(
+            ProgramName.ReplaceIn(
                 "Usage:\n  gitops-operator plan\n/etc/gitops-operator/config.yaml gitops-operator-system/default",
                 "kubectl gitops"
             )
@@ -128,7 +128,9 @@ public sealed class CommandLineTests : IDisposable
             expected,
             string.Join(
                 '|',
-                LogsCommand.Readings(named, @namespace).Select(one => $"{one.Cluster}{(one.Member is null ? "" : $":{one.Member}")}")
+                LogsCommand
+                    .ParseTargets(named, @namespace)
+                    .Select(target => $"{target.Cluster}{(target.Member is null ? "" : $":{target.Member}")}")
             )
         );
 
@@ -146,7 +148,7 @@ public sealed class CommandLineTests : IDisposable
             time.Advance(TimeSpan.FromSeconds(61));
         }
 
-        lines[0].End();
+        lines[0].Clear();
         Assert.Equal("step 1 of 2: start\nstep 2 of 2: end\n", file.ToString());
         Assert.Equal(
             "\r\u001b[K0s  step 1 of 2: s…\r\u001b[K61s  step 1 of 2: …\r\u001b[K2m2s  step 2 of 2:…\r\u001b[K",

@@ -59,10 +59,10 @@ public sealed class CommandResultTests
             var changed = plans.ConvertAll(plan => new ClusterReview(Orders, DocumentChange.Changed, [], plan.Forecast));
             var folder = new CommandResult();
             plans.ForEach(plan => folder.Add(plan));
-            Assert.Equal(folder.Verdict, Judge(CreateReview([.. changed])));
+            Assert.Equal(folder.Verdict, Evaluate(CreateReview([.. changed])));
 
             folder.AddUnmanaged(removed.Cluster);
-            Assert.Equal(folder.Verdict, Judge(CreateReview([.. changed, removed])));
+            Assert.Equal(folder.Verdict, Evaluate(CreateReview([.. changed, removed])));
         }
     }
 
@@ -92,7 +92,7 @@ public sealed class CommandResultTests
 
     [Fact]
     public void Verdict_from_a_newer_operator_is_unknown() =>
-        Assert.Equal(Verdict.Unknown, Verdicts.Of((PlanVerdict)99, needsCommit: false));
+        Assert.Equal(Verdict.Unknown, Verdicts.From((PlanVerdict)99, needsCommit: false));
 
     [Theory]
     [InlineData("text"), InlineData("markdown"), InlineData("json"), InlineData("json-list")]
@@ -101,7 +101,7 @@ public sealed class CommandResultTests
         var revision = new CommandResult();
         revision.Add(
             CreateReview(
-                new(Orders, DocumentChange.Changed, [new(Hostile, null, Hostile)]) { LeftOut = [new(Hostile)] },
+                new(Orders, DocumentChange.Changed, [new(Hostile, null, Hostile)]) { Skipped = [new(Hostile)] },
                 new(Orders with { Name = "stock" }, DocumentChange.Changed, [], Error: Hostile)
             ) with
             {
@@ -143,7 +143,7 @@ public sealed class CommandResultTests
         Assert.Equal((isInOutput, !isInOutput), (output.Contains(Skipped, StringComparison.Ordinal), error.Length > 0));
     }
 
-    private static Verdict Judge(Review review)
+    private static Verdict Evaluate(Review review)
     {
         var result = new CommandResult();
         result.Add(review);
@@ -157,7 +157,7 @@ public sealed class CommandResultTests
         new()
         {
             Head = "c0ffee05",
-            ClustersInAll = clusters.Length,
+            TotalClusters = clusters.Length,
             Clusters = [.. clusters],
         };
 

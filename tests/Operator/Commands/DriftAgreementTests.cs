@@ -24,8 +24,11 @@ public sealed class DriftAgreementTests
         var fact = new DriftFact("StatefulSet/orders-0", "spec.replicas", cause, "1", "2", null, Reverts: false, "kept");
         var report = CreateReport(fact);
 
-        var status = StatusText.Format(new OperatorStatusDto { Clusters = [ClusterReportDto.Complete(report)] }, TerminalColors.Disabled);
-        var diff = CommandRoutes.DriftOf(report.Cluster, report.Drifts);
+        var status = StatusText.Format(
+            new OperatorStatusDto { Clusters = [ClusterReportDto.FromFullReport(report)] },
+            TerminalColors.Disabled
+        );
+        var diff = CommandRoutes.RenderDrift(report.Cluster, report.Drifts);
 
         Assert.Matches($"3 members +{count}\\s", status);
         Assert.Equal(count == 0 ? PlanVerdict.NothingToDo : PlanVerdict.Changes, diff.Verdict);
@@ -36,16 +39,19 @@ public sealed class DriftAgreementTests
     [Fact]
     public void Comparison_that_did_not_run_is_never_shown_as_a_match()
     {
-        var report = CreateReport(DriftFact.NotChecked("etcd/members", "", "no quorum"));
+        var report = CreateReport(DriftFact.CreateNotChecked("etcd/members", "", "no quorum"));
 
-        var status = StatusText.Format(new OperatorStatusDto { Clusters = [ClusterReportDto.Complete(report)] }, TerminalColors.Disabled);
-        var diff = CommandRoutes.DriftOf(report.Cluster, report.Drifts);
+        var status = StatusText.Format(
+            new OperatorStatusDto { Clusters = [ClusterReportDto.FromFullReport(report)] },
+            TerminalColors.Disabled
+        );
+        var diff = CommandRoutes.RenderDrift(report.Cluster, report.Drifts);
 
         Assert.Matches("3 members +unknown", status);
         Assert.Equal(PlanVerdict.Waits, diff.Verdict);
         Assert.All([diff.Text, diff.Markdown, diff.Json], output => Assert.Matches("(?s)not-checked.*no quorum", output));
         Assert.DoesNotMatch("matches|absent", diff.Text + diff.Markdown);
-        Assert.EndsWith("| 0 | 0 | 0 | 1 |\n", DriftFiles.Row(report, "default/orders"), StringComparison.Ordinal);
+        Assert.EndsWith("| 0 | 0 | 0 | 1 |\n", DriftFiles.RenderRow(report, "default/orders"), StringComparison.Ordinal);
     }
 
     private static ClusterReport CreateReport(DriftFact fact) =>
@@ -55,6 +61,6 @@ public sealed class DriftAgreementTests
             Desired = "3 members",
             Phase = ClusterPhase.Converged,
             Summary = "3/3 healthy",
-            Drifts = [new DriftEntry(fact, DateTimeOffset.UnixEpoch, CuredAt: null, fact.Action, When: null)],
+            Drifts = [new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null)],
         };
 }

@@ -39,9 +39,9 @@ public sealed partial class ExitCodeTests : IDisposable
         Assert.Equal(0, await CommandLine.RunAsync([name, "--help"], Modules.Create, new() { Output = help }));
 
         // The help is wrapped to the terminal width, so an exit code may be at the start of a line.
-        var said = Said().Match(Blank().Replace(help.ToString(), " "));
-        Assert.True(said.Success, $"{name} --help says no exit codes:\n{help}");
-        var inHelp = said.Groups["code"].Captures.Select(code => int.Parse(code.Value, CultureInfo.InvariantCulture));
+        var documented = ExitCodesRegex().Match(Blank().Replace(help.ToString(), " "));
+        Assert.True(documented.Success, $"{name} --help says no exit codes:\n{help}");
+        var inHelp = documented.Groups["code"].Captures.Select(code => int.Parse(code.Value, CultureInfo.InvariantCulture));
         Assert.Equal(InTable(name), inHelp);
     }
 
@@ -96,7 +96,7 @@ public sealed partial class ExitCodeTests : IDisposable
     [Fact]
     public async Task Unhandled_exception_exits_with_the_error_code()
     {
-        var command = new OperatorCommand("fail", "Fails.", OperatorCommand.Exit(ExitCode.Success, "never"));
+        var command = new OperatorCommand("fail", "Fails.", OperatorCommand.DescribeExit(ExitCode.Success, "never"));
         command.SetAction((_, _) => throw new InvalidOperationException("not thought of"));
 
         Assert.Equal((int)ExitCode.Error, await command.Parse([]).InvokeAsync(cancellationToken: Token));
@@ -105,7 +105,7 @@ public sealed partial class ExitCodeTests : IDisposable
     [Fact]
     public async Task Request_timeout_is_printed_and_not_mistaken_for_an_interruption()
     {
-        var command = new OperatorCommand("fail", "Fails.", OperatorCommand.Exit(ExitCode.Success, "never"));
+        var command = new OperatorCommand("fail", "Fails.", OperatorCommand.DescribeExit(ExitCode.Success, "never"));
         command.SetAction((_, _) => throw new TaskCanceledException(null, new TimeoutException("no connection within 10 s")));
         using var error = new StringWriter();
 
@@ -151,7 +151,7 @@ public sealed partial class ExitCodeTests : IDisposable
     private static partial Regex Verdict();
 
     [GeneratedRegex(@"Exit codes:( (?<code>\d):( [^\s:]+(?!\S))+)+")]
-    private static partial Regex Said();
+    private static partial Regex ExitCodesRegex();
 
     [GeneratedRegex(@"^\| (?<code>\d) \| [^|]+ \| (?<commands>[^|]+) \|$", RegexOptions.Multiline)]
     private static partial Regex Row();

@@ -13,16 +13,16 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 [Tier(Tier.Test)]
 public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutputHelper output) : IClassFixture<ExitRuleTests.Situations>
 {
-    private const string Silent = "silent operator";
+    private const string Unresponsive = "silent operator";
 
     /// <summary>The cases run in any order, so the emergency stop of one case must not affect the other cases.</summary>
-    private const string SilentToSuspend = "silent operator to suspend";
+    private const string UnresponsiveToSuspend = "silent operator to suspend";
 
     /// <summary>
     /// Each row has a scenario, a command, the expected exit code and the expected output. FOLDER is the working copy, CONFIG is the
     /// operator's configuration, and EMPTY is a folder without manifests.
     /// </summary>
-    private static readonly (string Situation, string Command, int Code, string Says)[] Rows =
+    private static readonly (string Situation, string Command, int Code, string Message)[] Rows =
     [
         // The repository contains an invalid manifest and a valid manifest.
         ("broken document", "validate FOLDER", 4, "broken.yaml:4:14"),
@@ -92,20 +92,20 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("nothing to read", "check --config CONFIG --kubeconfig KUBECONFIG", 4, "repository platform"),
         ("nothing to read", "convert EMPTY/nothing.yaml", 2, "nothing.yaml"),
         // The operator is unresponsive.
-        (Silent, "plan OPERATOR", 2, "does not respond"),
-        (Silent, "diff OPERATOR", 2, "does not respond"),
-        (Silent, "explain etcd/orders OPERATOR", 2, "does not respond"),
-        (Silent, "status OPERATOR", 2, "does not respond"),
-        (Silent, "events OPERATOR", 2, "does not respond"),
-        (Silent, "wait etcd/orders --timeout 1s OPERATOR", 2, "does not respond"),
-        (Silent, "reconcile OPERATOR", 2, "does not respond"),
-        (Silent, "restart etcd/orders OPERATOR", 2, "does not respond"),
-        (SilentToSuspend, "suspend OPERATOR", 3, "does not respond"),
-        (Silent, "resume OPERATOR", 3, "does not respond"),
-        (Silent, "snapshot etcd/orders --timeout 2 --kubeconfig KUBECONFIG", 2, "etcd/orders"),
-        (Silent, "plan FOLDER OPERATOR", 1, "Assuming these settings"),
-        (Silent, "sync --config CONFIG --timeout 2", 3, "etcd/orders"),
-        (Silent, "run --config EMPTY/none.yaml", 2, "none.yaml"),
+        (Unresponsive, "plan OPERATOR", 2, "does not respond"),
+        (Unresponsive, "diff OPERATOR", 2, "does not respond"),
+        (Unresponsive, "explain etcd/orders OPERATOR", 2, "does not respond"),
+        (Unresponsive, "status OPERATOR", 2, "does not respond"),
+        (Unresponsive, "events OPERATOR", 2, "does not respond"),
+        (Unresponsive, "wait etcd/orders --timeout 1s OPERATOR", 2, "does not respond"),
+        (Unresponsive, "reconcile OPERATOR", 2, "does not respond"),
+        (Unresponsive, "restart etcd/orders OPERATOR", 2, "does not respond"),
+        (UnresponsiveToSuspend, "suspend OPERATOR", 3, "does not respond"),
+        (Unresponsive, "resume OPERATOR", 3, "does not respond"),
+        (Unresponsive, "snapshot etcd/orders --timeout 2 --kubeconfig KUBECONFIG", 2, "etcd/orders"),
+        (Unresponsive, "plan FOLDER OPERATOR", 1, "Assuming these settings"),
+        (Unresponsive, "sync --config CONFIG --timeout 2", 3, "etcd/orders"),
+        (Unresponsive, "run --config EMPTY/none.yaml", 2, "none.yaml"),
     ];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -124,14 +124,14 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
     [MemberData(nameof(Cases))]
     public async Task Command_exits_with_0_only_if_all_input_was_read_and_has_no_problems(string situation, string command)
     {
-        var (_, _, code, says) = Rows.Single(row => (row.Situation, row.Command) == (situation, command));
+        var (_, _, code, message) = Rows.Single(row => (row.Situation, row.Command) == (situation, command));
         var arguments = await situations.ReadAsync(situation, command);
 
-        var answer = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
+        var result = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
 
-        output.WriteLine($"{string.Join(' ', arguments)}\n{answer.Code}\n{answer.Text}");
-        Assert.Equal(code, answer.Code);
-        Assert.Contains(says, answer.Text, StringComparison.Ordinal);
+        output.WriteLine($"{string.Join(' ', arguments)}\n{result.Code}\n{result.Text}");
+        Assert.Equal(code, result.Code);
+        Assert.Contains(message, result.Text, StringComparison.Ordinal);
     }
 
     /// <summary>Provides a test environment for each scenario. Each environment starts on first use.</summary>
@@ -212,7 +212,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
                 "config.yaml",
                 $"kubeconfig: {world.Kubeconfig}\nstateDirectory: {world.Folder}/state\nrepositories:\n{entries}\n"
             );
-            if (situation is Silent or SilentToSuspend)
+            if (situation is Unresponsive or UnresponsiveToSuspend)
             {
                 return (world, LoopbackPorts.RefusingUrl);
             }

@@ -31,38 +31,38 @@ public sealed class FolderAdmissionTests : IDisposable
 
     [Fact]
     public void Cluster_still_defined_by_another_repository_is_an_error() =>
-        Assert.StartsWith("etcd/orders belongs to repository 'a'", Judge(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
+        Assert.StartsWith("etcd/orders belongs to repository 'a'", Evaluate(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
 
     [Fact]
     public void Move_between_two_entries_of_the_same_repository_is_not_an_error() =>
-        Assert.StartsWith(NotChecked, Judge(Clone, Clone, [_orders]), StringComparison.Ordinal);
+        Assert.StartsWith(NotChecked, Evaluate(Clone, Clone, [_orders]), StringComparison.Ordinal);
 
     [Fact]
     public void Ownership_is_not_checked_without_a_status_from_the_operator() =>
-        Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, []), StringComparison.Ordinal);
+        Assert.StartsWith(NotChecked, Evaluate(Elsewhere, Clone, []), StringComparison.Ordinal);
 
     [Fact]
     public void Ownership_is_not_checked_if_the_owner_is_missing_from_the_settings() =>
-        Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, [_orders], origin: "/srv/git/hidden.git"), StringComparison.Ordinal);
+        Assert.StartsWith(NotChecked, Evaluate(Elsewhere, Clone, [_orders], origin: "/srv/git/hidden.git"), StringComparison.Ordinal);
 
     [Fact]
     public void Orphaned_cluster_of_another_repository_is_not_an_error()
     {
         _orders.Phase = "Orphaned";
 
-        Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
+        Assert.StartsWith(NotChecked, Evaluate(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Guessed_repository_is_not_assumed_to_be_the_owner() =>
-        Assert.StartsWith(NotChecked, Judge(Elsewhere, "/srv/git/b.git", [_orders], file: "a/orders.yaml"), StringComparison.Ordinal);
+        Assert.StartsWith(NotChecked, Evaluate(Elsewhere, "/srv/git/b.git", [_orders], file: "a/orders.yaml"), StringComparison.Ordinal);
 
     [Fact]
     public void Cluster_owned_by_the_same_repository_produces_no_message() =>
-        Assert.Equal("", Judge(Clone, Elsewhere, [_orders], file: "a/orders.yaml"));
+        Assert.Equal("", Evaluate(Clone, Elsewhere, [_orders], file: "a/orders.yaml"));
 
     /// <summary>Returns the error, or the list of skipped checks if there is no error.</summary>
-    private string Judge(string urlOfA, string urlOfB, ClusterReportDto[] known, string file = "b/orders.yaml", string? origin = null)
+    private string Evaluate(string urlOfA, string urlOfB, ClusterReportDto[] known, string file = "b/orders.yaml", string? origin = null)
     {
         _folder.CreateSubdirectory(".git");
         _folder.CreateSubdirectory(Path.GetDirectoryName(file)!);
@@ -82,7 +82,7 @@ public sealed class FolderAdmissionTests : IDisposable
             new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope)),
             new Dictionary<ClusterKey, ClusterOrigin> { [Assert.Single(folder.Documents).Cluster] = new(origin ?? urlOfA, "a/orders.yaml") }
         );
-        return admission.FindOfOthers(folder, known) is [var error]
+        return admission.FindOwnershipConflicts(folder, known) is [var error]
             ? error.Message
             : string.Concat(admission.ListNotChecked(folder, limit: 1));
     }

@@ -34,7 +34,7 @@ public sealed class LiveDiffTests
         };
 
         var fact = new DriftFact("Service/orders", "spec", difference.GetValueOrDefault(), "1", "2", null, Reverts: false, "kept");
-        var entry = new DriftEntry(fact, DateTimeOffset.UnixEpoch, CuredAt: null, fact.Action, When: null);
+        var entry = new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null);
 
         Assert.Equal(isFollowed, LiveResults.IsApplied(plan, isSpecChanged: false, difference is null ? [] : [entry]));
     }
@@ -45,7 +45,7 @@ public sealed class LiveDiffTests
         var rule = new BlockerRule("member-without-node");
         var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterDocument.ApprovalAnnotation}");
 
-        var problem = Problem.Unapplied(new("etcd", "default", "orders"), offering, isRefused: false, activity: "");
+        var problem = Problem.DescribeUnapplied(new("etcd", "default", "orders"), offering, isRefused: false, activity: "");
 
         Assert.Equal(Verdict.Waiting, problem.Verdict);
         Assert.EndsWith($"reason. {offering.Remediation}", problem.Text, StringComparison.Ordinal);

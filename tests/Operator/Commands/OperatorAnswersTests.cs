@@ -30,13 +30,13 @@ public sealed class OperatorAnswersTests
     /// <summary>The clusters for which the operator has no plan.</summary>
     private readonly HashSet<ClusterKey> _withoutPlan = [];
 
-    private ImmutableArray<string> _leftOut = [];
+    private ImmutableArray<string> _skipped = [];
 
     private Blocker? _stop;
 
     public OperatorAnswersTests()
     {
-        _sample.State.Clusters.Settle("platform", released: [], orphans: []);
+        _sample.State.Clusters.MarkFullyListed("platform", released: [], orphans: []);
         _sample.Add("platform", PageSample.Converged("team-000", 0));
         foreach (var name in (string[])["platform", "teams"])
         {
@@ -67,7 +67,7 @@ public sealed class OperatorAnswersTests
     {
         var next = new ClusterKey("etcd", "default", "next");
         _withoutPlan.Add(next);
-        _sample.State.Clusters.Manage("platform", next);
+        _sample.State.Clusters.MarkManaged("platform", next);
         await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/next: the operator has not reconciled the cluster yet");
     }
 
@@ -75,7 +75,7 @@ public sealed class OperatorAnswersTests
     public async Task Cluster_that_cannot_be_observed_is_reported_with_the_cause()
     {
         _withoutPlan.Add(First);
-        _sample.Add("platform", PageSample.Converged("team-000", 0).AfterFailure(new IOException("no route to host")));
+        _sample.Add("platform", PageSample.Converged("team-000", 0).WithFailure(new IOException("no route to host")));
         await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/team-000: the operator cannot observe the cluster: no route to host");
     }
 
@@ -107,7 +107,7 @@ public sealed class OperatorAnswersTests
     {
         var orphan = new ClusterKey("etcd", "default", "orphan");
         _withoutPlan.Add(orphan);
-        _sample.Add("platform", ClusterReport.Orphan(orphan));
+        _sample.Add("platform", ClusterReport.CreateOrphaned(orphan));
         await ExpectAsync(ExitCode.Success, ExitCode.Success);
 
         var broken = new ClusterKey("etcd", "default", "broken");
@@ -121,9 +121,9 @@ public sealed class OperatorAnswersTests
     [Fact]
     public async Task Skipped_selected_resource_blocks_plan_and_diff()
     {
-        const string Fault = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";
-        _sample.Add("platform", PageSample.Converged("team-000", 0) with { LeftOut = [new(Fault)] });
-        _leftOut = [Fault];
+        const string SkipMessage = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";
+        _sample.Add("platform", PageSample.Converged("team-000", 0) with { Skipped = [new(SkipMessage)] });
+        _skipped = [SkipMessage];
 
         await ExpectAsync(ExitCode.Blocked, ExitCode.Blocked);
     }
@@ -187,9 +187,9 @@ public sealed class OperatorAnswersTests
     public void Text_output_reports_problems_even_without_cluster_results()
     {
         var finding = new Finding(FindingSeverity.Error, new("broken.yaml", 1, 1), "spec.size", "is no number", "size");
-        var answers = new CommandResult { Findings = { finding }, NotChecked = { "Not checked: a limit." } };
+        var results = new CommandResult { Findings = { finding }, NotChecked = { "Not checked: a limit." } };
 
-        Assert.Equal("Not checked: a limit.\n\nProblems found: 1 error in the manifests.", Print(answers, "text"));
+        Assert.Equal("Not checked: a limit.\n\nProblems found: 1 error in the manifests.", Print(results, "text"));
     }
 
     [Fact]
@@ -204,9 +204,9 @@ public sealed class OperatorAnswersTests
 
         var planned = await QueryAsync(running, new());
 
-        var answer = Assert.Single(planned.Clusters);
-        Assert.Contains(Conclusion, answer.Text, StringComparison.Ordinal);
-        Assert.DoesNotContain(Detail, answer.Text, StringComparison.Ordinal);
+        var result = Assert.Single(planned.Clusters);
+        Assert.Contains(Conclusion, result.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(Detail, result.Text, StringComparison.Ordinal);
         Assert.Contains(Detail, Print(await QueryAsync(running, new() { IsVerbose = true }), "text"), StringComparison.Ordinal);
     }
 
@@ -237,13 +237,13 @@ public sealed class OperatorAnswersTests
             new() { Output = output }
         );
 
-        Assert.Equal(text, StatusFiles.Read(output.ToString())?.Summary);
+        Assert.Equal(text, StatusFiles.ParseReport(output.ToString())?.Summary);
         Assert.DoesNotMatch(@"(?m)\e|\p{Cf}|##\w*\[|^\s*::", output.ToString());
     }
 
     private static async Task<CommandResult> QueryAsync(OperatorShards running, CommandResult result)
     {
-        await OperatorQueries.AddAsync(running, result, TestContext.Current.CancellationToken);
+        await OperatorQueries.AddResultsAsync(running, result, TestContext.Current.CancellationToken);
         return result;
     }
 
@@ -292,7 +292,7 @@ public sealed class OperatorAnswersTests
         var plan = new PlanForecast(cluster, "", Commit, [], [], default, [], verdict, _stop)
         {
             Noun = "member",
-            LeftOut = [.. _leftOut.Select(message => new SkippedResource(message))],
+            Skipped = [.. _skipped.Select(message => new SkippedResource(message))],
         };
         return PlanView.Create(plan, new("", Commit));
     }

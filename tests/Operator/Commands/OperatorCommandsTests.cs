@@ -30,10 +30,10 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
             (0, "All changes are suspended: the operator is stopped by hand: the disks are moved\n"),
             await RunAsync(world, host, "suspend", "--reason", "the disks are moved")
         );
-        Assert.Equal("the operator is stopped by hand: the disks are moved", OperatorWorld.State(host).StoppedBecause);
+        Assert.Equal("the operator is stopped by hand: the disks are moved", OperatorWorld.State(host).StopReason);
         Assert.StartsWith("STOPPED: the operator is stopped", (await RunAsync(world, host, "status")).Text, StringComparison.Ordinal);
         Assert.Equal((0, "The operator has resumed\n"), await RunAsync(world, host, "resume"));
-        Assert.Null(OperatorWorld.State(host).StoppedBecause);
+        Assert.Null(OperatorWorld.State(host).StopReason);
         Assert.Equal((0, "The operator was not suspended\n"), await RunAsync(world, host, "resume"));
     }
 
@@ -133,7 +133,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var map = new OperatorConfigMap(client, "default", "requests");
 
-        await Task.WhenAll("abcdefgh".Select(letter => map.ChangeAsync("example.com/all", before => $"{before}{letter}", Token)));
+        await Task.WhenAll("abcdefgh".Select(letter => map.UpdateAnnotationAsync("example.com/all", before => $"{before}{letter}", Token)));
 
         var written = await client.CoreV1.ReadNamespacedConfigMapAsync("requests", "default", cancellationToken: Token);
         Assert.Equal("abcdefgh", string.Concat(written.Metadata.Annotations["example.com/all"].Order()));
@@ -145,7 +145,10 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
-        var terms = new LeaderElectionConfiguration { Enabled = true, Namespace = "default" }.Terms("default", world.Kubeconfig)! with
+        var terms = new LeaderElectionConfiguration { Enabled = true, Namespace = "default" }.CreateLeaseOptions(
+            "default",
+            world.Kubeconfig
+        )! with
         {
             PodNamespace = "shard-1",
             RenewDeadline = TimeSpan.FromHours(1),
@@ -164,8 +167,8 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var host = await world.StartOperatorAsync("operator");
         await OperatorWorld.UntilReadyAsync(host);
 
-        await SaysAsync(world.Head[..8], @"etcd/orders: Progressing: step \d+ of \d+: .+ \(timed out after \S+\)\n$");
-        await SaysAsync("0123456789", @"^etcd/orders: the operator has not read commit 0123456789 yet\n");
+        await WaitForOutputAsync(world.Head[..8], @"etcd/orders: Progressing: step \d+ of \d+: .+ \(timed out after \S+\)\n$");
+        await WaitForOutputAsync("0123456789", @"^etcd/orders: the operator has not read commit 0123456789 yet\n");
 
         Assert.Equal(
             (2, "Unknown cluster etcd/shop/orders. Known clusters: etcd/orders\n"),
@@ -173,11 +176,11 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         );
 
         // The operator may not reach the expected state or respond within the one-second timeout, so the command is retried.
-        Task SaysAsync(string revision, string pattern) =>
-            Eventually.AnswersAsync(
+        Task WaitForOutputAsync(string revision, string pattern) =>
+            Eventually.ReturnsAsync(
                 () => RunAsync(world, host, "wait", "etcd/orders", "--timeout", "1s", "--revision", revision),
-                answer => answer.Code == 3 && Regex.IsMatch(answer.Text, pattern),
-                answer => $"{answer}",
+                result => result.Code == 3 && Regex.IsMatch(result.Text, pattern),
+                result => $"{result}",
                 Token
             );
     }
@@ -227,11 +230,11 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
     private async Task<(int Code, string Text)> RunAsync(string[] arguments)
     {
-        var answer = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
-        output.WriteLine($"{string.Join(' ', arguments)}: {answer}");
+        var result = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
+        output.WriteLine($"{string.Join(' ', arguments)}: {result}");
 
         // Commands that make changes print the API server's address, which is irrelevant to these tests.
-        return (answer.Code, Acting().Replace(answer.Text, ""));
+        return (result.Code, Acting().Replace(result.Text, ""));
     }
 
     [GeneratedRegex(@"(?m)^Kubernetes API: http\S+\n")]

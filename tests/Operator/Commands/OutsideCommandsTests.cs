@@ -95,14 +95,17 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
-        await client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = OperatorOptions.Namespace } }, cancellationToken: Token);
+        await client.CoreV1.CreateNamespaceAsync(
+            new() { Metadata = new() { Name = OperatorConnectionOptions.Namespace } },
+            cancellationToken: Token
+        );
         var hosts = new List<IHost>();
         for (var index = 0; index < 2; index++)
         {
             hosts.Add(
                 await world.StartOperatorAsync(
                     $"shard-{index}",
-                    leaseNamespace: OperatorOptions.Namespace,
+                    leaseNamespace: OperatorConnectionOptions.Namespace,
                     configure: configuration =>
                         (configuration.OperatorId, configuration.Shard) = ("team-b", new() { Index = index, Of = 2 })
                 )
@@ -120,10 +123,10 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         Assert.DoesNotContain("Assuming these settings", text, StringComparison.Ordinal);
         Assert.DoesNotContain("foreign", text, StringComparison.Ordinal);
 
-        (_, text) = await RunAsync("plan", "--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig);
+        (_, text) = await RunAsync("plan", "--operator", $"{OperatorConnectionOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig);
         Assert.StartsWith("etcd/orders  (", text, StringComparison.Ordinal);
 
-        string[] access = ["--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig];
+        string[] access = ["--operator", $"{OperatorConnectionOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig];
 
         // Shell completion gives up after two seconds, which a busy machine can exceed.
         await OperatorWorld.UntilAsync(
@@ -134,8 +137,14 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         (_, text) = await RunAsync("check", "--config", config, "--kubeconfig", world.Kubeconfig);
         Assert.Matches("(?m)^ok +operator: .+ reports 1 cluster$", text);
 
-        (code, text) = await RunAsync("suspend", "--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig);
-        Assert.Equal((0, 2), (code, hosts.Count(host => OperatorWorld.State(host).StoppedBecause is not null)));
+        (code, text) = await RunAsync(
+            "suspend",
+            "--operator",
+            $"{OperatorConnectionOptions.Namespace}/team-b",
+            "--kubeconfig",
+            world.Kubeconfig
+        );
+        Assert.Equal((0, 2), (code, hosts.Count(host => OperatorWorld.State(host).StopReason is not null)));
         Assert.StartsWith("All changes are suspended: the operator is stopped by hand\n", text, StringComparison.Ordinal);
     }
 
@@ -164,7 +173,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         var (code, text) = await RunAsync("suspend", "--operator", "default/databases", "--kubeconfig", world.Kubeconfig);
 
         Assert.StartsWith("All changes are suspended", text, StringComparison.Ordinal);
-        Assert.Equal((0, 2), (code, hosts.Count(host => OperatorWorld.State(host).StoppedBecause is not null)));
+        Assert.Equal((0, 2), (code, hosts.Count(host => OperatorWorld.State(host).StopReason is not null)));
         Assert.Contains(
             "found: default/databases-shard-0, default/databases-shard-1",
             (await RunAsync("status", "--operator", "default/default", "--kubeconfig", world.Kubeconfig)).Text,
@@ -177,10 +186,10 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
-        var whole = await world.StartOperatorAsync("whole");
-        await OperatorWorld.UntilReadyAsync(whole);
+        var fullOperator = await world.StartOperatorAsync("whole");
+        await OperatorWorld.UntilReadyAsync(fullOperator);
         Assert.Equal(0, (await RunAsync(world, "suspend")).Code);
-        await world.StopOperatorAsync(whole);
+        await world.StopOperatorAsync(fullOperator);
 
         var shards = new List<IHost>();
         for (var index = 0; index < 2; index++)
@@ -193,12 +202,12 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         await OperatorWorld.UntilAsync(
             () =>
                 Task.FromResult(
-                    shards.Select(OperatorWorld.State).All(state => state is { Leadership.IsLeader: true, StoppedBecause: not null })
+                    shards.Select(OperatorWorld.State).All(state => state is { Leadership.IsLeader: true, StopReason: not null })
                 ),
             "both are active and stopped"
         );
         Assert.Equal(0, (await RunAsync(world, "resume")).Code);
-        Assert.All(shards, shard => Assert.Null(OperatorWorld.State(shard).StoppedBecause));
+        Assert.All(shards, shard => Assert.Null(OperatorWorld.State(shard).StopReason));
         Assert.Equal(0, (await RunAsync(world, "suspend")).Code);
         var common = await client.CoreV1.ReadNamespacedConfigMapAsync("gitops-operator-default", "default", cancellationToken: Token);
         Assert.Contains("gitops-operator.dev/stop", common.Metadata.Annotations.Keys);
@@ -251,8 +260,8 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
 
     private async Task<(int Code, string Text)> RunAsync(params string[] arguments)
     {
-        var answer = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
-        output.WriteLine($"{string.Join(' ', arguments)}: {answer}");
-        return answer;
+        var result = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
+        output.WriteLine($"{string.Join(' ', arguments)}: {result}");
+        return result;
     }
 }

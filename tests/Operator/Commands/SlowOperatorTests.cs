@@ -34,14 +34,14 @@ public sealed class SlowOperatorTests
     [Fact]
     public async Task Status_watch_continues_after_a_failed_request()
     {
-        var answers = new Queue<RequestDelegate>([
-            context => SayAsync(context, Status("Progressing")),
+        var responses = new Queue<RequestDelegate>([
+            context => RespondAsync(context, Status("Progressing")),
             context => Fail(context, HttpStatusCode.ServiceUnavailable),
-            context => SayAsync(context, Status("Converged")),
+            context => RespondAsync(context, Status("Converged")),
             // The watch exits only on an authentication error.
             context => Fail(context, HttpStatusCode.Unauthorized),
         ]);
-        await using var server = await ServeAsync(context => answers.Dequeue()(context));
+        await using var server = await ServeAsync(context => responses.Dequeue()(context));
 
         var (_, text) = await RunAsync("status", "--watch", "--server", $"{server.Address}");
 
@@ -54,12 +54,12 @@ public sealed class SlowOperatorTests
     {
         var hostile = Status("Converged");
         hostile.Clusters![0].Summary = "\u001b[2J##vso[task.complete]";
-        var answers = new Queue<RequestDelegate>([
-            context => SayAsync(context, Status("Progressing")),
-            context => SayAsync(context, hostile),
+        var responses = new Queue<RequestDelegate>([
+            context => RespondAsync(context, Status("Progressing")),
+            context => RespondAsync(context, hostile),
             context => Fail(context, HttpStatusCode.Unauthorized),
         ]);
-        await using var server = await ServeAsync(context => answers.Dequeue()(context));
+        await using var server = await ServeAsync(context => responses.Dequeue()(context));
 
         var (_, text) = await RunAsync("status", "--watch", "--server", $"{server.Address}");
 
@@ -69,9 +69,11 @@ public sealed class SlowOperatorTests
     [Fact]
     public async Task Wait_shows_the_last_status_and_its_age_if_the_operator_stops_responding()
     {
-        var asked = 0;
+        var requestCount = 0;
         await using var server = await ServeAsync(context =>
-            Interlocked.Increment(ref asked) == 1 ? SayAsync(context, Status("Progressing")) : Fail(context, HttpStatusCode.BadGateway)
+            Interlocked.Increment(ref requestCount) == 1
+                ? RespondAsync(context, Status("Progressing"))
+                : Fail(context, HttpStatusCode.BadGateway)
         );
 
         var (code, text) = await RunAsync(
@@ -108,7 +110,7 @@ public sealed class SlowOperatorTests
                 Error = "it goes on",
                 GoesOn = true,
             };
-            await SayAsync(
+            await RespondAsync(
                 context,
                 new()
                 {
@@ -131,7 +133,7 @@ public sealed class SlowOperatorTests
         await using var server = await ServeAsync(async context =>
         {
             await OperatorWorld.UntilAsync(IsStoppedAsync, "the stop is written");
-            await SayAsync(context, new() { Operator = new() { Stopped = StopSwitch.Shown("") } });
+            await RespondAsync(context, new() { Operator = new() { Stopped = StopSwitch.FormatMessage("") } });
         });
         await CreateLeaseAsync("databases", commonHolder);
         await CreateLeaseAsync("databases-shard-0", "pod-0_1");
@@ -178,7 +180,7 @@ public sealed class SlowOperatorTests
 
     private static OperatorStatusDto Status(string phase) => new() { Clusters = [new() { Cluster = "etcd/orders", Phase = phase }] };
 
-    private static Task SayAsync(HttpContext context, OperatorStatusDto status) =>
+    private static Task RespondAsync(HttpContext context, OperatorStatusDto status) =>
         context.Response.WriteAsJsonAsync(status, OperatorStatusDto.Json, Token);
 
     private static Task Fail(HttpContext context, HttpStatusCode code)
@@ -187,8 +189,8 @@ public sealed class SlowOperatorTests
         return Task.CompletedTask;
     }
 
-    private static Task<HttpServer> ServeAsync(RequestDelegate answer) =>
-        HttpServer.StartAsync(new(IPAddress.Loopback, 0), null, _ => { }, routes => routes.MapGet(ReportRoutes.Status, answer), Token);
+    private static Task<HttpServer> ServeAsync(RequestDelegate handler) =>
+        HttpServer.StartAsync(new(IPAddress.Loopback, 0), null, _ => { }, routes => routes.MapGet(ReportRoutes.Status, handler), Token);
 
     private static Task<(int Code, string Text)> RunAsync(params string[] arguments) =>
         Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);

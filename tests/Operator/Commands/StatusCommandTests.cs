@@ -21,11 +21,11 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
             all
         );
 
-        var (code, one) = await StatusAsync(host, "etcd/orders");
+        var (code, clusterStatus) = await StatusAsync(host, "etcd/orders");
         Assert.Equal(0, code);
-        Assert.Matches(@"^etcd/orders: Progressing for \S+\n", one);
-        Assert.Contains($"3 members, etcd 3.5.16, orders.yaml at {world.Head[..8]}", one, StringComparison.Ordinal);
-        Assert.Matches(@"\S+ +Normal +StartSeed +start orders-0 as the seed of a new cluster", one);
+        Assert.Matches(@"^etcd/orders: Progressing for \S+\n", clusterStatus);
+        Assert.Contains($"3 members, etcd 3.5.16, orders.yaml at {world.Head[..8]}", clusterStatus, StringComparison.Ordinal);
+        Assert.Matches(@"\S+ +Normal +StartSeed +start orders-0 as the seed of a new cluster", clusterStatus);
 
         Assert.Contains(
             "\"phase\": \"Progressing\"",
@@ -43,10 +43,10 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
         await using var world = await OperatorWorld.StartAsync();
 
         // On a slow machine, the request to the API server can time out, so the command is retried.
-        var (code, text) = await Eventually.AnswersAsync(
+        var (code, text) = await Eventually.ReturnsAsync(
             () => RunAsync("--kubeconfig", world.Kubeconfig),
-            answer => !answer.Text.Contains("timed out after", StringComparison.Ordinal),
-            answer => answer.Text,
+            result => !result.Text.Contains("timed out after", StringComparison.Ordinal),
+            result => result.Text,
             TestContext.Current.CancellationToken
         );
         Assert.Equal(2, code);
@@ -69,13 +69,13 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
 
     private async Task<(int Code, string Text)> RunAsync(params string[] arguments)
     {
-        var answer = await Programs.RunAsync(
+        var result = await Programs.RunAsync(
             Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
             ["status", .. arguments],
             "",
             TestContext.Current.CancellationToken
         );
-        output.WriteLine(answer.Text);
-        return answer;
+        output.WriteLine(result.Text);
+        return result;
     }
 }

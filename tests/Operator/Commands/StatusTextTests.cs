@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 /// <summary>Tests how <c>status</c> and <c>explain</c> format the operator's status.</summary>
 public sealed class StatusTextTests
 {
-    private const string Fault = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";
+    private const string SkipMessage = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";
     private const string Error = "RefMissing: there is no refs/heads/master";
 
     private readonly RepositoryStatusDto _platform = new()
@@ -24,7 +24,7 @@ public sealed class StatusTextTests
         Repository = "platform",
         Phase = "Converged",
         Summary = "1/1 ready",
-        LeftOut = [new(Fault)],
+        LeftOut = [new(SkipMessage)],
     };
 
     private OperatorStatusDto Status => field ??= new() { Repositories = [_platform], Clusters = [_main] };
@@ -36,7 +36,7 @@ public sealed class StatusTextTests
     [Fact]
     public void Table_counts_and_lists_the_skipped_resources_of_a_converged_cluster()
     {
-        Assert.StartsWith($"{Fault}\n\nCLUSTER ", Table, StringComparison.Ordinal);
+        Assert.StartsWith($"{SkipMessage}\n\nCLUSTER ", Table, StringComparison.Ordinal);
         Assert.EndsWith("0       1 selected resource rejected or skipped\n", Table, StringComparison.Ordinal);
     }
 
@@ -46,7 +46,11 @@ public sealed class StatusTextTests
         Status.Repositories!.Add(new() { Name = "shop", Findings = ["clusters/copied.yaml:1:1: error: not allowed"] });
 
         Assert.Matches(@"REPOSITORY +ACTIVITY\nprometheus/main .* platform +1 selected resource", Table);
-        Assert.StartsWith($"platform: {Fault}\nshop: clusters/copied.yaml:1:1: error: not allowed\n", Table, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"platform: {SkipMessage}\nshop: clusters/copied.yaml:1:1: error: not allowed\n",
+            Table,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -57,7 +61,7 @@ public sealed class StatusTextTests
         _main.Blocked = new() { Rule = "document-unread", Reason = Error };
 
         Assert.Equal(2, Table.Split(Error).Length);
-        Assert.DoesNotContain(Fault, Table, StringComparison.Ordinal);
+        Assert.DoesNotContain(SkipMessage, Table, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,19 +70,19 @@ public sealed class StatusTextTests
         _platform.Polled = null;
         _platform.Error = Error;
 
-        Assert.Contains(Fault, Table, StringComparison.Ordinal);
-        Assert.Equal(Verdict.Waiting, Assert.Single(StatusCommand.FindUnread(Status)).Verdict);
+        Assert.Contains(SkipMessage, Table, StringComparison.Ordinal);
+        Assert.Equal(Verdict.Waiting, Assert.Single(StatusCommand.FindUnreadRepositories(Status)).Verdict);
     }
 
     [Fact]
     public void Sync_error_of_a_previously_read_repository_appears_in_the_table_and_details()
     {
-        Assert.Empty(StatusCommand.FindUnread(Status));
+        Assert.Empty(StatusCommand.FindUnreadRepositories(Status));
         Assert.Contains("  repository    platform at 91cca633\n", Page, StringComparison.Ordinal);
 
         _platform.Error = Error;
 
-        Assert.Empty(StatusCommand.FindUnread(Status));
+        Assert.Empty(StatusCommand.FindUnreadRepositories(Status));
         Assert.Contains(Error, Table, StringComparison.Ordinal);
         Assert.Contains($"platform at 91cca633, sync failed: {Error}\n", Page, StringComparison.Ordinal);
     }
@@ -99,7 +103,7 @@ public sealed class StatusTextTests
             new() { Object = "Service/corrected" },
         ];
 
-        Assert.True(Assert.Single(_main.Read()!.Drifts) is { IsOpen: true, Fact.Target: "Service/main" });
+        Assert.True(Assert.Single(_main.ToReport()!.Drifts) is { IsOpen: true, Fact.Target: "Service/main" });
 
         Assert.EndsWith("1       1 selected resource rejected or skipped\n", Table, StringComparison.Ordinal);
         Assert.Contains("Service/main spec.type: NodePort in the live object, ClusterIP in Git\n", Page, StringComparison.Ordinal);
@@ -134,6 +138,9 @@ public sealed class StatusTextTests
     public void Explain_omits_findings_that_the_status_already_shows() =>
         Assert.Equal(
             "- PrometheusRule a/b\n  ! another warning\n",
-            ExplainCommand.WithoutFindings($"- PrometheusRule a/b\n! {Fault}\n  ! {Fault}\n  ! another warning\n", [Fault])
+            ExplainCommand.WithoutFindings(
+                $"- PrometheusRule a/b\n! {SkipMessage}\n  ! {SkipMessage}\n  ! another warning\n",
+                [SkipMessage]
+            )
         );
 }

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 [Tier(Tier.Long)]
 public sealed class SyncBesideOperatorTests : IAsyncLifetime
 {
-    private const string Installed = OperatorOptions.Namespace;
+    private const string Installed = OperatorConnectionOptions.Namespace;
     private const string Name = "gitops-operator-default";
 
     private OperatorWorld _world = null!;
@@ -64,7 +64,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
 
         var (code, _, error) = await SyncAsync(_toys.Configure());
 
-        Assert.Equal((ExitCode.Blocked, 0), (code, _toys.NodesOf("a")));
+        Assert.Equal((ExitCode.Blocked, 0), (code, _toys.CountNodes("a")));
         Assert.Contains("disks are moved", error, StringComparison.Ordinal);
         Assert.Contains($"kubectl -n {@namespace} annotate configmap {map} ", error, StringComparison.Ordinal);
     }
@@ -78,7 +78,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
 
         var (code, _, error) = await SyncAsync(_toys.Configure());
 
-        Assert.Equal((ExitCode.Error, 1), (code, _toys.NodesOf("a")));
+        Assert.Equal((ExitCode.Error, 1), (code, _toys.CountNodes("a")));
         Assert.Contains($"operator {@namespace}/default is running", error, StringComparison.Ordinal);
     }
 
@@ -93,20 +93,20 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
 
         var (code, _, _) = await SyncAsync(_toys.Configure(url: other.RepositoryUrl));
 
-        Assert.Equal((expected, nodes), (code, _toys.NodesOf(cluster)));
+        Assert.Equal((expected, nodes), (code, _toys.CountNodes(cluster)));
     }
 
     [Fact]
     public async Task Sync_runs_if_the_operator_lists_its_cluster_only_as_an_orphan()
     {
         var installed = OperatorWorld.State((await InstallAsync())[0]);
-        installed.Clusters.Settle("platform", released: [], orphans: [new("toy", "default", "other")]);
+        installed.Clusters.MarkFullyListed("platform", released: [], orphans: [new("toy", "default", "other")]);
         await using var other = await OperatorWorld.StartAsync();
         ToyCommands.Commit(other, nodes: 2, "other");
 
         var (code, _, _) = await SyncAsync(_toys.Configure(url: other.RepositoryUrl));
 
-        Assert.Equal((ExitCode.Success, 2), (code, _toys.NodesOf("other")));
+        Assert.Equal((ExitCode.Success, 2), (code, _toys.CountNodes("other")));
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
 
         var (code, _, _) = await SyncAsync(_toys.Configure(settings: "operatorId: ci"));
 
-        Assert.Equal((ExitCode.Success, 1), (code, _toys.NodesOf("a")));
+        Assert.Equal((ExitCode.Success, 1), (code, _toys.CountNodes("a")));
     }
 
     [Theory]
@@ -141,7 +141,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
 
         var (code, _, _) = await SyncAsync(_toys.Configure(settings: settings));
 
-        Assert.Equal((ExitCode.Success, 2), (code, _toys.NodesOf("a")));
+        Assert.Equal((ExitCode.Success, 2), (code, _toys.CountNodes("a")));
         var lease = await _client.CoordinationV1.ReadNamespacedLeaseAsync(Name, Installed, cancellationToken: Token);
         Assert.Equal((transitions, ""), (lease.Spec.LeaseTransitions ?? 0, lease.Spec.HolderIdentity ?? ""));
     }
@@ -166,7 +166,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
 
         var (code, _, error) = await SyncAsync(_toys.Configure(settings: settings));
 
-        Assert.Equal((expected, nodes), (code, _toys.NodesOf("a")));
+        Assert.Equal((expected, nodes), (code, _toys.CountNodes("a")));
         Assert.Equal(expected == ExitCode.Error, error.Contains("holds its Lease", StringComparison.Ordinal));
     }
 
@@ -174,14 +174,14 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
     [Fact]
     public async Task Sync_refuses_if_the_query_takes_longer_than_the_Lease_lasts()
     {
-        using var silent = new TcpListener(IPAddress.Loopback, 0);
-        silent.Start();
+        using var unresponsive = new TcpListener(IPAddress.Loopback, 0);
+        unresponsive.Start();
         var lease = new V1Lease
         {
             Metadata = new()
             {
                 Name = Name,
-                Annotations = new Dictionary<string, string> { [LeaseCalls.PageAnnotation] = $"http://{silent.LocalEndpoint}/" },
+                Annotations = new Dictionary<string, string> { [LeaseCalls.PageAnnotation] = $"http://{unresponsive.LocalEndpoint}/" },
             },
             Spec = new()
             {
@@ -194,7 +194,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
 
         var (code, _, error) = await SyncAsync(_toys.Configure());
 
-        Assert.Equal((ExitCode.Error, 0, true), (code, _toys.NodesOf("a"), silent.Pending()));
+        Assert.Equal((ExitCode.Error, 0, true), (code, _toys.CountNodes("a"), unresponsive.Pending()));
         Assert.Contains("holds its Lease", error, StringComparison.Ordinal);
     }
 
@@ -220,9 +220,9 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
             cancellationToken: Token
         );
 
-        var (code, _, error) = await SyncAsync(_toys.Configure(kubeconfig: await _world.KubeconfigOfAsync("default", "ci")));
+        var (code, _, error) = await SyncAsync(_toys.Configure(kubeconfig: await _world.CreateKubeconfigAsync("default", "ci")));
 
-        Assert.Equal((ExitCode.Error, 0), (code, _toys.NodesOf("a")));
+        Assert.Equal((ExitCode.Error, 0), (code, _toys.CountNodes("a")));
         Assert.Contains("set leaderElection.namespace", error, StringComparison.Ordinal);
     }
 

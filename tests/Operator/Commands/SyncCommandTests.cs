@@ -50,7 +50,7 @@ public sealed class SyncCommandTests
 
         var (code, _, error) = await toys.RunAsync("sync", "--config", toys.Configure(writeBack: true));
 
-        Assert.Equal((ExitCode.Error, 1), (code, toys.NodesOf("a")));
+        Assert.Equal((ExitCode.Error, 1), (code, toys.CountNodes("a")));
         Assert.Contains("repository platform: cannot write the status", error, StringComparison.Ordinal);
     }
 

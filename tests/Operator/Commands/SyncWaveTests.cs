@@ -21,7 +21,7 @@ public sealed class SyncWaveTests
 
         var result = await toys.RunAsync(sync);
 
-        Assert.Equal((code, 2, laterNodes, laterNodes), (result.Code, toys.NodesOf("a"), toys.NodesOf("b"), toys.NodesOf("c")));
+        Assert.Equal((code, 2, laterNodes, laterNodes), (result.Code, toys.CountNodes("a"), toys.CountNodes("b"), toys.CountNodes("c")));
     }
 
     /// <summary>Removing a node needs an approval, which the manifests lack.</summary>
@@ -38,7 +38,7 @@ public sealed class SyncWaveTests
 
         var result = await toys.RunAsync(sync);
 
-        Assert.Equal((ExitCode.Blocked, 2, 2), (result.Code, toys.NodesOf("b"), toys.NodesOf("c")));
+        Assert.Equal((ExitCode.Blocked, 2, 2), (result.Code, toys.CountNodes("b"), toys.CountNodes("c")));
     }
 
     [Fact]
@@ -52,10 +52,10 @@ public sealed class SyncWaveTests
             var sync = await CreateClustersAsync(world, toys, nodes: 1, soak: "2s", $"{server.Address}platform.git");
             ToyCommands.Commit(world, nodes: 2, "a", "b", "c");
             running = toys.RunAsync(sync);
-            await OperatorWorld.UntilAsync(() => Task.FromResult(toys.NodesOf("a") == 2), "the canary has changed");
+            await OperatorWorld.UntilAsync(() => Task.FromResult(toys.CountNodes("a") == 2), "the canary has changed");
         }
 
-        Assert.Equal((ExitCode.Error, 2), ((await running).Code, toys.NodesOf("c")));
+        Assert.Equal((ExitCode.Error, 2), ((await running).Code, toys.CountNodes("c")));
     }
 
     /// <summary>The test either withdraws the commit with a force push, or pushes an unusable commit that contains no YAML file.</summary>
@@ -70,7 +70,7 @@ public sealed class SyncWaveTests
         ToyCommands.Commit(world, nodes: 2, "a", "b", "c");
 
         var running = toys.RunAsync(sync).WaitAsync(TimeSpan.FromSeconds(45), TestContext.Current.CancellationToken);
-        await OperatorWorld.UntilAsync(() => Task.FromResult(toys.NodesOf("a") == 2), "the canary has changed");
+        await OperatorWorld.UntilAsync(() => Task.FromResult(toys.CountNodes("a") == 2), "the canary has changed");
         if (isForcePush)
         {
             using var remote = new LibGit2Sharp.Repository(world.RepositoryUrl);
@@ -81,7 +81,7 @@ public sealed class SyncWaveTests
             world.Commit("toys.yaml", _ => "");
         }
 
-        Assert.Equal((ExitCode.Error, 1), ((await running).Code, toys.NodesOf("c")));
+        Assert.Equal((ExitCode.Error, 1), ((await running).Code, toys.CountNodes("c")));
     }
 
     /// <summary>Only the running operator has the cluster reports from which the rollout derives failures and skipped resources.</summary>

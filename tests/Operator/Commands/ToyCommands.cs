@@ -17,7 +17,7 @@ internal sealed class ToyCommands(OperatorWorld world)
 
     public ImmutableArray<IDomainModule> CreateModules() => [.. Modules.Create(), new ToyModule(System)];
 
-    public int NodesOf(string name) => System.GetValueOrDefault(new("toy", "default", name));
+    public int CountNodes(string name) => System.GetValueOrDefault(new("toy", "default", name));
 
     /// <summary>Removes the etcd cluster from a repository, and sets the node count of the named toy clusters.</summary>
     public static void Commit(OperatorWorld target, int nodes, params string[] names)

@@ -39,16 +39,16 @@ public sealed partial class ValidateCasesTests
         Assert.Empty(shortfalls);
     }
 
-    private static bool IsMet(string expectation, int code, string said)
+    private static bool IsMet(string expectation, int code, string output)
     {
-        var findings = Finding().Matches(said);
+        var findings = Finding().Matches(output);
         var word = expectation.Split(' ')[0];
         var rest = expectation[(expectation.IndexOf(' ') + 1)..];
         return word switch
         {
             "clean" => code == 0 && findings.All(finding => finding.Groups["level"].Value != "error"),
             "not" => findings.All(finding => !Regex.IsMatch(finding.Groups["text"].Value, rest, RegexOptions.IgnoreCase)),
-            "clusters" => Regex.IsMatch(said, $@"\b{rest} clusters?\b"),
+            "clusters" => Regex.IsMatch(output, $@"\b{rest} clusters?\b"),
             _ => findings.Any(finding =>
                 word.Split('|').Contains(finding.Groups["level"].Value)
                 && rest.Split(' ')[0].Split('|') is var lines

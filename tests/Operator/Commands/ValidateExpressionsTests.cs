@@ -27,35 +27,35 @@ public sealed class ValidateExpressionsTests : IDisposable
     [Tier(Tier.Test)]
     public async Task Expression_rejected_by_promtool_is_an_error_at_its_manifest_location()
     {
-        var (code, said) = await ValidateAsync(Promtool.Versions);
+        var (code, output) = await ValidateAsync(Promtool.Versions);
 
         Assert.Equal(4, code);
         Assert.Matches(
             """rules\.yaml:17:27: error: spec\.groups\[0\]\.rules\[0\]: promtool [^:]+: group .*"=" \[prometheus-refuses\]""",
-            said
+            output
         );
-        Assert.EndsWith("0 clusters and 2 rules in 1 file: 1 error, 0 warnings\n", said);
+        Assert.EndsWith("0 clusters and 2 rules in 1 file: 1 error, 0 warnings\n", output);
     }
 
     [Fact]
     public async Task Missing_promtool_is_reported_as_unvalidated_rules()
     {
-        var (code, said) = await ValidateAsync(_folder.FullName);
+        var (code, output) = await ValidateAsync(_folder.FullName);
 
         Assert.Equal(0, code);
-        Assert.Matches("^.+ 2 PrometheusRules were not validated.+ --promtool", said);
+        Assert.Matches("^.+ 2 PrometheusRules were not validated.+ --promtool", output);
     }
 
     [Fact]
     public async Task JSON_output_lists_unvalidated_rules_under_notChecked()
     {
-        var (_, said) = await ValidateAsync(_folder.FullName, "json");
+        var (_, output) = await ValidateAsync(_folder.FullName, "json");
 
-        var unread = Assert.Single(JsonNode.Parse(said)!["notChecked"]!.AsArray());
+        var unread = Assert.Single(JsonNode.Parse(output)!["notChecked"]!.AsArray());
         Assert.Contains("2 PrometheusRules were not validated", $"{unread}", StringComparison.Ordinal);
     }
 
-    private async Task<(int Code, string Said)> ValidateAsync(string promtool, string format = "text")
+    private async Task<(int Code, string Output)> ValidateAsync(string promtool, string format = "text")
     {
         var file = Path.Combine(_folder.FullName, "rules.yaml");
         await File.WriteAllTextAsync(

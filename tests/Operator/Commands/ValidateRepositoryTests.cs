@@ -19,15 +19,15 @@ public sealed class ValidateRepositoryTests : IDisposable
     [InlineData("https://git.example.com/other.git", "--repository a", 4, "settings of repository a\n")]
     [InlineData(UrlOfA, "", 4, "settings of repository a\n")]
     [InlineData(UrlOfA, "--repository b", 0, "settings of repository b\n")]
-    public async Task Validate_reports_which_repository_allow_list_it_applies(string remote, string options, int code, string says)
+    public async Task Validate_reports_which_repository_allow_list_it_applies(string remote, string options, int code, string expected)
     {
         Write("clone/.git/config", $"[remote \"origin\"]\nurl = {remote}\n");
         Write("clone/orders.yaml", Cluster("team-b"));
 
-        var answer = await ValidateAsync(options: options);
+        var result = await ValidateAsync(options: options);
 
-        Assert.Contains(says, answer.Output, StringComparison.Ordinal);
-        Assert.Equal(code, answer.Code);
+        Assert.Contains(expected, result.Output, StringComparison.Ordinal);
+        Assert.Equal(code, result.Code);
     }
 
     [Fact]

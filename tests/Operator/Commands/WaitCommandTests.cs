@@ -24,7 +24,7 @@ public sealed class WaitCommandTests
             _sample,
             request =>
             {
-                waited.Enqueue(int.Parse(request.Query[PollRoutes.Waited]!, CultureInfo.InvariantCulture));
+                waited.Enqueue(int.Parse(request.Query[PollRoutes.WaitedParameter]!, CultureInfo.InvariantCulture));
                 if (waited.Count < 3)
                 {
                     return Results.Accepted();
@@ -34,7 +34,7 @@ public sealed class WaitCommandTests
                     "platform",
                     PageSample.Converged("team-000", 0) with
                     {
-                        LeftOut = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
+                        Skipped = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
                     }
                 );
                 return Results.Ok();
@@ -66,7 +66,7 @@ public sealed class WaitCommandTests
     public async Task Wait_for_several_clusters_reports_each_one_and_returns_the_worst_result(string second, string third)
     {
         var skipped = SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression");
-        _sample.Add("platform", PageSample.Converged("team-001", 1) with { LeftOut = [skipped] });
+        _sample.Add("platform", PageSample.Converged("team-001", 1) with { Skipped = [skipped] });
         _sample.Add("platform", PageSample.Converged("team-002", 2));
         await using var page = await ServedPage.StartPollingAsync(_sample, _ => Results.Ok());
 
@@ -78,12 +78,12 @@ public sealed class WaitCommandTests
 
     private static async Task<(int Code, string Text)> WaitAsync(ServedPage page, string timeout, params string[] moreClusters)
     {
-        var answer = await Programs.RunAsync(
+        var result = await Programs.RunAsync(
             Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
             ["wait", "etcd/team-000", .. moreClusters, "--server", $"{page.Address}", "--timeout", timeout],
             "",
             TestContext.Current.CancellationToken
         );
-        return (answer.Code, answer.Text);
+        return (result.Code, result.Text);
     }
 }

@@ -61,7 +61,7 @@ public sealed class WaitProgressTests
     [InlineData("wave-not-begun", false)]
     public void Blocker_is_final_only_if_it_requires_a_commit(string rule, bool isFinal)
     {
-        var progress = Judge(
+        var progress = Evaluate(
             new()
             {
                 Phase = "Blocked",
@@ -78,13 +78,13 @@ public sealed class WaitProgressTests
     public void Missing_approval_is_final_for_any_blocker_rule(string? digest, bool isFinal)
     {
         var remediation = $"Wait, or put the annotation {ClusterDocument.ApprovalAnnotation} on the document";
-        var report = new ClusterReportDto { Cluster = $"{Orders}", Phase = "Blocked" }.Read()! with
+        var report = new ClusterReportDto { Cluster = $"{Orders}", Phase = "Blocked" }.ToReport()! with
         {
             Blocker = new(new("silences-in-pod"), "reason", remediation) { Approval = digest },
         };
         var sent = JsonSerializer.Serialize(ClusterReportDto.FromReport(report), OperatorStatusDto.Json);
 
-        var progress = Judge(JsonSerializer.Deserialize<ClusterReportDto>(sent, OperatorStatusDto.Json)!);
+        var progress = Evaluate(JsonSerializer.Deserialize<ClusterReportDto>(sent, OperatorStatusDto.Json)!);
 
         Assert.Equal((isFinal, ExitCode.Blocked, remediation), (progress.IsFinal, ExitCodes.From(progress.Verdict), progress.Remediation));
     }
@@ -92,7 +92,7 @@ public sealed class WaitProgressTests
     [Fact]
     public void Rejected_manifest_is_final_even_while_the_cluster_is_progressing()
     {
-        var progress = Judge(
+        var progress = Evaluate(
             new()
             {
                 Phase = "Progressing",
@@ -120,7 +120,7 @@ public sealed class WaitProgressTests
     [InlineData("report-only", false, 1, true), InlineData(null, false, 0, true)]
     public void Cluster_at_rest_is_blocked_by_drift_or_an_unaccepted_manifest(string? rule, bool isAccepted, int members, bool isFinal)
     {
-        var progress = Judge(
+        var progress = Evaluate(
             new()
             {
                 Phase = rule is null ? "Converged" : "Blocked",
@@ -228,7 +228,7 @@ public sealed class WaitProgressTests
         };
 
         Assert.Equal(code, ExitCodes.From(WaitProgress.FromStatus(status, Orders, "abcdef0").Verdict));
-        Assert.Equal((true, false), (WaitProgress.IsPast(status, "abcdef0"), WaitProgress.IsPast(status, "1234567")));
+        Assert.Equal((true, false), (WaitProgress.IsPastRevision(status, "abcdef0"), WaitProgress.IsPastRevision(status, "1234567")));
     }
 
     [Fact]
@@ -251,7 +251,7 @@ public sealed class WaitProgressTests
 
         var progress = WaitProgress.FromStatus(status, Orders, "abcdef0");
 
-        Assert.Equal(status.Clusters[0].LeftOut, progress.LeftOut);
+        Assert.Equal(status.Clusters[0].LeftOut, progress.SkippedErrors);
         Assert.Equal(
             new WaitProgress(
                 IsFinal: true,
@@ -261,7 +261,7 @@ public sealed class WaitProgressTests
             ),
             progress with
             {
-                LeftOut = [],
+                SkippedErrors = [],
             }
         );
     }
@@ -323,14 +323,14 @@ public sealed class WaitProgressTests
             Clusters = [new() { Cluster = known }],
         };
 
-        Assert.Equal(isCertain, WaitProgress.IsCertain(status, Orders));
+        Assert.Equal(isCertain, WaitProgress.IsExistenceKnown(status, Orders));
     }
 
     [Fact]
     public void Cluster_absence_is_uncertain_if_the_operator_reports_no_repositories() =>
-        Assert.False(WaitProgress.IsCertain(new() { Repositories = [], Clusters = [] }, Orders));
+        Assert.False(WaitProgress.IsExistenceKnown(new() { Repositories = [], Clusters = [] }, Orders));
 
-    private static WaitProgress Judge(ClusterReportDto report)
+    private static WaitProgress Evaluate(ClusterReportDto report)
     {
         report.Cluster = $"{Orders}";
         return WaitProgress.FromStatus(new() { Clusters = [report] }, Orders, revision: null);

@@ -26,7 +26,7 @@ public sealed class WebIdentityTests : IDisposable
 
     public WebIdentityTests() => Directory.CreateDirectory(Bucket);
 
-    private string Bucket => PathOf("store/backups");
+    private string Bucket => GetPath("store/backups");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -46,7 +46,7 @@ public sealed class WebIdentityTests : IDisposable
                 Assert.Equal("etcd-backups", pod.Spec.ServiceAccountName);
                 var transfer = Assert.Single(
                     pod.Spec.InitContainers.Concat(pod.Spec.Containers),
-                    one => one.Args?.Contains("--store") == true
+                    candidate => candidate.Args?.Contains("--store") == true
                 );
                 Assert.Null(transfer.EnvFrom);
             }
@@ -59,7 +59,7 @@ public sealed class WebIdentityTests : IDisposable
     {
         // The command uploads the file only after it has queried the pod's temporary etcd server.
         await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync(Binaries.Etcd(Binaries.Newer), 1, Token));
-        await File.WriteAllTextAsync(PathOf(Snapshot), "the data", Token);
+        await File.WriteAllTextAsync(GetPath(Snapshot), "the data", Token);
 
         var (code, text) = await RunAsync(
             "trusted-token",
@@ -83,7 +83,7 @@ public sealed class WebIdentityTests : IDisposable
         var (code, text) = await FetchAsync("trusted-token");
 
         Assert.True(code == 0, text);
-        Assert.Equal("the data", await File.ReadAllTextAsync(PathOf("fetched.db"), Token));
+        Assert.Equal("the data", await File.ReadAllTextAsync(GetPath("fetched.db"), Token));
         Assert.Equal([$"AssumeRoleWithWebIdentity {Role}", $"GET /backups/{Snapshot} session-token"], _requests);
     }
 
@@ -107,9 +107,9 @@ public sealed class WebIdentityTests : IDisposable
     /// <param name="renderArguments">Returns the arguments of a container for a manifest that names the local object store.</param>
     private async Task<(int Code, string Text)> RunAsync(string token, Func<EtcdTarget, IEnumerable<string>> renderArguments)
     {
-        await File.WriteAllTextAsync(PathOf("token"), token, Token);
+        await File.WriteAllTextAsync(GetPath("token"), token, Token);
         await using var server = await ObjectServer.StartAsync(
-            new(PathOf("store"), "role-key", "role-secret") { Disturb = AnswerAsync },
+            new(GetPath("store"), "role-key", "role-secret") { Disturb = RespondAsync },
             Token
         );
 
@@ -119,7 +119,7 @@ public sealed class WebIdentityTests : IDisposable
             $"HOME={_folder.FullName}",
             $"PATH={Environment.GetEnvironmentVariable("PATH")}",
             $"AWS_ROLE_ARN={Role}",
-            $"AWS_WEB_IDENTITY_TOKEN_FILE={PathOf("token")}",
+            $"AWS_WEB_IDENTITY_TOKEN_FILE={GetPath("token")}",
             "AWS_REGION=eu-central-1",
             "AWS_STS_REGIONAL_ENDPOINTS=regional",
             "AWS_EC2_METADATA_DISABLED=true",
@@ -138,7 +138,7 @@ public sealed class WebIdentityTests : IDisposable
     }
 
     /// <summary>Records each request and answers the STS requests. Returns false for a request that the object store must answer.</summary>
-    private async Task<bool> AnswerAsync(HttpContext context)
+    private async Task<bool> RespondAsync(HttpContext context)
     {
         var request = context.Request;
         if (!request.HasFormContentType)
@@ -172,15 +172,24 @@ public sealed class WebIdentityTests : IDisposable
         return true;
     }
 
-    private string PathOf(string name) => Path.Combine(_folder.FullName, name);
+    private string GetPath(string name) => Path.Combine(_folder.FullName, name);
 
     private static V1Pod Backup(EtcdTarget desired)
     {
         var spec = desired.Spec;
-        return EtcdRendering.SnapshotPod(desired, "why", Snapshot, 0, spec.Version, spec.Image, prover: new("operator", spec.Image, "uid"));
+        return EtcdRendering.RenderSnapshotPod(
+            desired,
+            "why",
+            Snapshot,
+            0,
+            spec.Version,
+            spec.Image,
+            verifier: new("operator", spec.Image, "uid")
+        );
     }
 
-    private static V1Pod Restore(EtcdTarget desired) => EtcdRendering.RestorePod(desired, 0, "uid", desired.Spec.Restore!, "operator");
+    private static V1Pod Restore(EtcdTarget desired) =>
+        EtcdRendering.RenderRestorePod(desired, 0, "uid", desired.Spec.Restore!, "operator");
 
     private static EtcdTarget Desired(string endpoint)
     {

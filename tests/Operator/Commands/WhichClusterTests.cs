@@ -22,9 +22,13 @@ public sealed class WhichClusterTests
         await using var runner = await ApiServer.StartAsync(new(), Token);
         var own = new Uri(runner.ClientConfiguration().Host);
         var account = Directory.CreateDirectory(Path.Combine(production.Folder, "account")).FullName;
-        production.Write("account/token", ValueOf(runner, "token"));
+        production.Write("account/token", GetKubeconfigValue(runner, "token"));
         production.Write("account/namespace", "default");
-        await File.WriteAllBytesAsync($"{account}/ca.crt", Convert.FromBase64String(ValueOf(runner, "certificate-authority-data")), Token);
+        await File.WriteAllBytesAsync(
+            $"{account}/ca.crt",
+            Convert.FromBase64String(GetKubeconfigValue(runner, "certificate-authority-data")),
+            Token
+        );
         var bwrap = Binaries.RequireBubblewrap();
         string[] pod =
         [
@@ -32,14 +36,14 @@ public sealed class WhichClusterTests
             .. (string[])["--ro-bind", account, "/run/secrets/kubernetes.io/serviceaccount", "env", $"HOME={production.Folder}"],
             .. (string[])[$"KUBERNETES_SERVICE_HOST={own.Host}", $"KUBERNETES_SERVICE_PORT={own.Port}"],
         ];
-        var (failed, why) = await Programs.RunAsync(bwrap, [.. pod, "true"], "", Token);
-        Assert.SkipWhen(failed != 0, $"this machine starts no program in a namespace of its own: {why}");
+        var (failed, reason) = await Programs.RunAsync(bwrap, [.. pod, "true"], "", Token);
+        Assert.SkipWhen(failed != 0, $"this machine starts no program in a namespace of its own: {reason}");
 
         var (_, without) = await Programs.RunAsync(bwrap, [.. pod, "KUBECONFIG=", Program, "check"], "", Token);
         var (_, with) = await Programs.RunAsync(bwrap, [.. pod, $"KUBECONFIG={production.Kubeconfig}", Program, "check"], "", Token);
 
         Assert.Contains($"api-server: {own} runs Kubernetes", without, StringComparison.Ordinal);
-        Assert.Contains($"api-server: {AddressOf(production)} runs Kubernetes", with, StringComparison.Ordinal);
+        Assert.Contains($"api-server: {GetAddress(production)} runs Kubernetes", with, StringComparison.Ordinal);
     }
 
     /// <summary>CI pipelines set a variable to an empty string if it has no value.</summary>
@@ -51,7 +55,7 @@ public sealed class WhichClusterTests
         var access = world.Api.KubeconfigYaml;
         var contexts = world.Write(
             "contexts",
-            $"contexts: [{{name: chosen, context: {{cluster: {ValueOf(world.Api, "cluster")}, user: {ValueOf(world.Api, "user")}}}}}]\n"
+            $"contexts: [{{name: chosen, context: {{cluster: {GetKubeconfigValue(world.Api, "cluster")}, user: {GetKubeconfigValue(world.Api, "user")}}}}}]\n"
         );
         string[] variables =
         [
@@ -68,11 +72,11 @@ public sealed class WhichClusterTests
         );
 
         Assert.True(code == 1, text);
-        Assert.Contains($"Kubernetes API: {AddressOf(world)}\n", text, StringComparison.Ordinal);
+        Assert.Contains($"Kubernetes API: {GetAddress(world)}\n", text, StringComparison.Ordinal);
     }
 
-    private static Uri AddressOf(OperatorWorld world) => new(world.Api.ClientConfiguration().Host);
+    private static Uri GetAddress(OperatorWorld world) => new(world.Api.ClientConfiguration().Host);
 
-    private static string ValueOf(ApiServer server, string key) =>
+    private static string GetKubeconfigValue(ApiServer server, string key) =>
         Regex.Match(server.KubeconfigYaml, $@"\b{key}: ([\w+/=.-]+)").Groups[1].Value;
 }

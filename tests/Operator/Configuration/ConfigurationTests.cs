@@ -166,15 +166,15 @@ public sealed class ConfigurationTests : IDisposable
 
         Assert.Collection(
             faults,
-            fault => Assert.Contains("operatorId: invalid ID 'Not a name'", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("'twice' is used 2 times", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("repositories[0].url must not contain credentials", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("repositories[1].url is empty", fault, StringComparison.Ordinal),
-            fault => Assert.Matches(@"repositories\[1\]\.interval: 0\.01 s .* 1 s", fault),
-            fault => Assert.Matches(@"timing\.settle: 1 s .* 5 s", fault),
-            fault => Assert.Contains("kubeconfig: /there/is/no/such/file does not exist", fault, StringComparison.Ordinal)
+            error => Assert.Contains("operatorId: invalid ID 'Not a name'", error, StringComparison.Ordinal),
+            error => Assert.Contains("'twice' is used 2 times", error, StringComparison.Ordinal),
+            error => Assert.Contains("repositories[0].url must not contain credentials", error, StringComparison.Ordinal),
+            error => Assert.Contains("repositories[1].url is empty", error, StringComparison.Ordinal),
+            error => Assert.Matches(@"repositories\[1\]\.interval: 0\.01 s .* 1 s", error),
+            error => Assert.Matches(@"timing\.settle: 1 s .* 5 s", error),
+            error => Assert.Contains("kubeconfig: /there/is/no/such/file does not exist", error, StringComparison.Ordinal)
         );
-        Assert.DoesNotContain(faults, fault => fault.Contains("secret", StringComparison.Ordinal));
+        Assert.DoesNotContain(faults, error => error.Contains("secret", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -204,9 +204,9 @@ public sealed class ConfigurationTests : IDisposable
 
         Assert.Equal(
             ["operator.etcd.io"],
-            configuration.KindsOf(configuration.Repositories[0]).Except(configuration.Kinds).Select(kind => kind.ApiGroup)
+            configuration.GetKinds(configuration.Repositories[0]).Except(configuration.Kinds).Select(kind => kind.ApiGroup)
         );
-        Assert.Equal(configuration.Kinds, configuration.KindsOf(configuration.Repositories[1]));
+        Assert.Equal(configuration.Kinds, configuration.GetKinds(configuration.Repositories[1]));
         Assert.Contains(
             "repositories[0].alsoRead: unsupported API group 'etcd.io'. Supported groups: etcd.database.coreos.com, operator.etcd.io",
             Assert.Throws<ConfigurationException>(() => Read("repositories: [{name: a, url: /tmp/a, alsoRead: [etcd.io]}]")).Message,
@@ -219,9 +219,9 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("kinds: [EtcdClusters]", "allow.kinds: unknown kind 'EtcdClusters'")]
     [InlineData("images: [\"gcr.io/*\"]", "allow.images: 'gcr.io/*' must not contain '*'")]
     [InlineData("images: [\"\"]", "allow.images: the list contains an empty entry")]
-    public void Invalid_allow_list_is_rejected(string allow, string fault) =>
+    public void Invalid_allow_list_is_rejected(string allow, string error) =>
         Assert.Contains(
-            fault,
+            error,
             Assert.Throws<ConfigurationException>(() => Read($"repositories: [{{name: a, url: /tmp/a, allow: {{{allow}}}}}]")).Message,
             StringComparison.Ordinal
         );
@@ -244,12 +244,12 @@ public sealed class ConfigurationTests : IDisposable
     )]
     [InlineData("namespaces: default", ":1:13: ", "\"default\". Specify a list")]
     [InlineData("repositories: [{name: a, branch: main}]", ":1:26: ", "'branch'. Use 'ref'")]
-    public void Unparsable_file_is_reported_with_the_location_and_cause(string text, string where, string why)
+    public void Unparsable_file_is_reported_with_the_location_and_cause(string text, string where, string reason)
     {
-        var fault = Assert.Single(Assert.Throws<ConfigurationException>(() => Read(text + "\n")).Errors);
+        var error = Assert.Single(Assert.Throws<ConfigurationException>(() => Read(text + "\n")).Errors);
 
-        Assert.Contains(where, fault, StringComparison.Ordinal);
-        Assert.Contains(why, fault, StringComparison.Ordinal);
+        Assert.Contains(where, error, StringComparison.Ordinal);
+        Assert.Contains(reason, error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -272,9 +272,9 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("pageUrl: gitops.example.com", "http.pageUrl: invalid URL 'gitops.example.com'")]
     [InlineData("pageUrl: 'https://gitops.example.com/) @all'", "http.pageUrl: invalid URL")]
     [InlineData("healthPort: 8081", "http.listen is empty")]
-    public void Invalid_health_port_is_rejected(string http, string fault) =>
+    public void Invalid_health_port_is_rejected(string http, string error) =>
         Assert.Contains(
-            fault,
+            error,
             Assert.Throws<ConfigurationException>(() => Read($"{{repositories: [{{name: a, url: /tmp/a}}], http: {{{http}}}}}")).Message,
             StringComparison.Ordinal
         );
@@ -290,16 +290,16 @@ public sealed class ConfigurationTests : IDisposable
             $"{{repositories: [{{name: a, url: /tmp/a}}], http: {{listen: '*:8080', viewers: [{{tokenFile: /dev/null{repositories}}}]}}}}"
         );
 
-        Assert.Equal(seesAll, Assert.Single(configuration.Http.Viewers).Viewer.Sees("a"));
+        Assert.Equal(seesAll, Assert.Single(configuration.Http.Viewers).Viewer.CanView("a"));
     }
 
     [Theory]
     [InlineData("{}", "http.viewers[0].tokenFile: missing")]
     [InlineData("{tokenFile: /tmp/gone-since}", "http.viewers[0].tokenFile: /tmp/gone-since does not exist")]
     [InlineData("{tokenFile: /dev/null, repositories: [b]}", "http.viewers[0].repositories: unknown repository 'b'")]
-    public void Viewer_with_a_missing_token_file_or_unknown_repository_is_rejected(string viewer, string fault) =>
+    public void Viewer_with_a_missing_token_file_or_unknown_repository_is_rejected(string viewer, string error) =>
         Assert.Contains(
-            fault,
+            error,
             Assert
                 .Throws<ConfigurationException>(() =>
                     Read($"{{repositories: [{{name: a, url: /tmp/a}}], http: {{listen: '*:8080', viewers: [{viewer}]}}}}")

@@ -59,7 +59,7 @@ public sealed class PlanSettingsTests : IDisposable
 
         var read = ReadOver(null, PlanSettings.Write(own, _ => true));
 
-        Assert.Equal(("tools", "election"), read.SharedObject);
+        Assert.Equal(("tools", "election"), read.LeaseKey);
         Assert.Null(read.LeaderElection.Enabled);
     }
 
@@ -190,14 +190,14 @@ public sealed class PlanSettingsTests : IDisposable
             File.WriteAllText(path, file);
         }
 
-        return ConfigurationReader.ReadOver(
+        return ConfigurationReader.ReadWithFallback(
             file is null ? null : path,
             settings,
             differing ?? [],
             _ => null,
             _ => { },
             Modules.Create,
-            isWhole: false
+            validates: false
         );
     }
 }

@@ -29,7 +29,7 @@ public sealed class AccessTests
     {
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.File("deploy"));
-        var kubeconfig = await world.KubeconfigOfAsync(Namespace, "gitops-operator");
+        var kubeconfig = await world.CreateKubeconfigAsync(Namespace, "gitops-operator");
         var host = await world.StartOperatorAsync("restricted", kubeconfig, Namespace);
         await OperatorWorld.UntilReadyAsync(host);
 
@@ -81,7 +81,7 @@ public sealed class AccessTests
                 "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: elsewhere, namespace: "
                 + "kube-system}\nspec: {size: 1, version: 3.5.16, storage: {size: 1Gi}}\n"
         );
-        var kubeconfig = await world.KubeconfigOfAsync(Namespace, "gitops-operator");
+        var kubeconfig = await world.CreateKubeconfigAsync(Namespace, "gitops-operator");
         var calls = new ConcurrentDictionary<string, int>();
         using var listener = RefusedCalls(calls);
         var host = await world.StartOperatorAsync(
@@ -144,7 +144,7 @@ public sealed class AccessTests
 
         var host = await world.StartOperatorAsync(
             "restricted",
-            await world.KubeconfigOfAsync(Namespace, "gitops-operator"),
+            await world.CreateKubeconfigAsync(Namespace, "gitops-operator"),
             Namespace,
             configure: configuration =>
             {
@@ -239,7 +239,7 @@ public sealed class AccessTests
             cancellationToken: Token
         );
         using var account = new Kubernetes(
-            KubernetesClientConfiguration.BuildConfigFromConfigFile(await world.KubeconfigOfAsync("default", "default"))
+            KubernetesClientConfiguration.BuildConfigFromConfigFile(await world.CreateKubeconfigAsync("default", "default"))
         );
 
         Assert.Equal(

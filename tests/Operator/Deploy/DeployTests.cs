@@ -89,7 +89,10 @@ public sealed partial class DeployTests : IDisposable
     public async Task Shipped_configuration_is_valid_and_matches_the_other_manifests()
     {
         var configuration = ConfigurationReader.Read(Checkout.File("deploy", "config.yaml"), _ => null, _ => { });
-        var terms = new LeaderElectionConfiguration { Enabled = true, Namespace = Namespace }.Terms(configuration.OperatorId, "")!;
+        var terms = new LeaderElectionConfiguration { Enabled = true, Namespace = Namespace }.CreateLeaseOptions(
+            configuration.OperatorId,
+            ""
+        )!;
         var role = await RenderedAsync<V1Role>();
         Assert.Equal(Namespace, role.Metadata.NamespaceProperty);
         Assert.Equal([terms.Name], role.Rules.Single(rule => rule.ResourceNames is not null).ResourceNames);
@@ -176,7 +179,7 @@ public sealed partial class DeployTests : IDisposable
         Assert.False(pod.AutomountServiceAccountToken);
         var volume = Assert.Single(
             pod.Volumes,
-            volume => volume.Projected?.Sources.Any(one => one.ServiceAccountToken is not null) == true
+            volume => volume.Projected?.Sources.Any(source => source.ServiceAccountToken is not null) == true
         );
         Assert.Equal(
             "/var/run/secrets/kubernetes.io/serviceaccount",
@@ -268,7 +271,7 @@ public sealed partial class DeployTests : IDisposable
         using var dashboard = JsonDocument.Parse(
             await File.ReadAllTextAsync(Checkout.File("deploy", "monitoring", "dashboard.json"), Token)
         );
-        string[] asked =
+        string[] requested =
         [
             .. dashboard
                 .RootElement.GetProperty("panels")
@@ -278,9 +281,9 @@ public sealed partial class DeployTests : IDisposable
                 .Concat(dashboard.RootElement.GetProperty("annotations").GetProperty("list").EnumerateArray())
                 .Select(target => target.GetProperty("expr").GetString()!),
         ];
-        Assert.True(asked.Length >= 15, $"only {asked.Length} expressions");
+        Assert.True(requested.Length >= 15, $"only {requested.Length} expressions");
         var path = Path.Combine(_folder.FullName, "dashboard.yaml");
-        var rules = asked.Select(
+        var rules = requested.Select(
             (expression, index) =>
                 new
                 {
@@ -302,7 +305,9 @@ public sealed partial class DeployTests : IDisposable
             .GetProperty("list")
             .EnumerateArray()
             .Select(variable => variable.TryGetProperty("definition", out var query) ? query.GetString()! : "");
-        foreach (var name in asked.Concat(variables).SelectMany(text => MetricName().Matches(text)).Select(match => match.Value).Distinct())
+        foreach (
+            var name in requested.Concat(variables).SelectMany(text => MetricName().Matches(text)).Select(match => match.Value).Distinct()
+        )
         {
             Assert.True(
                 known.Contains(name, StringComparison.Ordinal)

@@ -58,8 +58,8 @@ public sealed class InstallTests : IDisposable
         const string Url = "https://git.example.org/private.git";
         await Helm.RunAsync(helm, Token, "version");
         await using var server = await StartAsync();
-        string[] place = ["--kubeconfig", Kubeconfig, "--namespace", "gitops-operator-system"];
-        string[] release = ["gitops-operator", Checkout.File("deploy", "chart"), .. place];
+        string[] connectionFlags = ["--kubeconfig", Kubeconfig, "--namespace", "gitops-operator-system"];
+        string[] release = ["gitops-operator", Checkout.File("deploy", "chart"), .. connectionFlags];
         string[] install =
         [
             "install",
@@ -67,21 +67,22 @@ public sealed class InstallTests : IDisposable
             "--create-namespace",
             $"--set=config.repositories[0].name=a,config.repositories[0].url={Url},config.repositories[0].path=clusters",
         ];
-        await Kubectl.RunAsync(Token, [.. place, "apply", "-f", Checkout.File("deploy", "namespace.yaml")]);
-        await Kubectl.RunAsync(Token, [.. place, "create", "secret", "generic", "gitops-operator-git", "--from-literal=token=a"]);
+        await Kubectl.RunAsync(Token, [.. connectionFlags, "apply", "-f", Checkout.File("deploy", "namespace.yaml")]);
+        await Kubectl.RunAsync(Token, [.. connectionFlags, "create", "secret", "generic", "gitops-operator-git", "--from-literal=token=a"]);
 
         Assert.Contains($"a: {Url}, folder clusters", await Helm.RunAsync(helm, Token, install), StringComparison.Ordinal);
         await Helm.RunAsync(helm, Token, ["upgrade", .. release, "--reset-then-reuse-values", "--set=config.prometheus.enabled=true"]);
         Assert.Contains(Url, await GetAsync("configmap/gitops-operator-config", "yaml"), StringComparison.Ordinal);
         Assert.Contains("promtool", await GetAsync("deployment/gitops-operator", "yaml"), StringComparison.Ordinal);
 
-        await Helm.RunAsync(helm, Token, ["uninstall", "gitops-operator", .. place]);
+        await Helm.RunAsync(helm, Token, ["uninstall", "gitops-operator", .. connectionFlags]);
         Assert.Equal("secret/gitops-operator-git\n", await GetAsync("deployments,secrets", "name"));
 
         await Helm.RunAsync(helm, Token, install);
         Assert.Equal("deployment.apps/gitops-operator\n", await GetAsync("deployments", "name"));
 
-        Task<string> GetAsync(string what, string format) => Kubectl.RunAsync(Token, [.. place, "get", what, "--output", format]);
+        Task<string> GetAsync(string resource, string format) =>
+            Kubectl.RunAsync(Token, [.. connectionFlags, "get", resource, "--output", format]);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -116,7 +116,7 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
         var manifest = Manifests.Parse(await File.ReadAllTextAsync(Path.Combine(packages, "gitops.yaml"), Token))!["spec"]!;
         var platform = manifest["platforms"]!
             .AsArray()
-            .Single(one => one!["selector"]!["matchLabels"] is { } labels && $"{labels["os"]}/{labels["arch"]}" == target)!;
+            .Single(entry => entry!["selector"]!["matchLabels"] is { } labels && $"{labels["os"]}/{labels["arch"]}" == target)!;
         var archive = new Uri($"{platform["uri"]}").LocalPath;
         Assert.Equal($"{platform["sha256"]}", Convert.ToHexStringLower(SHA256.HashData(await File.ReadAllBytesAsync(archive, Token))));
         var folder = _elsewhere.CreateSubdirectory(target).FullName;

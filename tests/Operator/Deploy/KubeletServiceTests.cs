@@ -31,7 +31,7 @@ public sealed class KubeletServiceTests
         await MakeNodeAsync(administrator, "b", "10.0.0.2");
 
         using var client = new Kubernetes(
-            KubernetesClientConfiguration.BuildConfigFromConfigFile(await world.KubeconfigOfAsync(Namespace, "gitops-operator"))
+            KubernetesClientConfiguration.BuildConfigFromConfigFile(await world.CreateKubeconfigAsync(Namespace, "gitops-operator"))
         );
         var time = new FakeTimeProvider();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
@@ -63,7 +63,11 @@ public sealed class KubeletServiceTests
                         cancellationToken: Token
                     );
                     return expected == string.Join(' ', endpoints.Items.SelectMany(Addresses))
-                        && expected == string.Join(' ', slices.Items.SelectMany(slice => slice.Endpoints).SelectMany(one => one.Addresses));
+                        && expected
+                            == string.Join(
+                                ' ',
+                                slices.Items.SelectMany(slice => slice.Endpoints).SelectMany(endpoint => endpoint.Addresses)
+                            );
                 },
                 expected
             );
@@ -78,7 +82,7 @@ public sealed class KubeletServiceTests
         await ApplyAsync(world, "service-account.yaml");
         using var administrator = new Kubernetes(world.Api.ClientConfiguration());
         using var client = new Kubernetes(
-            KubernetesClientConfiguration.BuildConfigFromConfigFile(await world.KubeconfigOfAsync(Namespace, "gitops-operator"))
+            KubernetesClientConfiguration.BuildConfigFromConfigFile(await world.CreateKubeconfigAsync(Namespace, "gitops-operator"))
         );
         var own = new ObjectKey("kube-system", "kubelet");
         var service = new KubeletService(
@@ -103,7 +107,7 @@ public sealed class KubeletServiceTests
         );
 
         Task CreateAsync(ObjectKey key) =>
-            administrator.CoreV1.CreateNamespacedServiceAsync(KubeletRendering.Service(key), key.Namespace, cancellationToken: Token);
+            administrator.CoreV1.CreateNamespacedServiceAsync(KubeletRendering.RenderService(key), key.Namespace, cancellationToken: Token);
     }
 
     [Fact]

@@ -40,12 +40,12 @@ public sealed partial class PodSecurityTests
 
         var set = document switch
         {
-            PrometheusDocument prometheus => PrometheusRendering.StatefulSet(
+            PrometheusDocument prometheus => PrometheusRendering.RenderStatefulSet(
                 new PrometheusDesired(document.Key, new("default"), "url", "commit", prometheus, DriftMode.Correct),
                 shard: 0,
                 replicas: 1
             ),
-            _ => AlertmanagerRendering.StatefulSet(
+            _ => AlertmanagerRendering.RenderStatefulSet(
                 new AlertmanagerDesired(document.Key, new("default"), "url", "commit", (AlertmanagerDocument)document, DriftMode.Correct),
                 replicas: 1
             ),

@@ -32,31 +32,31 @@ public sealed class ReleaseTests : IDisposable
         var (code, text) = await ReleaseAsync(Version);
         Assert.True(code == 0, text);
 
-        var installed = Manifests.Read(await File.ReadAllTextAsync(PathOf("install.yaml"), Token));
+        var installed = Manifests.Read(await File.ReadAllTextAsync(GetPath("install.yaml"), Token));
         var deployed = Manifests.Read(await Kubectl.RunAsync(Token, "kustomize", Checkout.Deploy));
         Assert.Equal(deployed.Keys, installed.Keys);
-        Assert.Equal(Image, ImageOf(installed));
+        Assert.Equal(Image, GetImage(installed));
         Assert.Equal(
             Image,
-            ImageOf(
+            GetImage(
                 Manifests.Read(
-                    await Helm.RunAsync(Token, "template", "it", PathOf($"gitops-operator-{Version}.tgz"), "-n", "gitops-operator-system")
+                    await Helm.RunAsync(Token, "template", "it", GetPath($"gitops-operator-{Version}.tgz"), "-n", "gitops-operator-system")
                 )
             )
         );
 
         // An upgrade with --reuse-values keeps the default values, so they must not contain a digest.
-        var chart = PathOf($"gitops-operator-{Version}.tgz");
+        var chart = GetPath($"gitops-operator-{Version}.tgz");
         Assert.DoesNotContain(Digest, await Helm.RunAsync(Token, "show", "values", chart), StringComparison.Ordinal);
         var tagged = await Helm.RunAsync(Token, "template", "it", chart, "-n", "gitops-operator-system", "--set=image.tag=9.9.9");
-        Assert.EndsWith("/gitops-operator:9.9.9", ImageOf(Manifests.Read(tagged)), StringComparison.Ordinal);
+        Assert.EndsWith("/gitops-operator:9.9.9", GetImage(Manifests.Read(tagged)), StringComparison.Ordinal);
 
         // Third-party images are also pinned, even if they are pulled from another registry.
         var tools = await Helm.RunAsync(
             Token,
             "template",
             "it",
-            PathOf($"gitops-operator-{Version}.tgz"),
+            GetPath($"gitops-operator-{Version}.tgz"),
             "--set=config.prometheus.enabled=true,toolRegistry=registry.example.com"
         );
         Assert.Contains($"image: registry.example.com/prometheus:v2.55.1@{Digest}\n", tools, StringComparison.Ordinal);
@@ -69,16 +69,16 @@ public sealed class ReleaseTests : IDisposable
             await commandLine.AssertBuiltForAsync($"darwin/{architecture}");
         }
 
-        var parts = JsonNode.Parse(await File.ReadAllTextAsync(PathOf("gitops-operator.cdx.json"), Token))!;
+        var parts = JsonNode.Parse(await File.ReadAllTextAsync(GetPath("gitops-operator.cdx.json"), Token))!;
         Assert.Equal(Version, parts["metadata"]!["component"]!["version"]!.ToString());
         Assert.Contains(parts["components"]!.AsArray(), part => part!["name"]!.ToString() == "LibGit2Sharp");
 
-        var sums = (await File.ReadAllLinesAsync(PathOf("SHA256SUMS"), Token)).Select(line => line.Split("  ")).ToList();
+        var sums = (await File.ReadAllLinesAsync(GetPath("SHA256SUMS"), Token)).Select(line => line.Split("  ")).ToList();
         Assert.Equal(
             _folder.EnumerateFiles().Select(file => file.Name).Where(name => name != "SHA256SUMS").Order(StringComparer.Ordinal),
             sums.Select(sum => sum[1]).Order(StringComparer.Ordinal)
         );
-        Assert.All(sums, sum => Assert.Equal(sum[0], Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(PathOf(sum[1]))))));
+        Assert.All(sums, sum => Assert.Equal(sum[0], Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(GetPath(sum[1]))))));
     }
 
     /// <summary>Helm's <c>--reuse-values</c> renders the new chart with all values of the old chart, including the defaults.</summary>
@@ -95,7 +95,7 @@ public sealed class ReleaseTests : IDisposable
             ["template", "it", next, "-n", "gitops-operator-system", $"--values={previous}/values.yaml", EnableTools]
         );
 
-        var tools = PodOf(Manifests.Read(upgraded))["initContainers"]!.AsArray();
+        var tools = GetPod(Manifests.Read(upgraded))["initContainers"]!.AsArray();
         Assert.Equal([newDigest, newDigest, newDigest], tools.Select(tool => $"{tool!["image"]}".Split('@')[^1]));
     }
 
@@ -103,7 +103,7 @@ public sealed class ReleaseTests : IDisposable
     public async Task Nonempty_output_folder_is_rejected_and_left_unchanged()
     {
         await Helm.RunAsync(Token, "version");
-        await File.WriteAllTextAsync(PathOf("older.tgz"), "", Token);
+        await File.WriteAllTextAsync(GetPath("older.tgz"), "", Token);
 
         var (code, text) = await ReleaseAsync(Version);
 
@@ -130,14 +130,17 @@ public sealed class ReleaseTests : IDisposable
 
         var deploy = await PinAsync("pinned", pins);
 
-        Assert.Equal(pins, ToolsOf(await Kubectl.RunAsync(Token, "kustomize", deploy)));
+        Assert.Equal(pins, ListToolImages(await Kubectl.RunAsync(Token, "kustomize", deploy)));
         Assert.Equal(
             pins,
-            ToolsOf(await Helm.RunAsync(Token, "template", "it", $"{deploy}/chart", "-n", "gitops-operator-system", EnableTools))
+            ListToolImages(await Helm.RunAsync(Token, "template", "it", $"{deploy}/chart", "-n", "gitops-operator-system", EnableTools))
         );
 
-        static IEnumerable<string> ToolsOf(string objects) =>
-            PodOf(Manifests.Read(objects))["initContainers"]!.AsArray().Select(one => $"{one!["image"]}").Order(StringComparer.Ordinal);
+        static IEnumerable<string> ListToolImages(string objects) =>
+            GetPod(Manifests.Read(objects))["initContainers"]!
+                .AsArray()
+                .Select(container => $"{container!["image"]}")
+                .Order(StringComparer.Ordinal);
     }
 
     /// <param name="pins">The value of PINS. FIRST is a placeholder for the first image that needs a digest.</param>
@@ -147,12 +150,12 @@ public sealed class ReleaseTests : IDisposable
     [InlineData("FIRST@sha256:0123", "64 hexadecimal digits")]
     [InlineData("registry.example.com/prometheus:v1@" + Digest, "unknown image")]
     [InlineData("none", "PINS=none is for a trial")]
-    public async Task Release_fails_without_a_digest_for_every_tool_image(string pins, string said)
+    public async Task Release_fails_without_a_digest_for_every_tool_image(string pins, string expected)
     {
         var (code, text) = await ReleaseAsync(Version, pins.Replace("FIRST", (await ListToolsAsync())[0], StringComparison.Ordinal));
 
         Assert.NotEqual(0, code);
-        Assert.Contains(said, text, StringComparison.Ordinal);
+        Assert.Contains(expected, text, StringComparison.Ordinal);
         Assert.Empty(_folder.EnumerateFileSystemInfos());
     }
 
@@ -192,10 +195,10 @@ public sealed class ReleaseTests : IDisposable
             Token
         );
 
-    private string PathOf(string name) => Path.Combine(_folder.FullName, name);
+    private string GetPath(string name) => Path.Combine(_folder.FullName, name);
 
-    private static string ImageOf(SortedDictionary<string, JsonObject> objects) => PodOf(objects)["containers"]![0]!["image"]!.ToString();
+    private static string GetImage(SortedDictionary<string, JsonObject> objects) => GetPod(objects)["containers"]![0]!["image"]!.ToString();
 
-    private static JsonNode PodOf(SortedDictionary<string, JsonObject> objects) =>
+    private static JsonNode GetPod(SortedDictionary<string, JsonObject> objects) =>
         objects["Deployment gitops-operator-system/gitops-operator"]["spec"]!["template"]!["spec"]!;
 }

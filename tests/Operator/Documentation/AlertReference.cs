@@ -21,7 +21,7 @@ internal static partial class AlertReference
 
 #pragma warning disable CA1308 // Git providers generate lowercase anchors for headings.
     /// <summary>Returns the anchor of an alert's entry in docs/alerts.md.</summary>
-    public static string AnchorOf(string alert) => alert.ToLowerInvariant();
+    public static string GetAnchor(string alert) => alert.ToLowerInvariant();
 #pragma warning restore CA1308
 
     [GeneratedRegex("^ +- alert: (.+)$", RegexOptions.Multiline)]

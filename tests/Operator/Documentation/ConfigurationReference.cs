@@ -138,14 +138,14 @@ internal sealed class ConfigurationReference
             string { Length: 0 } => "empty",
             string text => $"`{text}`",
             bool flag => flag ? "`true`" : "`false`",
-            TimeSpan time => $"`{Shown(time)}`",
+            TimeSpan time => $"`{FormatDuration(time)}`",
             IDictionary { Count: 0 } => "",
             Enum word => $"`{JsonNamingPolicy.CamelCase.ConvertName(word.ToString())}`",
             IEnumerable list => $"`[{string.Join(", ", list.Cast<object>())}]`",
             _ => $"`{value}`",
         };
 
-    private static string Shown(TimeSpan time)
+    private static string FormatDuration(TimeSpan time)
     {
         if (time.TotalSeconds % 3600 == 0 && time > TimeSpan.Zero)
         {

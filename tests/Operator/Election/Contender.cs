@@ -31,7 +31,7 @@ internal sealed class Contender : IAsyncDisposable
     private readonly Task<LeadershipSession> _acquiring;
 
     public Contender(ApiServer api, string name, DateTimeOffset? clock = null)
-        : this(api, name, Shard.Whole, clock) { }
+        : this(api, name, Shard.Unsharded, clock) { }
 
     /// <param name="shard">The replica's shard. If there are several shards, the replica also acquires the Lease that they share.</param>
     public Contender(ApiServer api, string name, Shard shard, DateTimeOffset? clock = null)
@@ -41,11 +41,11 @@ internal sealed class Contender : IAsyncDisposable
         _client = new Kubernetes(api.ClientConfiguration(), Line, _calls, _idle);
         const string Name = "gitops-operator-default";
         var together = new LeadershipState($"{shard.Of} shards", RenewDeadline, Clock);
-        Leadership = new(name, RenewDeadline, Clock) { Beside = shard.IsWhole ? null : together };
-        Election = Contend(shard.IsWhole ? Name : $"{Name}-shard-{shard.Index}", name, Leadership, isShared: false);
+        Leadership = new(name, RenewDeadline, Clock) { SecondLease = shard.IsUnsharded ? null : together };
+        Election = Contend(shard.IsUnsharded ? Name : $"{Name}-shard-{shard.Index}", name, Leadership, isShared: false);
         _acquiring = Idle.Run(() =>
             LeadershipSession.AcquireAsync(
-                shard.IsWhole ? [Election] : [Contend(Name, $"{shard.Of} shards", together, isShared: true), Election],
+                shard.IsUnsharded ? [Election] : [Contend(Name, $"{shard.Of} shards", together, isShared: true), Election],
                 _stop.Token
             )
         );

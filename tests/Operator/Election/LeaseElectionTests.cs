@@ -101,7 +101,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     public async Task Unresponsive_API_server_does_not_block_shutdown_during_Lease_release()
     {
         await using var holder = await HolderAsync("holder");
-        holder.Line.Silent = true;
+        holder.Line.IsUnresponsive = true;
 
         await holder.ReleaseAsync().WaitAsync(Token);
 
@@ -160,8 +160,8 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     public async Task Leader_keeps_the_Lease_after_a_lost_renewal_response()
     {
         await using var holder = await HolderAsync("holder");
-        holder.Line.LoseNextAnswer = true;
-        await Contender.RunUntilAsync(() => !holder.Line.LoseNextAnswer, null, holder);
+        holder.Line.LoseNextResponse = true;
+        await Contender.RunUntilAsync(() => !holder.Line.LoseNextResponse, null, holder);
         await Contender.RunForAsync(2 * Contender.Duration, () => Assert.True(holder.Holds && !holder.Lost, $"{holder}"), holder);
     }
 

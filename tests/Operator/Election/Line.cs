@@ -6,14 +6,14 @@ internal sealed class Line : DelegatingHandler
     public bool Cut { get; set; }
 
     /// <summary>If true, requests hang without a response.</summary>
-    public bool Silent { get; set; }
+    public bool IsUnresponsive { get; set; }
 
     /// <summary>If true, the next write reaches the API server but its response is lost.</summary>
-    public bool LoseNextAnswer { get; set; }
+    public bool LoseNextResponse { get; set; }
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (Silent)
+        if (IsUnresponsive)
         {
             await Task.Delay(Timeout.Infinite, cancellationToken);
         }
@@ -23,14 +23,14 @@ internal sealed class Line : DelegatingHandler
             throw new HttpRequestException("the line is cut");
         }
 
-        var answer = await base.SendAsync(request, cancellationToken);
-        if (LoseNextAnswer && request.Method != HttpMethod.Get)
+        var response = await base.SendAsync(request, cancellationToken);
+        if (LoseNextResponse && request.Method != HttpMethod.Get)
         {
-            LoseNextAnswer = false;
-            answer.Dispose();
+            LoseNextResponse = false;
+            response.Dispose();
             throw new HttpRequestException("the answer is lost");
         }
 
-        return answer;
+        return response;
     }
 }

@@ -15,8 +15,8 @@ public sealed class ShardTests
     [Fact]
     public void Shards_are_balanced_and_adding_one_moves_clusters_only_to_the_new_shard()
     {
-        var three = Clusters.ToDictionary(cluster => cluster, cluster => OwnerOf(cluster, 3));
-        var four = Clusters.ToDictionary(cluster => cluster, cluster => OwnerOf(cluster, 4));
+        var three = Clusters.ToDictionary(cluster => cluster, cluster => GetOwner(cluster, 3));
+        var four = Clusters.ToDictionary(cluster => cluster, cluster => GetOwner(cluster, 4));
 
         Assert.All(three.Values.CountBy(shard => shard), count => Assert.InRange(count.Value, 3_200, 3_470));
         var moved = Clusters.Where(cluster => three[cluster] != four[cluster]).ToList();
@@ -31,38 +31,38 @@ public sealed class ShardTests
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), TestContext.Current.CancellationToken);
         var old = Enumerable.Range(0, 2).Select(index => new Contender(api, $"old-{index}", new Shard(index, 2))).ToList();
         var young = new List<Contender>();
-        await Contender.RunUntilAsync(() => old.All(one => one.Holds), Never, [.. old]);
+        await Contender.RunUntilAsync(() => old.All(replica => replica.Holds), Never, [.. old]);
 
         foreach (var ending in old)
         {
             young.Add(new(api, $"young-{young.Count}", new Shard(young.Count, 3)));
             await RunAsync(Contender.Duration);
-            Assert.All(young, one => Assert.False(one.Holds));
+            Assert.All(young, replica => Assert.False(replica.Holds));
             await ending.ReleaseAsync();
         }
 
         young.Add(new(api, "young-2", new Shard(2, 3)));
-        await Contender.RunUntilAsync(() => young.All(one => one.Holds), Never, [.. old, .. young]);
-        Assert.All(old, one => Assert.False(one.Holds));
+        await Contender.RunUntilAsync(() => young.All(replica => replica.Holds), Never, [.. old, .. young]);
+        Assert.All(old, replica => Assert.False(replica.Holds));
 
         // A partitioned shard does not affect the other shards.
         young[1].Line.Cut = true;
         await RunAsync(2 * Contender.Duration);
-        Assert.Equal([true, false, true], young.Select(one => one.Holds));
-        foreach (var one in old.Concat(young))
+        Assert.Equal([true, false, true], young.Select(replica => replica.Holds));
+        foreach (var replica in old.Concat(young))
         {
-            await one.DisposeAsync();
+            await replica.DisposeAsync();
         }
 
         Task RunAsync(TimeSpan time) => Contender.RunForAsync(time, Never, [.. old, .. young]);
 
         void Never()
         {
-            var acting = old.Concat(young).Where(one => one.Holds).ToList();
-            Assert.All(Clusters[..100], cluster => Assert.InRange(acting.Count(one => one.Shard.Has(cluster)), 0, 1));
+            var acting = old.Concat(young).Where(replica => replica.Holds).ToList();
+            Assert.All(Clusters[..100], cluster => Assert.InRange(acting.Count(replica => replica.Shard.Contains(cluster)), 0, 1));
         }
     }
 
-    private static int OwnerOf(ClusterKey cluster, int of) =>
-        Assert.Single(Enumerable.Range(0, of), index => new Shard(index, of).Has(cluster));
+    private static int GetOwner(ClusterKey cluster, int of) =>
+        Assert.Single(Enumerable.Range(0, of), index => new Shard(index, of).Contains(cluster));
 }

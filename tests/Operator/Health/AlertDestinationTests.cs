@@ -35,7 +35,7 @@ public sealed class AlertDestinationTests
             new("main.yaml", "blob", Encoding.UTF8.GetBytes(text)),
         ]);
 
-        var conflicts = state.Findings.Where(finding => finding.Rule == ServerRules.ConflictingSettings.Id).ToList();
+        var conflicts = state.Findings.Where(finding => finding.Rule == ServerValidationRules.ConflictingSettings.Id).ToList();
         Assert.Equal(2, state.Documents.Length);
         Assert.Equal(setting is null ? [] : ["prometheus", "alertmanager"], conflicts.Select(finding => finding.Subject!.Value.Domain));
         Assert.All(conflicts, finding => Assert.Contains($"[0].{setting} ", finding.Message, StringComparison.Ordinal));

@@ -64,7 +64,7 @@ internal sealed class CanaryPrometheus : IAsyncDisposable
     public async Task<HealthResult[]> ObserveAsync(CancellationToken cancellationToken)
     {
         _time.SetUtcNow(_time.Start + (3 * (TimeProvider.System.GetUtcNow() - _time.Start)));
-        var status = await _endpoints.StatusAsync(Address, cancellationToken);
+        var status = await _endpoints.GetStatusAsync(Address, cancellationToken);
         var replica = new ReplicaLive(0, "uid", "template", Running: true, Ready: true, Terminating: false, Address)
         {
             Server = status is null ? null : status with { JobMarks = [$"{_reloads}"] },

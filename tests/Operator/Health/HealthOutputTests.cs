@@ -23,7 +23,7 @@ public sealed class HealthOutputTests
                 Desired = "1 replica",
                 Phase = ClusterPhase.Converged,
                 Summary = "1/1 ready",
-                LeftOut =
+                Skipped =
                 [
                     SkippedResource.Create("a.yaml:1", "PrometheusRule a/new", "invalid"),
                     SkippedResource.Create("b.yaml:1", "PrometheusRule a/edited", "invalid", keepsLastKnownGood: true),

@@ -14,13 +14,13 @@ public sealed class HealthStatusTests
     public void Status_shows_a_converged_cluster_without_an_Alertmanager_as_degraded()
     {
         var report = Failing(HealthCheck.Alerts);
-        var status = new OperatorStatusDto { Clusters = [ClusterReportDto.Complete(report)] };
+        var status = new OperatorStatusDto { Clusters = [ClusterReportDto.FromFullReport(report)] };
 
         var table = StatusText.Format(status, TerminalColors.Disabled);
         var details = StatusText.Format(status, status.Clusters[0], TerminalColors.Disabled);
 
         Assert.StartsWith("prometheus/a/main: Degraded: the cause\n", table, StringComparison.Ordinal);
-        Assert.DoesNotContain("Converged", table + details + StatusFiles.Row(report, "file"), StringComparison.Ordinal);
+        Assert.DoesNotContain("Converged", table + details + StatusFiles.RenderRow(report, "file"), StringComparison.Ordinal);
         Assert.Contains("  alerting      the cause\n", details, StringComparison.Ordinal);
         Assert.Equal("Converged", status.Clusters[0].Phase);
     }
@@ -28,7 +28,7 @@ public sealed class HealthStatusTests
     [Fact]
     public void Monitors_without_targets_appear_only_in_the_details()
     {
-        var status = new OperatorStatusDto { Clusters = [ClusterReportDto.Complete(Failing(HealthCheck.Targets))] };
+        var status = new OperatorStatusDto { Clusters = [ClusterReportDto.FromFullReport(Failing(HealthCheck.Targets))] };
 
         Assert.DoesNotContain("Degraded", StatusText.Format(status, TerminalColors.Disabled), StringComparison.Ordinal);
         Assert.Contains(
@@ -47,7 +47,7 @@ public sealed class HealthStatusTests
         var file = Assert.Single(StatusFiles.Render(report, "file")).Value;
 
         Assert.Equal(file, Assert.Single(StatusFiles.Render(suspecting, "file")).Value);
-        Assert.Equal("the cause", StatusFiles.Read(file)!.Degradation?.Message);
+        Assert.Equal("the cause", StatusFiles.ParseReport(file)!.Degradation?.Message);
     }
 
     private static ClusterReport Failing(HealthCheck check) =>

@@ -96,7 +96,7 @@ public sealed class RealServerHealthTests : IAsyncDisposable
         fleet.Push("new");
         fleet.Heal(0);
         await ConfigureReceiverAsync(Secret);
-        Assert.Null(await alertmanager.ReloadAsync(AddressOf(_alertmanagerPort), Token));
+        Assert.Null(await alertmanager.ReloadAsync(GetAddress(_alertmanagerPort), Token));
         await ExpectAsync(
             ObserveAlertmanagerAsync,
             namesReceivers
@@ -105,20 +105,20 @@ public sealed class RealServerHealthTests : IAsyncDisposable
         );
 
         fleet.SetHealth(0, [.. (await ObserveAlertmanagerAsync()).Results]);
-        Assert.Contains("notifications", fleet.CompleteWave().Held[TestFleet.Key(1)].Blocker.Reason, StringComparison.Ordinal);
+        Assert.Contains("notifications", fleet.CompleteWave().Holds[TestFleet.Key(1)].Blocker.Reason, StringComparison.Ordinal);
 
         using var atStart = new AlertmanagerEndpoints(new FakeTimeProvider(alertmanagerStart));
         // An alert expires after four resend delays, so it disappears briefly if Prometheus stalls for 400 ms.
         await Eventually.SucceedsAsync(
-            async () => Assert.Equal(1, await alertmanager.CountAlertsAsync(AddressOf(_alertmanagerPort), Token)),
+            async () => Assert.Equal(1, await alertmanager.CountAlertsAsync(GetAddress(_alertmanagerPort), Token)),
             () => "expected one active alert",
             Token
         );
-        Assert.True((await atStart.StatusAsync(AddressOf(_alertmanagerPort), Token))!.HasStartedRecently);
+        Assert.True((await atStart.GetStatusAsync(GetAddress(_alertmanagerPort), Token))!.HasStartedRecently);
 
         async Task<ServersLive> ObserveAsync()
         {
-            var shard = CreateShard(_prometheusPort, await endpoints.StatusAsync(AddressOf(_prometheusPort), Token));
+            var shard = CreateShard(_prometheusPort, await endpoints.GetStatusAsync(GetAddress(_prometheusPort), Token));
             return await health.ObserveAsync(
                 desired,
                 new()
@@ -138,7 +138,7 @@ public sealed class RealServerHealthTests : IAsyncDisposable
 
         async Task<ClusterHealth> ObserveAlertmanagerAsync()
         {
-            var shard = CreateShard(_alertmanagerPort, await alertmanager.StatusAsync(AddressOf(_alertmanagerPort), Token));
+            var shard = CreateShard(_alertmanagerPort, await alertmanager.GetStatusAsync(GetAddress(_alertmanagerPort), Token));
             var live = await notifications.ObserveAsync(new AlertmanagerLive { Cluster = document.Key, Shards = [shard] }, Token);
             return new(desired, live, [HealthCheck.Notifications]);
         }
@@ -146,7 +146,7 @@ public sealed class RealServerHealthTests : IAsyncDisposable
         async Task ReloadAsync(params string[] paths)
         {
             await ConfigureAsync(paths);
-            Assert.Null(await endpoints.ReloadAsync(AddressOf(_prometheusPort), Token));
+            Assert.Null(await endpoints.ReloadAsync(GetAddress(_prometheusPort), Token));
         }
     }
 
@@ -162,12 +162,12 @@ public sealed class RealServerHealthTests : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static ServerAddress AddressOf(int port) => new(new($"http://127.0.0.1:{port}/"), null);
+    private static ServerAddress GetAddress(int port) => new(new($"http://127.0.0.1:{port}/"), null);
 
     private static ShardLive CreateShard(int port, ServerLive? server) =>
         new(0)
         {
-            Replicas = [new(0, "uid", "template", Running: true, Ready: true, Terminating: false, AddressOf(port)) { Server = server }],
+            Replicas = [new(0, "uid", "template", Running: true, Ready: true, Terminating: false, GetAddress(port)) { Server = server }],
         };
 
     private Task ExpectAsync(Func<Task<ClusterHealth>> observe, params string[] lines) =>
@@ -177,7 +177,7 @@ public sealed class RealServerHealthTests : IAsyncDisposable
                 ThrowIfServerExited();
                 _time.Advance(TimeSpan.FromSeconds(10));
                 var health = await observe();
-                Assert.Equal(lines, health.Explain());
+                Assert.Equal(lines, health.ExplainProblems());
                 Assert.All(health.Conditions, condition => Assert.Equal(lines.Length == 0, condition.Status));
                 Assert.All(health.Conditions, condition => Assert.DoesNotContain(Secret, condition.Message, StringComparison.Ordinal));
             },

@@ -60,7 +60,7 @@ public sealed class RealServerWaveTests
 
         var reasons = await Task.WhenAll(
             Changes.Select(change =>
-                JudgeAsync(release, Address(Before), Address(Before.Replace(change.Old, change.New, StringComparison.Ordinal)))
+                EvaluateAsync(release, Address(Before), Address(Before.Replace(change.Old, change.New, StringComparison.Ordinal)))
             )
         );
 
@@ -73,7 +73,7 @@ public sealed class RealServerWaveTests
     }
 
     /// <summary>Returns the reason for stopping the rollout, or null if the next wave begins.</summary>
-    private static async Task<string?> JudgeAsync(string release, string before, string after)
+    private static async Task<string?> EvaluateAsync(string release, string before, string after)
     {
         await using var canary = new CanaryPrometheus(Binaries.Prometheus(release), before);
         var fleet = new TestFleet(1, 1, 0);
@@ -88,10 +88,10 @@ public sealed class RealServerWaveTests
         fleet.SetHealth(0, await WaitAsync(results => canary.Now > soakEnd && !results.Any(result => result.IsPending)));
 
         var plan = fleet.CompleteWave();
-        return plan.Begins.Contains(TestFleet.Key(1)) ? null : plan.Held[TestFleet.Key(1)].Blocker.Reason;
+        return plan.StartingClusters.Contains(TestFleet.Key(1)) ? null : plan.Holds[TestFleet.Key(1)].Blocker.Reason;
 
         Task<HealthResult[]> WaitAsync(Func<HealthResult[], bool> isDone) =>
-            Eventually.AnswersAsync(
+            Eventually.ReturnsAsync(
                 () => canary.ObserveAsync(Token),
                 results => results.All(result => result is { IsObserved: true, HasVerdict: true }) && isDone(results),
                 results =>

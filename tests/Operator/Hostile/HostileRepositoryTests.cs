@@ -87,7 +87,7 @@ public sealed class HostileRepositoryTests : IDisposable
         var attack = Table[name];
         _repository.Commit("One cluster", (OrdersFile, Document("orders", 3)));
         var domain = new RecordingDomain();
-        await using var clusters = new ClusterSupervisor([domain], new(), new(), Shard.Whole, _ => { });
+        await using var clusters = new ClusterSupervisor([domain], new(), new(), Shard.Unsharded, _ => { });
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         using var mirror = GitMirror.Open(
             _repository.Folder("mirror"),
@@ -101,7 +101,7 @@ public sealed class HostileRepositoryTests : IDisposable
             new([new("platform", mirror.Options.Url)]),
             new(Modules.AllKinds, policy: Policy)
         );
-        await follower.PassAsync(Token);
+        await follower.SyncAsync(Token);
         Assert.Equal([$"{Orders} with size 3"], domain.HandedOver);
 
         using (var bare = new Repository(_repository.Bare))
@@ -111,21 +111,24 @@ public sealed class HostileRepositoryTests : IDisposable
 
         var allocated = GC.GetTotalAllocatedBytes();
         var clock = Stopwatch.StartNew();
-        await follower.PassAsync(Token).WaitAsync(Token);
+        await follower.SyncAsync(Token).WaitAsync(Token);
         allocated = GC.GetTotalAllocatedBytes() - allocated;
 
-        var told = $"{follower.Report.Error}\n{string.Join('\n', follower.Report.Findings)}";
+        var messages = $"{follower.Report.Error}\n{string.Join('\n', follower.Report.Findings)}";
         TestContext.Current.TestOutputHelper?.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{name}: {clock.Elapsed.TotalSeconds:F2} s, {allocated / 1e6:F0} MB allocated; {told.Trim().Split('\n')[0]}"
+                $"{name}: {clock.Elapsed.TotalSeconds:F2} s, {allocated / 1e6:F0} MB allocated; {messages.Trim().Split('\n')[0]}"
             )
         );
-        Assert.Contains(attack.Told, told, StringComparison.Ordinal);
+        Assert.Contains(attack.Message, messages, StringComparison.Ordinal);
         Assert.All(
             domain.HandedOver.Skip(1),
-            what =>
-                Assert.Contains(what, (string[])[$"{Orders} with size 3", $"{Orders} kept", "etcd/evil kept", "etcd/kube-system/evil kept"])
+            description =>
+                Assert.Contains(
+                    description,
+                    (string[])[$"{Orders} with size 3", $"{Orders} kept", "etcd/evil kept", "etcd/kube-system/evil kept"]
+                )
         );
         Assert.True(allocated < attack.Megabytes * 1_000_000L, $"{allocated / 1e6:F0} MB were allocated");
     }
@@ -204,5 +207,5 @@ public sealed class HostileRepositoryTests : IDisposable
         new RawTree(bare).File(OrdersFile, Document("orders", 7)).Commit();
     }
 
-    private sealed record Attack(Action<Repository> Commit, string Told, int Megabytes = 200);
+    private sealed record Attack(Action<Repository> Commit, string Message, int Megabytes = 200);
 }

@@ -38,7 +38,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
         string? token
     )
     {
-        var access = KubernetesAccess.Configuration(Write(Two), context);
+        var access = KubernetesAccess.LoadConfiguration(Write(Two), context);
 
         Assert.Equal((host, @namespace, tlsServerName, token), (access.Host, access.Namespace, access.TlsServerName, access.AccessToken));
     }
@@ -51,7 +51,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     {
         var file = Write(text);
 
-        var message = Assert.Throws<CommandException>(() => KubernetesAccess.Configuration(file)).Message;
+        var message = Assert.Throws<CommandException>(() => KubernetesAccess.LoadConfiguration(file)).Message;
 
         Assert.StartsWith($"Cannot load kubeconfig {file}", message, StringComparison.Ordinal);
         Assert.Contains(reason, message, StringComparison.Ordinal);
@@ -62,7 +62,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     public void Unreadable_kubeconfig_is_reported_with_its_path() =>
         Assert.StartsWith(
             $"Cannot load kubeconfig {_folder}: ",
-            Assert.Throws<CommandException>(() => KubernetesAccess.Configuration(_folder)).Message,
+            Assert.Throws<CommandException>(() => KubernetesAccess.LoadConfiguration(_folder)).Message,
             StringComparison.Ordinal
         );
 
@@ -71,7 +71,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     {
         var file = Write(Two.Replace("insecure-skip-tls-verify: true", "certificate-authority: authority.pem", StringComparison.Ordinal));
 
-        var message = Assert.Throws<CommandException>(() => KubernetesAccess.Configuration(file)).Message;
+        var message = Assert.Throws<CommandException>(() => KubernetesAccess.LoadConfiguration(file)).Message;
 
         Assert.Contains(Path.Combine(_folder, "authority.pem"), message, StringComparison.Ordinal);
     }

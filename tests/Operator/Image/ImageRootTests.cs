@@ -74,7 +74,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
             $$"""
             repositories:
               - name: by-ssh
-                url: {{server.UrlOf(Path.Combine(_repository.Work, "repo.git"))}}
+                url: {{server.GetUrl(Path.Combine(_repository.Work, "repo.git"))}}
                 sshKeyFile: /test/sshd/key
                 knownHostsFile: /test/sshd/known_hosts
               - name: by-path
@@ -148,7 +148,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
         var store = new EtcdObjectStore("backups") { Endpoint = server.Address, Authorities = certificate.ExportCertificatePem() };
         await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync(Binaries.Etcd(Binaries.Newest), 1, Token));
         await WriteAsync("snapshot.db", "all keys");
-        string[] there = ["--store", JsonSerializer.Serialize(store)];
+        string[] storeFlags = ["--store", JsonSerializer.Serialize(store)];
 
         string[] upload =
         [
@@ -159,11 +159,17 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
             "--purpose=by-hand.db",
             "--keep=1",
         ];
-        var (code, text) = await image.RunAsync("/app/gitops-operator", [.. upload, .. there], _repository.Work, ImageRoot.User, Token);
+        var (code, text) = await image.RunAsync(
+            "/app/gitops-operator",
+            [.. upload, .. storeFlags],
+            _repository.Work,
+            ImageRoot.User,
+            Token
+        );
         Assert.True(code == 0, text);
         var name = text.Split('"').Single(word => word.StartsWith("orders/", StringComparison.Ordinal));
 
-        string[] fetch = ["fetch-snapshot", name, "/test/fetched.db", .. there];
+        string[] fetch = ["fetch-snapshot", name, "/test/fetched.db", .. storeFlags];
         (code, text) = await image.RunAsync("/app/gitops-operator", fetch, _repository.Work, ImageRoot.User, Token);
 
         Assert.True(code == 0, text);

@@ -28,8 +28,8 @@ public sealed class ClusterDebouncerTests
         _time.Advance(Window / 2);
         await waiting.WaitAsync(Token);
 
-        Assert.Equal([Of("a"), Of("b")], _debouncer.Take().Clusters);
-        Assert.Empty(_debouncer.Take().Clusters);
+        Assert.Equal([Of("a"), Of("b")], _debouncer.TakeBatch().Clusters);
+        Assert.Empty(_debouncer.TakeBatch().Clusters);
         Assert.False(_debouncer.WaitAsync(Token).IsCompleted);
     }
 
@@ -38,11 +38,11 @@ public sealed class ClusterDebouncerTests
     {
         _debouncer.Notify(Of("a"));
         await PassAsync();
-        Assert.Equal([Of("a")], _debouncer.Take().Clusters);
+        Assert.Equal([Of("a")], _debouncer.TakeBatch().Clusters);
         _debouncer.Notify(Of("b"));
 
         await PassAsync();
-        Assert.Equal([Of("b")], _debouncer.Take().Clusters);
+        Assert.Equal([Of("b")], _debouncer.TakeBatch().Clusters);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class ClusterDebouncerTests
     {
         _debouncer.Notify(Of("a"));
         await PassAsync();
-        _debouncer.Defer(_debouncer.Take().Clusters);
+        _debouncer.Defer(_debouncer.TakeBatch().Clusters);
         var waiting = _debouncer.WaitAsync(Token);
         _time.Advance(Window);
         Assert.False(waiting.IsCompleted);
@@ -68,7 +68,7 @@ public sealed class ClusterDebouncerTests
         );
         await waiting;
 
-        Assert.Equal([Of("a")], _debouncer.Take().Clusters);
+        Assert.Equal([Of("a")], _debouncer.TakeBatch().Clusters);
     }
 
     private async Task PassAsync()

@@ -29,22 +29,22 @@ public sealed class StatusRaceTests
             {
                 if (round == 0)
                 {
-                    store.Manage("platform", cluster);
+                    store.MarkManaged("platform", cluster);
                 }
 
                 store.MarkReportPending(cluster);
             }
 
-            var answer = OperatorWorld.AskAsync(host, ReportRoutes.Status);
+            var response = OperatorWorld.QueryAsync(host, ReportRoutes.Status);
             foreach (var cluster in fleet)
             {
-                store.Report("platform", ClusterReport.Unseen(cluster, revision) with { Phase = ClusterPhase.Converged });
+                store.StoreReport("platform", ClusterReport.CreateUnobserved(cluster, revision) with { Phase = ClusterPhase.Converged });
 
                 // Spread the reports over the time that the operator needs to respond.
-                Thread.SpinWait(answer.IsCompleted ? 0 : 2_000);
+                Thread.SpinWait(response.IsCompleted ? 0 : 2_000);
             }
 
-            var status = JsonSerializer.Deserialize<OperatorStatusDto>((await answer).Text, OperatorStatusDto.Json)!;
+            var status = JsonSerializer.Deserialize<OperatorStatusDto>((await response).Text, OperatorStatusDto.Json)!;
             var listed = status.Clusters!.FindAll(cluster => cluster.Cluster!.Contains("fleet", StringComparison.Ordinal));
             Assert.Equal(Fleet, listed.Count);
             Assert.DoesNotContain(listed, cluster => cluster.Pending != true && cluster.Revision != revision);

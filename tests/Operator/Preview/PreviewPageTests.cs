@@ -55,10 +55,10 @@ public sealed class PreviewPageTests
         var review = new Review
         {
             Head = Commit,
-            ClustersInAll = 2,
+            TotalClusters = 2,
             Clusters =
             [
-                new(after.Key, DocumentChange.Changed, FieldChange.Between(before.Fields, after.Fields), await PlanAsync(before, after)),
+                new(after.Key, DocumentChange.Changed, FieldChange.Compare(before.Fields, after.Fields), await PlanAsync(before, after)),
             ],
             Alerts = await builder.BuildAsync(TestContext.Current.CancellationToken),
         };
@@ -71,15 +71,15 @@ public sealed class PreviewPageTests
     {
         var desired = new PrometheusDesired(before.Key, new("default"), "platform", Commit, before, DriftMode.Correct);
         var model = new PrometheusModel(desired, PrometheusHashes.Rendered);
-        var running = Forecast.Unfold<PrometheusLive, ServerStep>(
+        var running = Forecast.Simulate<PrometheusLive, ServerStep>(
             before.Key,
             await WithFilesAsync(new() { Cluster = before.Key, RuleDigests = [null, null, null] }, before),
-            live => PrometheusPlanner.Next(desired, live),
+            live => PrometheusPlanner.DecideNext(desired, live),
             model.Apply,
             model.Advance,
             (_, _) => []
         );
-        return PrometheusForecast.Unfold(desired with { Document = after }, await WithFilesAsync(running.End, after));
+        return PrometheusForecast.ComputeForecast(desired with { Document = after }, await WithFilesAsync(running.End, after));
     }
 
     private static async Task<PrometheusLive> WithFilesAsync(PrometheusLive live, PrometheusDocument document) =>

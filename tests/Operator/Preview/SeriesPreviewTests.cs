@@ -167,7 +167,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
 
         Assert.NotEqual(first.Text, second.Text);
         Assert.Equal(first.Digest, second.Digest);
-        Assert.Equal(second.Digest, PlanComment.DigestOf(second.Start, second.Body));
+        Assert.Equal(second.Digest, PlanComment.FindValidDigest(second.MarkerPrefix, second.Body));
         Assert.NotEqual(second.Digest, third.Digest);
 
         async Task<PlanComment> CommentAsync() => new("<!-- test", Comment(await server.PreviewAsync(Prometheus() + Rules(Down))));
@@ -254,7 +254,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
             new()
             {
                 Head = "c0ffee05",
-                ClustersInAll = 1,
+                TotalClusters = 1,
                 Clusters = [],
                 Alerts = preview,
             },

@@ -25,21 +25,21 @@ public sealed class LiveClustersTests
     [Fact]
     public async Task Review_impersonates_the_service_account_of_its_repository()
     {
-        string? asked = null;
+        string? requested = null;
         var domain = new RecordingDomain
         {
             Plans = cluster =>
             {
-                asked = Impersonation.Account;
+                requested = Impersonation.Account;
                 return PlanView.Create(
                     new(cluster, "", "c0ffee05", [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = "member" },
                     new("", "c0ffee05")
                 );
             },
         };
-        await using var supervisor = new ClusterSupervisor([domain], new(), new(), Shard.Whole, _ => { });
+        await using var supervisor = new ClusterSupervisor([domain], new(), new(), Shard.Unsharded, _ => { });
         var state = new OperatorState(
-            LeadershipState.Unconditional(TimeProvider.System),
+            LeadershipState.CreateAlwaysActive(TimeProvider.System),
             new([new("platform", "https://git.example/a.git")])
         );
         var document = Assert.Single(
@@ -52,7 +52,7 @@ public sealed class LiveClustersTests
             TestContext.Current.CancellationToken
         );
 
-        Assert.Equal(Account, asked);
+        Assert.Equal(Account, requested);
         Assert.Null(Impersonation.Account);
     }
 
@@ -64,17 +64,17 @@ public sealed class LiveClustersTests
     {
         var cluster = new ClusterKey("prometheus", "default", "main");
         var state = new OperatorState(
-            LeadershipState.Unconditional(TimeProvider.System),
+            LeadershipState.CreateAlwaysActive(TimeProvider.System),
             new([new("platform", "https://git.example/a.git")])
         );
-        await using var supervisor = new ClusterSupervisor([], new(), state.Clusters, Shard.Whole, _ => { });
+        await using var supervisor = new ClusterSupervisor([], new(), state.Clusters, Shard.Unsharded, _ => { });
         var clusters = new LiveClusters([], supervisor, state, "platform");
-        state.Clusters.Report("platform", ClusterReport.Unseen(cluster, "c0ffee05"));
-        Assert.NotNull(clusters.Report(cluster));
+        state.Clusters.StoreReport("platform", ClusterReport.CreateUnobserved(cluster, "c0ffee05"));
+        Assert.NotNull(clusters.FindReport(cluster));
 
         state.Clusters.MarkReportPending(cluster);
 
-        Assert.Null(clusters.Report(cluster));
+        Assert.Null(clusters.FindReport(cluster));
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class LiveClustersTests
     {
         const string Url = "https://git.example/a.git";
         var shard = new Shard(index, 2);
-        var state = new OperatorState(LeadershipState.Unconditional(TimeProvider.System), new([new("platform", Url)]));
+        var state = new OperatorState(LeadershipState.CreateAlwaysActive(TimeProvider.System), new([new("platform", Url)]));
         await using var supervisor = new ClusterSupervisor([], new(), state.Clusters, shard, _ => { });
         var document = Assert.Single(
             new DocumentReader([new EtcdClusterKind()]).Read([new("orders.yaml", "blob", Encoding.UTF8.GetBytes(Orders))]).Documents
@@ -110,7 +110,7 @@ public sealed class LiveClustersTests
 
         var comment = ReviewMarkdown.Write(await reviewer.ReviewAsync(proposal, null, TestContext.Current.CancellationToken), 10_000);
 
-        Assert.Equal(!shard.Has(document.Key), comment.Contains("Not checked: whether this repository may", StringComparison.Ordinal));
+        Assert.Equal(!shard.Contains(document.Key), comment.Contains("Not checked: whether this repository may", StringComparison.Ordinal));
     }
 
     private const string Orders = """

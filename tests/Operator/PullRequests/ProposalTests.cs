@@ -89,9 +89,9 @@ public sealed class ProposalTests : IDisposable
         _git.Commit("Clusters", ("main.yaml", cluster), ("part.yaml", part));
 
         var edited = Assert.Single((await CompareAsync(("part.yaml", part.Replace(was, becomes, StringComparison.Ordinal)))).Changes);
-        Assert.Equal(name, Assert.Single(edited.Fields).Part);
+        Assert.Equal(name, Assert.Single(edited.Fields).Resource);
         var deleted = Assert.Single((await CompareAsync(("part.yaml", null))).Changes);
-        Assert.All(deleted.Fields, field => Assert.Equal((name, null), (field.Part, field.Becomes)));
+        Assert.All(deleted.Fields, field => Assert.Equal((name, null), (field.Resource, field.NewValue)));
         Assert.Equal(DocumentChange.Changed, deleted.Change);
     }
 
@@ -192,7 +192,7 @@ public sealed class ProposalTests : IDisposable
         var proposal = await CompareAsync(("a.yaml", null));
 
         var change = Assert.Single(proposal.Changes);
-        Assert.Equal(("etcd/a", DocumentChange.Removed, 2), ($"{change.Cluster}", change.Change, proposal.ClustersInAll));
+        Assert.Equal(("etcd/a", DocumentChange.Removed, 2), ($"{change.Cluster}", change.Change, proposal.TotalClusters));
     }
 
     /// <summary>
@@ -247,14 +247,14 @@ public sealed class ProposalTests : IDisposable
         _git.Commit("Monitors", ("main.yaml", Selecting), ("others.yaml", others), ("one.yaml", Monitor(0, "port: web, interval: 30s")));
         var memory = new ProposalMemory(new RepositoryBudgets(["a"], 512 << 20).Memory["a"], TimeSpan.FromHours(1));
 
-        var proposal = memory.Admit(await CompareAsync(("one.yaml", Monitor(0, "port: api, path: /all"))), isTrusted: true);
+        var proposal = memory.CheckBudget(await CompareAsync(("one.yaml", Monitor(0, "port: api, path: /all"))), isTrusted: true);
 
         Assert.InRange(proposal.Bytes, 1, 32 << 10);
         var change = Assert.Single(proposal.Changes);
         var fields = change.Document!.Fields;
         Assert.Equal(3, change.Fields.Length);
-        Assert.Equal(change.Fields.AsEnumerable(), FieldChange.Between(change.Former!.Fields, fields));
-        var paths = change.Former.Fields.Keys.ToHashSet<object>(ReferenceEqualityComparer.Instance);
+        Assert.Equal(change.Fields.AsEnumerable(), FieldChange.Compare(change.PreviousDocument!.Fields, fields));
+        var paths = change.PreviousDocument.Fields.Keys.ToHashSet<object>(ReferenceEqualityComparer.Instance);
         Assert.InRange(fields.Keys.Count(path => !paths.Contains(path)), 1, 2);
 
         static string Monitor(int number, string endpoint) =>
@@ -281,10 +281,10 @@ public sealed class ProposalTests : IDisposable
         var changed = ("main.yaml", Selecting.Replace("replicas: 1", "replicas: 2", StringComparison.Ordinal));
         var memory = new ProposalMemory(new RepositoryBudgets(["a"], 512 << 20).Memory["a"], TimeSpan.FromHours(1));
         _git.Commit("An Alertmanager", ("main.yaml", Selecting));
-        var alone = memory.Admit(await CompareAsync(changed), isTrusted: true);
+        var alone = memory.CheckBudget(await CompareAsync(changed), isTrusted: true);
         _git.Commit("Configs", ("configs.yaml", string.Join("\n---\n", Enumerable.Range(1, 100).Select(Config))));
 
-        var withConfigs = memory.Admit(await CompareAsync(changed), isTrusted: true);
+        var withConfigs = memory.CheckBudget(await CompareAsync(changed), isTrusted: true);
 
         Assert.Equal(100 * IntPtr.Size, withConfigs.Bytes - alone.Bytes);
         var document = Assert.Single(withConfigs.Changes).Document!;

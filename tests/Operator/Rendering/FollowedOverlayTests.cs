@@ -103,7 +103,7 @@ public sealed class FollowedOverlayTests : IDisposable
         _git.Commit("One file", ("base/kustomization.yaml", "resources: [a.yaml]"), ("base/a.yaml", $"{Etcd("a")}---\n{Etcd("b")}"));
         _git.Commit("Cut", ("base/a.yaml", $"{Etcd("a")}---\n"));
         var domain = new RecordingDomain();
-        domain.There[new("etcd", "live", "b")] = new(_git.FileUrl, "live/kustomization.yaml");
+        domain.LiveOrigins[new("etcd", "live", "b")] = new(_git.FileUrl, "live/kustomization.yaml");
         var statuses = new RecordedClusterStatuses(
             ImmutableDictionary<string, RecordedClusterStatus>.Empty.Add("etcd/live/b", new("uid", null))
         );
@@ -121,7 +121,7 @@ public sealed class FollowedOverlayTests : IDisposable
         using var mirror = await OpenMirrorAsync("live");
 
         var manifests = new DocumentReader(Modules.AllKinds).Read(((RevisionFiles.Read)mirror.ReadFiles(newest)).Files).Documents;
-        var commits = mirror.LastCommitsThatChanged(newest, manifests.Select(manifest => manifest.Files));
+        var commits = mirror.FindLastChanges(newest, manifests.Select(manifest => manifest.Files));
 
         Assert.Equal([patched, edited], manifests.Select(manifest => commits[manifest.Files]));
     }
@@ -137,7 +137,7 @@ public sealed class FollowedOverlayTests : IDisposable
 
         Assert.Equal(["etcd/live/a", "etcd/staging/a"], upgrade.Changes.Select(change => $"{change.Cluster}"));
         Assert.All(upgrade.Changes, change => Assert.Equal("spec.version", Assert.Single(change.Fields).Path));
-        Assert.Contains("a.yaml", broken.Blocker?.By.ToString(), StringComparison.Ordinal);
+        Assert.Contains("a.yaml", broken.Blocker?.Cause.ToString(), StringComparison.Ordinal);
         Assert.Empty(broken.Changes);
     }
 

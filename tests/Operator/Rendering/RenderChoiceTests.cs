@@ -86,7 +86,7 @@ public sealed class RenderChoiceTests : IDisposable
     {
         _git.Commit("Files", ("app/etcd.yaml", Etcd()), ("app/kustomization.yaml", Resized));
         _git.Commit("Entry", (entry, entry == "flux.yaml" ? Flux("app", "./app") : "resources: [app]"));
-        await using var restarted = Start(madeFrom: entry);
+        await using var restarted = Start(origin: entry);
 
         Assert.Equal(["etcd/orders with size 5"], await restarted.PassAsync());
     }
@@ -132,12 +132,12 @@ public sealed class RenderChoiceTests : IDisposable
     private FollowedRepository Start(
         RepositoryRecords? records = null,
         RenderMode render = RenderMode.Auto,
-        string madeFrom = "etcd.yaml",
+        string origin = "etcd.yaml",
         int limit = 0
     )
     {
         var domain = new RecordingDomain();
-        domain.There[new("etcd", "default", "orders")] = new(_git.FileUrl, madeFrom);
+        domain.LiveOrigins[new("etcd", "default", "orders")] = new(_git.FileUrl, origin);
         return new(
             "platform",
             _git,

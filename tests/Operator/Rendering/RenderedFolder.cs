@@ -47,7 +47,7 @@ internal sealed class RenderedFolder : IDisposable
 
         var read = Assert.IsType<RevisionFiles.Read>(files);
         var state = new DocumentReader(Modules.AllKinds, policy: policy).Read(read.Files, read.Refused, read.Skipped);
-        return new([.. state.Documents, .. state.Parts], [.. WarningGroups.Split([.. read.Findings, .. state.Findings])]);
+        return new([.. state.Documents, .. state.Resources], [.. WarningGroups.Split([.. read.Findings, .. state.Findings])]);
     }
 
     public void Dispose() => _parent.Delete(recursive: true);
@@ -56,7 +56,7 @@ internal sealed class RenderedFolder : IDisposable
 internal sealed record Reading(ImmutableArray<ClusterDocument> Manifests, ImmutableArray<Finding> Findings)
 {
     /// <summary>The valid manifests as <c>NAMESPACE/NAME</c>, in alphabetical order.</summary>
-    public string[] Names => [.. Manifests.Select(NameOf).Order(StringComparer.Ordinal)];
+    public string[] Names => [.. Manifests.Select(GetName).Order(StringComparer.Ordinal)];
 
     /// <summary>The errors as <c>PATH:LINE RULE</c>.</summary>
     public string[] Errors => [.. Findings.Where(finding => finding.Severity == FindingSeverity.Error).Select(Describe)];
@@ -68,10 +68,10 @@ internal sealed record Reading(ImmutableArray<ClusterDocument> Manifests, Immuta
     public string? Field(string name, string path)
     {
         Assert.Empty(Findings.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => $"{finding}").ToList());
-        return Assert.Single(Manifests, manifest => NameOf(manifest) == name).Fields.GetValueOrDefault(path);
+        return Assert.Single(Manifests, manifest => GetName(manifest) == name).Fields.GetValueOrDefault(path);
     }
 
-    private static string NameOf(ClusterDocument manifest) => $"{manifest.Key.Namespace}/{manifest.Key.Name}";
+    private static string GetName(ClusterDocument manifest) => $"{manifest.Key.Namespace}/{manifest.Key.Name}";
 
     private static string Describe(Finding finding) => $"{finding.Location.Path}:{finding.Location.Line} {finding.Rule}";
 }

@@ -170,7 +170,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         );
         await world.PassAsync();
 
-        Assert.All(domain.Kept.Values, source => Assert.Equal("too-many-clusters-changed", source.Held!.Rule));
+        Assert.All(domain.Kept.Values, source => Assert.Equal("too-many-clusters-changed", source.HoldReason!.Rule));
         Assert.Equal([false, true, true, true, true], ListSuperseded(domain));
     }
 
@@ -276,7 +276,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     private static string WithReplicas(string manifest) => manifest.Replace("spec: {", "spec: {replicas: 2, ", StringComparison.Ordinal);
 
     private static IEnumerable<bool> ListSuperseded(RecordingDomain domain) =>
-        domain.Kept.OrderBy(kept => kept.Key).Select(kept => kept.Value.Held!.SupersedesManifest);
+        domain.Kept.OrderBy(kept => kept.Key).Select(kept => kept.Value.HoldReason!.SupersedesManifest);
 
     private static string Rule(string expression) =>
         $$$"""

@@ -12,7 +12,7 @@ public sealed class DamagedMirrorTests : IAsyncDisposable
 {
     private readonly TestRepository _repository = new();
     private readonly GitNetwork _network = new(TimeProvider.System);
-    private readonly ClusterSupervisor _clusters = new([], new(), new(), Shard.Whole, _ => { });
+    private readonly ClusterSupervisor _clusters = new([], new(), new(), Shard.Unsharded, _ => { });
     private readonly RepositorySnapshots _known;
 
     public DamagedMirrorTests() => _known = new([new("platform", _repository.FileUrl)]);
@@ -32,19 +32,19 @@ public sealed class DamagedMirrorTests : IAsyncDisposable
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, _network);
         var follower = FollowedRepository.Of("platform", mirror, _clusters, _known);
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
-        await follower.PassAsync(Token);
+        await follower.SyncAsync(Token);
         Assert.Null(follower.Report.Error);
         var polled = _known["platform"].LastPolled;
 
         Directory.Delete(Path.Combine(_repository.Folder("mirror"), "objects"), recursive: true);
         Directory.Move(_repository.Bare, _repository.Bare + ".away");
-        await follower.PassAsync(Token);
+        await follower.SyncAsync(Token);
         Assert.Contains("is corrupt", follower.Report.Error, StringComparison.Ordinal);
         Assert.Equal(polled, _known["platform"].LastPolled);
 
         Directory.Move(_repository.Bare + ".away", _repository.Bare);
         var second = _repository.Commit("two", ("a.yaml", "a: 2\n"));
-        await follower.PassAsync(Token);
+        await follower.SyncAsync(Token);
         Assert.Null(follower.Report.Error);
         Assert.Equal(second, _known["platform"].Applied?.Revision);
     }

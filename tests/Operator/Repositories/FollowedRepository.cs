@@ -28,7 +28,7 @@ internal sealed class OperatorLife(RecordingDomain domain, params IReadOnlyColle
     public ClusterSupervisor Clusters => field ??= new([domain], new(scopes), Known, Shard, _ => { });
 
     /// <summary>The shard that this operator manages.</summary>
-    public Shard Shard { get; init; } = Shard.Whole;
+    public Shard Shard { get; init; } = Shard.Unsharded;
 
     public ValueTask DisposeAsync() => Clusters.DisposeAsync();
 }
@@ -142,7 +142,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
     public async Task<string[]> PassAsync()
     {
         var before = _life.Domain.HandedOver.Length;
-        await Follower.PassAsync(TestContext.Current.CancellationToken);
+        await Follower.SyncAsync(TestContext.Current.CancellationToken);
         return [.. _life.Domain.HandedOver[before..].Order(StringComparer.Ordinal)];
     }
 

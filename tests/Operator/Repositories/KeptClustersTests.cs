@@ -24,10 +24,10 @@ public sealed class KeptClustersTests
     [Fact]
     public void Remediation_for_a_running_cluster_is_to_allow_its_namespace_again()
     {
-        var why = Refuse(OtherNamespaces, wasAccepted: true);
+        var reason = Refuse(OtherNamespaces, wasAccepted: true);
 
-        Assert.StartsWith("Allow the namespace again", why.Remediation, StringComparison.Ordinal);
-        Assert.Contains("new clusters only", why.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("Allow the namespace again", reason.Remediation, StringComparison.Ordinal);
+        Assert.Contains("new clusters only", reason.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class KeptClustersTests
     [Fact]
     public void Remediation_warns_about_repairs_that_the_allow_policy_forbids()
     {
-        var recalled = Assert.Single(new DocumentReader(Modules.AllKinds).Read([Orders]).Documents);
+        var stored = Assert.Single(new DocumentReader(Modules.AllKinds).Read([Orders]).Documents);
         var held = Refuse(OtherImages, wasAccepted: true);
 
         Assert.Equal(held.Remediation, Advise(DocumentPolicy.Everything));
@@ -45,12 +45,12 @@ public sealed class KeptClustersTests
         Assert.Matches("metadata.namespace violates.+ cannot repair", Advise(OtherNamespaces));
 
         string Advise(DocumentPolicy policy) =>
-            ReconcileBlockers.WithForbiddenRepairs(held, new(policy, "EtcdCluster", recalled)).Remediation;
+            ReconcileBlockers.WithForbiddenRepairs(held, new(policy, "EtcdCluster", stored)).Remediation;
     }
 
     private static Blocker Refuse(DocumentPolicy policy, bool wasAccepted)
     {
         var findings = new DocumentReader(Modules.AllKinds, policy: policy).Read([Orders]).Findings;
-        return Assert.Single(KeptClusters.By(findings, _ => wasAccepted)).Value;
+        return Assert.Single(KeptClusters.FromFindings(findings, _ => wasAccepted)).Value;
     }
 }

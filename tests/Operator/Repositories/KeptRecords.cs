@@ -33,7 +33,7 @@ internal sealed class KeptRecords(ApiServer api) : IAsyncDisposable
     private static RepositoryRecords Open(IKubernetes client, Func<bool>? isStopped, TimeProvider? time) =>
         new(
             client,
-            LeadershipState.Unconditional(TimeProvider.System),
+            LeadershipState.CreateAlwaysActive(TimeProvider.System),
             "default",
             Name,
             isStopped ?? (() => false),

@@ -43,7 +43,7 @@ public sealed class LostDefinitionTests : IDisposable
         var handedOver = await repository.PassAsync();
 
         Assert.DoesNotContain("etcd/orders let go", handedOver);
-        Assert.Equal("platform", life.Known.RepositoryOf(Orders));
+        Assert.Equal("platform", life.Known.FindRepository(Orders));
         Assert.Contains(repository.Errors, error => error.Location.Path == "orders.yaml");
 
         _repository.Commit("Gone", ("orders.yaml", null));
@@ -61,8 +61,13 @@ public sealed class LostDefinitionTests : IDisposable
         Define("orders.yaml", "stock.yaml");
         _repository.Commit("Gone", ("orders.yaml", null));
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
-        var statuses = isRestarted ? RecordedClusterStatuses.None with { ReportOf = cluster => ClusterReport.Orphan(cluster) } : null;
+        domain.LiveOrigins[Orders] = new(_repository.FileUrl, "orders.yaml");
+        var statuses = isRestarted
+            ? RecordedClusterStatuses.None with
+            {
+                FindReport = cluster => ClusterReport.CreateOrphaned(cluster),
+            }
+            : null;
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
         if (!isRestarted)
@@ -74,7 +79,7 @@ public sealed class LostDefinitionTests : IDisposable
 
         Assert.DoesNotContain("etcd/orders kept", await repository.PassAsync());
         Assert.DoesNotContain(repository.Errors, error => error.Subject == Orders);
-        Assert.Equal(ClusterPhase.Orphaned, life.Known.Find(Orders)?.Report.Phase);
+        Assert.Equal(ClusterPhase.Orphaned, life.Known.Find(Orders)?.StoreReport.Phase);
     }
 
     [Fact]
@@ -83,7 +88,7 @@ public sealed class LostDefinitionTests : IDisposable
     {
         Define("prod/orders.yaml", "staging/stock.yaml");
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_repository.FileUrl, "prod/orders.yaml");
+        domain.LiveOrigins[Orders] = new(_repository.FileUrl, "prod/orders.yaml");
         await using var life = new OperatorLife(domain, Scope with { Path = "staging" });
         await using var repository = new FollowedRepository("platform", _repository, life, path: "staging");
 
@@ -109,15 +114,15 @@ public sealed class LostDefinitionTests : IDisposable
         var head = "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: orders}\n";
         _repository.Commit("A slip", ("orders.yaml", spec.Length == 0 ? "" : head + spec), ("stock.yaml", Document("stock")));
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
+        domain.LiveOrigins[Orders] = new(_repository.FileUrl, "orders.yaml");
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _repository, life);
 
         Assert.Equal(["etcd/orders kept", "etcd/stock with size 1"], await repository.PassAsync());
 
-        var why = domain.Kept[Orders].Held!;
-        Assert.Equal(rule, why.Rule);
-        Assert.Contains(text, why.Reason, StringComparison.Ordinal);
+        var reason = domain.Kept[Orders].HoldReason!;
+        Assert.Equal(rule, reason.Rule);
+        Assert.Contains(text, reason.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>The unparsable manifest may define the cluster, unless the cluster was already released.</summary>
@@ -128,7 +133,7 @@ public sealed class LostDefinitionTests : IDisposable
     {
         _repository.Commit("A slip", ("all.yaml", $"{Document("stock")}---\nkind: [EtcdCluster\n"));
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_repository.FileUrl, "all.yaml");
+        domain.LiveOrigins[Orders] = new(_repository.FileUrl, "all.yaml");
         var statuses = new RecordedClusterStatuses(
             wasManaged
                 ? ImmutableDictionary<string, RecordedClusterStatus>.Empty.Add($"{Orders}", new("uid", null))
@@ -152,12 +157,12 @@ public sealed class LostDefinitionTests : IDisposable
             ("prod/orders.yaml", "apiVersion: gitops-operator.dev/v1alpha1\nkind: [Etcd\n")
         );
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
+        domain.LiveOrigins[Orders] = new(_repository.FileUrl, "orders.yaml");
 
         // The status has no UID, like the status of a Prometheus or Alertmanager.
         var statuses = RecordedClusterStatuses.None with
         {
-            ReportOf = cluster => ClusterReport.Unseen(cluster, null) with { Phase = written },
+            FindReport = cluster => ClusterReport.CreateUnobserved(cluster, null) with { Phase = written },
         };
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
@@ -175,13 +180,13 @@ public sealed class LostDefinitionTests : IDisposable
     public async Task Clusters_are_blocked_if_the_repository_is_unreadable_at_startup()
     {
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
+        domain.LiveOrigins[Orders] = new(_repository.FileUrl, "orders.yaml");
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _repository, life);
 
         Assert.Empty(await repository.PassAsync());
 
-        Assert.Equal("document-unread", life.Known.Find(Orders)?.Report.Blocker?.Rule);
+        Assert.Equal("document-unread", life.Known.Find(Orders)?.StoreReport.Blocker?.Rule);
         Define("orders.yaml");
         Assert.Equal(["etcd/orders with size 1"], await repository.PassAsync());
         Assert.Null(life.Known.Find(Orders));
@@ -239,7 +244,7 @@ public sealed class LostDefinitionTests : IDisposable
         Define("stock.yaml", "prod/orders.yaml");
         _repository.Commit("A clash", ("Prod/notes.txt", "hello"));
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_repository.FileUrl, "prod/orders.yaml");
+        domain.LiveOrigins[Orders] = new(_repository.FileUrl, "prod/orders.yaml");
         var statuses = new RecordedClusterStatuses(
             ImmutableDictionary<string, RecordedClusterStatus>.Empty.Add($"{Orders}", new("uid", null))
         );

@@ -29,7 +29,7 @@ public sealed class OwnershipTests : IDisposable
     {
         Define(_a, size: 1);
         Define(_b, size: 3);
-        await using var life = Life(madeFrom: _a);
+        await using var life = Life(origin: _a);
         await using var a = new FollowedRepository("a", _a, life);
         await using var b = new FollowedRepository("b", _b, life);
 
@@ -69,7 +69,7 @@ public sealed class OwnershipTests : IDisposable
     public async Task Unreadable_repository_keeps_ownership_of_its_clusters()
     {
         Define(_b, size: 3);
-        await using var life = Life(madeFrom: _a);
+        await using var life = Life(origin: _a);
         await using var a = new FollowedRepository("a", _a, life, url: _a.FileUrl + "-gone");
         await using var b = new FollowedRepository("b", _b, life);
 
@@ -87,7 +87,7 @@ public sealed class OwnershipTests : IDisposable
         Define(_a, size: 1);
         Define(_b, size: 3);
         _a.Commit("Another", ("other.yaml", Document("other", 1)));
-        await using var life = Life(madeFrom: _a);
+        await using var life = Life(origin: _a);
         await using var a = new FollowedRepository("a", _a, life);
         await using var b = new FollowedRepository("b", _b, life);
         await a.PassAsync();
@@ -99,7 +99,7 @@ public sealed class OwnershipTests : IDisposable
 
         // Repository b takes over without a new commit.
         Assert.Equal(["etcd/orders with size 3"], await b.PassAsync());
-        await SaidToBeOfBAsync(life);
+        await WaitUntilOwnedByBAsync(life);
         Assert.Empty(b.Errors);
         Assert.Null(life.Known.Find("a", Orders));
     }
@@ -108,17 +108,17 @@ public sealed class OwnershipTests : IDisposable
     public async Task Cluster_of_an_unconfigured_repository_is_adopted_only_through_formerUrls()
     {
         Define(_b, size: 3);
-        await using (var life = new OperatorLife(Made(_a), Scope("b", _b)))
+        await using (var life = new OperatorLife(CreateDomain(_a), Scope("b", _b)))
         {
             await using var b = new FollowedRepository("b", _b, life);
             Assert.Empty(await b.PassAsync());
             Assert.Contains("formerUrls under repository 'b'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
         }
 
-        await using var next = new OperatorLife(Made(_a), Scope("b", _b) with { FormerUrls = [_a.FileUrl] });
+        await using var next = new OperatorLife(CreateDomain(_a), Scope("b", _b) with { FormerUrls = [_a.FileUrl] });
         await using var successor = new FollowedRepository("b", _b, next);
         Assert.Equal(["etcd/orders with size 3"], await successor.PassAsync());
-        await SaidToBeOfBAsync(next);
+        await WaitUntilOwnedByBAsync(next);
         Assert.Empty(successor.Errors);
     }
 
@@ -127,14 +127,14 @@ public sealed class OwnershipTests : IDisposable
     {
         _a.Commit("Two teams", ("one/orders.yaml", Document("orders", 1)), ("two/stock.yaml", Document("stock", 1)));
         await using var life = new OperatorLife(new(), Scope("one", _a) with { Path = "one" }, Scope("two", _a) with { Path = "two" });
-        await using var one = new FollowedRepository("one", _a, life, path: "one");
+        await using var first = new FollowedRepository("one", _a, life, path: "one");
         await using var two = new FollowedRepository("two", _a, life, path: "two");
 
-        await one.PassAsync();
+        await first.PassAsync();
         await two.PassAsync();
         _a.Commit("Larger", ("one/orders.yaml", Document("orders", 3)));
 
-        Assert.Equal(["etcd/orders with size 3"], await one.PassAsync());
+        Assert.Equal(["etcd/orders with size 3"], await first.PassAsync());
         Assert.Equal(["etcd/stock with size 1"], await two.PassAsync());
     }
 
@@ -146,16 +146,16 @@ public sealed class OwnershipTests : IDisposable
     {
         _a.Commit("Handed over", ("two/orders.yaml", Document("orders", 1)), ("one/stock.yaml", Document("stock", 1)));
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(_a.FileUrl, "one/orders.yaml");
+        domain.LiveOrigins[Orders] = new(_a.FileUrl, "one/orders.yaml");
         await using var life = new OperatorLife(domain, Scope("one", _a) with { Path = "one" }, Scope("two", _a) with { Path = "two" });
-        await using var one = new FollowedRepository("one", _a, life, path: "one");
+        await using var first = new FollowedRepository("one", _a, life, path: "one");
         await using var two = new FollowedRepository("two", _a, life, path: "two");
 
-        await one.PassAsync();
+        await first.PassAsync();
         await two.PassAsync();
 
         await OperatorWorld.UntilAsync(
-            () => Task.FromResult(domain.Told.GetValueOrDefault(Orders)?.Path == "two/orders.yaml"),
+            () => Task.FromResult(domain.ReportedOrigins.GetValueOrDefault(Orders)?.Path == "two/orders.yaml"),
             "the cluster's objects name the new folder"
         );
     }
@@ -165,7 +165,7 @@ public sealed class OwnershipTests : IDisposable
     {
         const string Former = "https://git.example.com/former.git";
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(Former, "orders.yaml");
+        domain.LiveOrigins[Orders] = new(Former, "orders.yaml");
         await using var life = new OperatorLife(domain, Scope("b", _b) with { FormerUrls = [Former] });
         await using var b = new FollowedRepository("b", _b, life);
         Define(_b, size: 0);
@@ -174,7 +174,7 @@ public sealed class OwnershipTests : IDisposable
         Define(_b, size: 3);
         await b.PassAsync();
 
-        await SaidToBeOfBAsync(life);
+        await WaitUntilOwnedByBAsync(life);
     }
 
     [Theory]
@@ -197,18 +197,18 @@ public sealed class OwnershipTests : IDisposable
     /// Waits until the cluster's objects name repository b as their source. Without this update, a restart would assign the cluster to its
     /// previous repository.
     /// </summary>
-    private Task SaidToBeOfBAsync(OperatorLife life) =>
+    private Task WaitUntilOwnedByBAsync(OperatorLife life) =>
         OperatorWorld.UntilAsync(
-            () => Task.FromResult(life.Domain.Told.GetValueOrDefault(Orders)?.Repository == _b.FileUrl),
+            () => Task.FromResult(life.Domain.ReportedOrigins.GetValueOrDefault(Orders)?.Repository == _b.FileUrl),
             "the cluster's objects say where they are made from"
         );
 
-    private OperatorLife Life(TestRepository madeFrom) => new(Made(madeFrom), Scope("a", _a), Scope("b", _b));
+    private OperatorLife Life(TestRepository origin) => new(CreateDomain(origin), Scope("a", _a), Scope("b", _b));
 
-    private static RecordingDomain Made(TestRepository from)
+    private static RecordingDomain CreateDomain(TestRepository from)
     {
         var domain = new RecordingDomain();
-        domain.There[Orders] = new(from.FileUrl, "orders.yaml");
+        domain.LiveOrigins[Orders] = new(from.FileUrl, "orders.yaml");
         return domain;
     }
 

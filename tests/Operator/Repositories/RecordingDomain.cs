@@ -51,28 +51,28 @@ internal sealed class RecordingDomain : IClusterDomain
     public ConcurrentDictionary<ClusterKey, DocumentSource> Kept { get; } = [];
 
     /// <summary>The clusters that existed before the operator started.</summary>
-    public Dictionary<ClusterKey, ClusterOrigin> There { get; } = [];
+    public Dictionary<ClusterKey, ClusterOrigin> LiveOrigins { get; } = [];
 
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => There;
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => LiveOrigins;
 
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => There;
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => LiveOrigins;
 
     /// <summary>The new origin that the operator requested for each cluster's objects.</summary>
-    public ConcurrentDictionary<ClusterKey, ClusterOrigin> Told { get; } = [];
+    public ConcurrentDictionary<ClusterKey, ClusterOrigin> ReportedOrigins { get; } = [];
 
     /// <summary>Returns the certificates of an orphaned cluster.</summary>
     public Func<ClusterKey, ImmutableArray<CertificateReport>> Renew { get; init; } = _ => [];
 
-    public Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
+    public Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         Task.FromResult(Renew(cluster));
 
     public Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
     {
-        Told[cluster] = origin;
+        ReportedOrigins[cluster] = origin;
         return Task.CompletedTask;
     }
 
-    public IClusterControl Control(ClusterKey cluster, Action changed) => new Recorded(this, cluster);
+    public IClusterControl CreateControl(ClusterKey cluster, Action onChanged) => new Recorded(this, cluster);
 
     /// <summary>Returns the plan for a cluster, or null if the cluster has not been observed.</summary>
     public Func<ClusterKey, PlanView?> Plans { get; init; } = _ => null;
@@ -83,7 +83,7 @@ internal sealed class RecordingDomain : IClusterDomain
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<ImmutableArray<DriftEntry>> DriftsAsync(
+    public Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
         ClusterDocument document,
         DocumentSource source,
         CancellationToken cancellationToken
@@ -92,11 +92,11 @@ internal sealed class RecordingDomain : IClusterDomain
     public Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
         Task.FromResult(Plans(document.Key) ?? throw new NotSupportedException("These tests only hand documents over"));
 
-    private void Note(string what)
+    private void Note(string description)
     {
         lock (_handedOver)
         {
-            _handedOver.Add(what);
+            _handedOver.Add(description);
         }
     }
 
@@ -108,13 +108,13 @@ internal sealed class RecordingDomain : IClusterDomain
 
         public Task ReconcileNowAsync() => Task.CompletedTask;
 
-        public bool Desire(ClusterDocument document, DocumentSource source)
+        public bool SetDesired(ClusterDocument document, DocumentSource source)
         {
             domain.Followed[cluster] = document;
             domain.Sources[cluster] = source;
-            if (source.Held is { } why)
+            if (source.HoldReason is { } reason)
             {
-                domain.Held[cluster] = why;
+                domain.Held[cluster] = reason;
             }
 
             domain.Note($"{cluster} with size {document.Fields.GetValueOrDefault("spec.size")}");

@@ -15,7 +15,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     private const long Mebibyte = 1024 * 1024;
     private const string Revision = "0123456789abcdef";
 
-    private readonly ClusterSupervisor _clusters = new([new RecordingDomain()], new(), new(), Shard.Whole, _ => { });
+    private readonly ClusterSupervisor _clusters = new([new RecordingDomain()], new(), new(), Shard.Unsharded, _ => { });
 
     public ValueTask DisposeAsync() => _clusters.DisposeAsync();
 
@@ -64,7 +64,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
         var budgets = new RepositoryBudgets(["a", "b"], 64 * Mebibyte);
         var memory = new RepositoryMemory("a", budgets.Memory["a"], TimeSpan.FromHours(1), _clusters, KeptRecords.OpenDenied());
         Read(memory, Clusters(100));
-        budgets.Memory["b"].Claim().GrowUpTo(long.MaxValue);
+        budgets.Memory["b"].CreateClaim().GrowUpTo(long.MaxValue);
 
         Assert.Throws<OverBudgetException>(() => Read(memory, Clusters(101)));
         Assert.Equal(99, Read(memory, Clusters(99)).Documents.Length);
@@ -78,19 +78,19 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
         var documents = Clusters(1_000);
         var (before, _) = Start();
         Read(before, documents);
-        await before.RememberDocumentsAsync(token);
+        await before.StoreManifestSizeAsync(token);
 
         var (after, budgets) = Start();
-        var room = budgets.Memory["b"].Room;
-        await after.RecallDocumentsAsync(token);
+        var capacity = budgets.Memory["b"].AvailableBytes;
+        await after.RestoreReservationAsync(token);
 
-        Assert.InRange(room - budgets.Memory["b"].Room, Mebibyte, 64 * Mebibyte);
+        Assert.InRange(capacity - budgets.Memory["b"].AvailableBytes, Mebibyte, 64 * Mebibyte);
 
         (RepositoryMemory, RepositoryBudgets) Start()
         {
             // Use up the share of repository a, so that all of its further claims come from the shared pool.
             var started = new RepositoryBudgets(["a", "b"], 1024 * Mebibyte);
-            started.Memory["a"].Claim().Set(started.Memory.Share);
+            started.Memory["a"].CreateClaim().Set(started.Memory.Share);
             return (new("a", started.Memory["a"], TimeSpan.FromHours(1), _clusters, records.Open()), started);
         }
     }
@@ -101,7 +101,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
         var budgets = new RepositoryBudgets(["a", "b"], 64 * Mebibyte);
         var memory = new RepositoryMemory("a", budgets.Memory["a"], TimeSpan.FromHours(1), _clusters, KeptRecords.OpenDenied());
         Read(memory, Clusters(100));
-        budgets.Memory["b"].Claim().GrowUpTo(long.MaxValue);
+        budgets.Memory["b"].CreateClaim().GrowUpTo(long.MaxValue);
 
         await ReadFilesAsync(Mebibyte);
         await Assert.ThrowsAsync<OverBudgetException>(() => ReadFilesAsync(4 * Mebibyte));
@@ -133,7 +133,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
 
     private static DesiredState Read(RepositoryMemory memory, SourceFile[] files)
     {
-        using var meter = memory.BeginReading(Revision);
+        using var meter = memory.CreateMeter(Revision);
         return new DocumentReader(Modules.AllKinds).Read(files, meter: meter);
     }
 

@@ -20,25 +20,25 @@ public sealed class ShardedRepositoryTests : IDisposable
         _repository.Commit("A fleet", [.. Names.Select(name => ($"{name}.yaml", (string?)Document(name)))]);
         await using var first = Life(0);
         await using var second = Life(1);
-        await using var one = new FollowedRepository("a", _repository, first);
+        await using var firstFollower = new FollowedRepository("a", _repository, first);
         await using var other = new FollowedRepository("a", _repository, second);
 
-        var ofFirst = await one.PassAsync();
+        var ofFirst = await firstFollower.PassAsync();
         var ofSecond = await other.PassAsync();
         Assert.NotEmpty(ofFirst);
         Assert.NotEmpty(ofSecond);
         Assert.Equal(Names.Select(name => $"etcd/{name} with size 3"), ofFirst.Concat(ofSecond).Order(StringComparer.Ordinal));
 
-        var gone = Names.First(name => first.Shard.Has(Key(name)));
-        var broken = Names.First(name => second.Shard.Has(Key(name)));
-        _repository.Commit("One goes", ($"{gone}.yaml", null), ($"{broken}.yaml", Document(broken).Replace("size: 3", "size: many")));
+        var removed = Names.First(name => first.Shard.Contains(Key(name)));
+        var broken = Names.First(name => second.Shard.Contains(Key(name)));
+        _repository.Commit("One goes", ($"{removed}.yaml", null), ($"{broken}.yaml", Document(broken).Replace("size: 3", "size: many")));
 
         // An unreadable manifest could define any cluster. Here, the cluster name is readable, so the error affects only one shard.
-        Assert.Contains($"etcd/{gone} let go", await one.PassAsync());
+        Assert.Contains($"etcd/{removed} let go", await firstFollower.PassAsync());
         Assert.Contains($"etcd/{broken} kept", await other.PassAsync());
-        Assert.Empty(one.Errors);
+        Assert.Empty(firstFollower.Errors);
         Assert.Equal(Key(broken), Assert.Single(other.Errors).Subject);
-        Assert.DoesNotContain(second.Domain.HandedOver, told => told.EndsWith("let go", StringComparison.Ordinal));
+        Assert.DoesNotContain(second.Domain.HandedOver, message => message.EndsWith("let go", StringComparison.Ordinal));
     }
 
     /// <summary>A single approval must unblock all shards, and it must match the approval that was shown in the pull request.</summary>
@@ -48,17 +48,17 @@ public sealed class ShardedRepositoryTests : IDisposable
         _repository.Commit("A fleet", [.. Names.Select(name => ($"{name}.yaml", (string?)Document(name)))]);
         await using var first = Life(0);
         await using var second = Life(1);
-        await using var one = new FollowedRepository("a", _repository, first, limit: 7);
+        await using var firstFollower = new FollowedRepository("a", _repository, first, limit: 7);
         await using var other = new FollowedRepository("a", _repository, second, limit: 7);
-        await one.PassAsync();
+        await firstFollower.PassAsync();
         await other.PassAsync();
         _repository.Commit("More", [.. Names.Select(name => ($"{name}.yaml", (string?)Document(name).Replace("size: 3", "size: 5")))]);
 
-        await one.PassAsync();
+        await firstFollower.PassAsync();
         await other.PassAsync();
 
-        Assert.Equal(Names.Length, one.Errors.Length + other.Errors.Length);
-        var message = Assert.Single(one.Errors.Concat(other.Errors).Select(error => error.Message).Distinct());
+        Assert.Equal(Names.Length, firstFollower.Errors.Length + other.Errors.Length);
+        var message = Assert.Single(firstFollower.Errors.Concat(other.Errors).Select(error => error.Message).Distinct());
         Assert.Matches("^8 clusters would change .* limit of 7 ", message);
     }
 
@@ -70,7 +70,7 @@ public sealed class ShardedRepositoryTests : IDisposable
         var domain = new RecordingDomain();
         foreach (var name in Names)
         {
-            domain.There[Key(name)] = new(_repository.FileUrl, $"{name}.yaml");
+            domain.LiveOrigins[Key(name)] = new(_repository.FileUrl, $"{name}.yaml");
         }
 
         return new(domain, new RepositoryScope("a", _repository.FileUrl, "", [])) { Shard = new(index, 2) };

@@ -14,7 +14,7 @@ public sealed class SlowRepositoriesTests
     [Theory]
     [InlineData(1)]
     [InlineData(25)]
-    public async Task Unresponsive_Git_servers_do_not_delay_polls_of_other_repositories(int silent)
+    public async Task Unresponsive_Git_servers_do_not_delay_polls_of_other_repositories(int unresponsive)
     {
         // The kernel accepts connections for this listener, but the test never reads from them.
         using var server = new TcpListener(IPAddress.Loopback, 0);
@@ -25,12 +25,12 @@ public sealed class SlowRepositoriesTests
             configure: configuration =>
                 configuration.Repositories = [
                     .. Enumerable
-                        .Range(0, silent + Others)
+                        .Range(0, unresponsive + Others)
                         .Select(index => new RepositoryConfiguration
                         {
-                            Name = $"{(index < silent ? "silent" : "other")}-{index}",
-                            Url = index < silent ? $"http://{server.LocalEndpoint}/{index}.git" : world.RepositoryUrl,
-                            Path = index < silent ? "" : $"team-{index}",
+                            Name = $"{(index < unresponsive ? "silent" : "other")}-{index}",
+                            Url = index < unresponsive ? $"http://{server.LocalEndpoint}/{index}.git" : world.RepositoryUrl,
+                            Path = index < unresponsive ? "" : $"team-{index}",
                             Interval = TimeSpan.FromSeconds(1),
                             Timeout = TimeSpan.FromMinutes(5),
                             WriteBack = false,

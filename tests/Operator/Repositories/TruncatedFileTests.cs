@@ -57,8 +57,8 @@ public sealed class TruncatedFileTests : IDisposable
         _git.Commit("Cut", ("fleet.yaml", Cuts[cut]));
         _git.Commit("Unrelated", ("other.yaml", Manifest("other")));
         var domain = new RecordingDomain();
-        domain.There[new("etcd", "default", "c")] = new(_git.FileUrl, "fleet.yaml");
-        domain.There[new("etcd", "default", "released-earlier")] = new(_git.FileUrl, "fleet.yaml");
+        domain.LiveOrigins[new("etcd", "default", "c")] = new(_git.FileUrl, "fleet.yaml");
+        domain.LiveOrigins[new("etcd", "default", "released-earlier")] = new(_git.FileUrl, "fleet.yaml");
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _git, life);
 

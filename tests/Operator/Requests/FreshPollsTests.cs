@@ -23,13 +23,13 @@ public sealed class FreshPollsTests
         EndPoll(began: time.GetTimestamp());
         time.Advance(TimeSpan.FromSeconds(10));
 
-        var first = polls.PollAsync(["platform"], waited: TimeSpan.Zero, Token);
-        await polls.PollAsync(["platform"], waited: TimeSpan.FromSeconds(11), Token);
+        var first = polls.PollAsync(["platform"], elapsed: TimeSpan.Zero, Token);
+        await polls.PollAsync(["platform"], elapsed: TimeSpan.FromSeconds(11), Token);
 
         Assert.False(first.IsCompleted);
         EndPoll(began: time.GetTimestamp());
         await first;
 
-        void EndPoll(long began) => repositories.Set(repositories["platform"] with { PollBegan = began });
+        void EndPoll(long began) => repositories.Set(repositories["platform"] with { PollStartedAt = began });
     }
 }

@@ -26,16 +26,16 @@ public sealed class HealthRegressionsTests
     [Fact]
     public void New_problem_stops_the_rollout_until_the_canary_has_soaked_again()
     {
-        var stopped = Change(Passing, Failing("alerts")).Held[Key(1)].Blocker;
+        var stopped = Change(Passing, Failing("alerts")).Holds[Key(1)].Blocker;
         Assert.Equal(AdmissionBlockers.RolloutStopped, stopped.Kind);
         Assert.EndsWith(": alerts fails", stopped.Reason, StringComparison.Ordinal);
 
         // The check recovers without a change of the phase.
         _fleet.Now += Soak;
         _fleet.SetHealth(0, Passing);
-        Assert.Empty(_fleet.Pass().Begins);
-        Assert.Empty(_fleet.Pass().Begins);
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Empty(_fleet.Pass().StartingClusters);
+        Assert.Empty(_fleet.Pass().StartingClusters);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Theory]
@@ -43,17 +43,17 @@ public sealed class HealthRegressionsTests
     [InlineData(ProblemState.Confirmed, ProblemState.Unresolved)]
     [InlineData(ProblemState.Unresolved, ProblemState.Unresolved)]
     public void Problem_that_existed_before_the_change_holds_no_wave(ProblemState before, ProblemState after) =>
-        Assert.Equal(Keys(1), Change(Failing("old", before), Failing("old", after)).Begins);
+        Assert.Equal(Keys(1), Change(Failing("old", before), Failing("old", after)).StartingClusters);
 
     [Theory]
     [InlineData(ProblemState.Dormant)]
     [InlineData(ProblemState.Unresolved)]
     public void Past_outage_does_not_excuse_a_new_failure(ProblemState before) =>
-        Assert.Empty(Change(Failing("slack", before), Failing("slack")).Begins);
+        Assert.Empty(Change(Failing("slack", before), Failing("slack")).StartingClusters);
 
     [Fact]
     public void Past_outage_that_a_restarted_operator_finds_holds_no_wave() =>
-        Assert.Equal(Keys(1), Change(Passing, Failing("slack", ProblemState.Dormant)).Begins);
+        Assert.Equal(Keys(1), Change(Passing, Failing("slack", ProblemState.Dormant)).StartingClusters);
 
     /// <param name="state">The state after a quiet period or an operator restart, or null if the replicas cannot be queried.</param>
     [Theory]
@@ -68,54 +68,54 @@ public sealed class HealthRegressionsTests
         _fleet.Pass();
         var plan = _fleet.CompleteWave();
 
-        Assert.Empty(plan.Begins);
-        var remediation = plan.Held[Key(1)].Blocker.Remediation;
+        Assert.Empty(plan.StartingClusters);
+        var remediation = plan.Holds[Key(1)].Blocker.Remediation;
         Assert.Contains(HealthCheck.Alerts.RecoveryHint!, remediation, StringComparison.Ordinal);
         Assert.Contains(HealthApproval.Compute(_fleet.GetManifest(0)), remediation, StringComparison.Ordinal);
 
         _fleet.SetHealth(0, Passing);
         _fleet.Pass();
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
     public void Later_commit_does_not_release_an_unresolved_failure()
     {
         var unresolved = Failing("alerts", ProblemState.Unresolved);
-        Assert.Empty(Change(Passing, unresolved).Begins);
+        Assert.Empty(Change(Passing, unresolved).StartingClusters);
 
-        Assert.Equal(Keys(0), _fleet.Push("unrelated").Begins);
-        Assert.Empty(Converge(unresolved).Begins);
+        Assert.Equal(Keys(0), _fleet.Push("unrelated").StartingClusters);
+        Assert.Empty(Converge(unresolved).StartingClusters);
 
-        Assert.Equal(Keys(0), _fleet.Push("old").Begins);
+        Assert.Equal(Keys(0), _fleet.Push("old").StartingClusters);
         Assert.Null(Converge(unresolved).Report);
     }
 
     [Fact]
-    public void Earlier_problem_does_not_excuse_another_problem() => Assert.Empty(Change(Failing("old"), Failing("new")).Begins);
+    public void Earlier_problem_does_not_excuse_another_problem() => Assert.Empty(Change(Failing("old"), Failing("new")).StartingClusters);
 
     [Fact]
     public void Receiver_of_an_integration_that_failed_before_holds_no_wave()
     {
         var receiver = Failing("slack/team").Problems[0] with { ParentKey = "slack" };
 
-        Assert.Equal(Keys(1), Change(Failing("slack"), Passing with { Problems = [receiver] }).Begins);
+        Assert.Equal(Keys(1), Change(Failing("slack"), Passing with { Problems = [receiver] }).StartingClusters);
     }
 
     [Fact]
     public void Check_that_was_unknown_before_the_change_holds_no_wave() =>
-        Assert.Equal(Keys(1), Change(Passing with { IsObserved = false }, Failing("alerts")).Begins);
+        Assert.Equal(Keys(1), Change(Passing with { IsObserved = false }, Failing("alerts")).StartingClusters);
 
     [Fact]
     public void Wave_waits_for_pending_results_without_failing()
     {
-        Assert.Equal(AdmissionBlockers.WaveNotBegun, Change(Passing, Passing with { IsSettling = true }).Held[Key(1)].Blocker.Kind);
+        Assert.Equal(AdmissionBlockers.WaveNotStarted, Change(Passing, Passing with { IsSettling = true }).Holds[Key(1)].Blocker.Kind);
 
         _fleet.SetHealth(0, Failing("alerts", ProblemState.Suspected));
-        Assert.Equal(AdmissionBlockers.WaveNotBegun, _fleet.Pass().Held[Key(1)].Blocker.Kind);
+        Assert.Equal(AdmissionBlockers.WaveNotStarted, _fleet.Pass().Holds[Key(1)].Blocker.Kind);
 
         _fleet.SetHealth(0, Passing);
-        Assert.Equal(Keys(1), _fleet.Pass().Begins);
+        Assert.Equal(Keys(1), _fleet.Pass().StartingClusters);
     }
 
     [Fact]
@@ -123,11 +123,11 @@ public sealed class HealthRegressionsTests
     {
         Change(Passing, Failing("alerts"));
 
-        Assert.Equal(Keys(0), _fleet.Push("attempt").Begins);
-        Assert.Empty(Converge(Failing("alerts")).Begins);
+        Assert.Equal(Keys(0), _fleet.Push("attempt").StartingClusters);
+        Assert.Empty(Converge(Failing("alerts")).StartingClusters);
 
-        Assert.Equal(Keys(0), _fleet.Push("fixed").Begins);
-        Assert.Equal(Keys(1), Converge(Passing).Begins);
+        Assert.Equal(Keys(0), _fleet.Push("fixed").StartingClusters);
+        Assert.Equal(Keys(1), Converge(Passing).StartingClusters);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class HealthRegressionsTests
     {
         Change(Passing, Failing("alerts"));
 
-        Assert.Equal(Keys(0), _fleet.Push("old").Begins);
+        Assert.Equal(Keys(0), _fleet.Push("old").StartingClusters);
         Assert.Null(Converge(Failing("alerts")).Report);
     }
 
@@ -149,7 +149,7 @@ public sealed class HealthRegressionsTests
         _fleet.Approvals = HealthApproval.Compute(_fleet.GetManifest(0));
         _fleet.Commit().Pass();
 
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Theory]
@@ -163,7 +163,7 @@ public sealed class HealthRegressionsTests
 
         var plan = Change(new(HealthCheck.Targets, []), new(HealthCheck.Targets, [problem]));
 
-        Assert.Equal(stops ? [] : Keys(1), plan.Begins);
+        Assert.Equal(stops ? [] : Keys(1), plan.StartingClusters);
     }
 
     [Theory]
@@ -178,7 +178,7 @@ public sealed class HealthRegressionsTests
 
         var problem = Failing("job").Problems[0] with { Resource = "ServiceMonitor a/not-in-git" };
 
-        Assert.Equal(stops ? [] : Keys(1), Converge(before with { Problems = [problem], Working = ["other"] }).Begins);
+        Assert.Equal(stops ? [] : Keys(1), Converge(before with { Problems = [problem], Working = ["other"] }).StartingClusters);
     }
 
     [Theory]
@@ -188,16 +188,16 @@ public sealed class HealthRegressionsTests
     {
         var before = new HealthResult(HealthCheck.Targets, []) { Working = [Web, remaining] };
 
-        Assert.Equal(stops ? [] : Keys(1), Change(before, before with { Working = [remaining] }).Begins);
+        Assert.Equal(stops ? [] : Keys(1), Change(before, before with { Working = [remaining] }).StartingClusters);
     }
 
     [Fact]
     public void Check_that_can_no_longer_be_observed_stops_the_rollout() =>
-        Assert.Equal(AdmissionBlockers.RolloutStopped, Change(Passing, Passing with { IsObserved = false }).Held[Key(1)].Blocker.Kind);
+        Assert.Equal(AdmissionBlockers.RolloutStopped, Change(Passing, Passing with { IsObserved = false }).Holds[Key(1)].Blocker.Kind);
 
     [Fact]
     public void Check_that_the_manifest_no_longer_needs_holds_no_wave() =>
-        Assert.Equal(Keys(1), Change(Passing, new(HealthCheck.Rules, [])).Begins);
+        Assert.Equal(Keys(1), Change(Passing, new(HealthCheck.Rules, [])).StartingClusters);
 
     private static HealthResult Failing(string key, ProblemState state = ProblemState.Confirmed) =>
         new(HealthCheck.Alerts, [new(key, "Failing", $"{key} fails") { State = state }]);
@@ -205,7 +205,7 @@ public sealed class HealthRegressionsTests
     private RolloutPlan Change(HealthResult before, HealthResult after)
     {
         _fleet.SetHealth(0, before);
-        Assert.Equal(Keys(0), _fleet.Push("new").Begins);
+        Assert.Equal(Keys(0), _fleet.Push("new").StartingClusters);
         return Converge(after);
     }
 

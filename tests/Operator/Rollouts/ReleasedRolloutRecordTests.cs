@@ -20,7 +20,7 @@ public sealed class ReleasedRolloutRecordTests
         _fleet.Record = $"base r0\nformer etcd/c00 {Older}\nformer etcd/c01 {Older}\nformer etcd/c02 {Older}";
 
         Assert.Null(_fleet.Pass().Report);
-        Assert.Equal(Keys(0, 1, 2), _fleet.Push("older").Begins);
+        Assert.Equal(Keys(0, 1, 2), _fleet.Push("older").StartingClusters);
     }
 
     [Fact]
@@ -31,10 +31,10 @@ public sealed class ReleasedRolloutRecordTests
 
         var resumed = _fleet.Pass();
 
-        Assert.Empty(resumed.Begins);
+        Assert.Empty(resumed.StartingClusters);
         Assert.Equal("wave 2 of 3 (second): 1 of 3 clusters done", resumed.Report!.Summary);
-        Assert.Equal(_fleet.Now + Soak, resumed.Due);
-        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        Assert.Equal(_fleet.Now + Soak, resumed.NextSoakEnd);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().StartingClusters);
         Assert.Null(_fleet.CompleteWave().Report);
     }
 
@@ -45,9 +45,9 @@ public sealed class ReleasedRolloutRecordTests
 
         var stopped = _fleet.Commit().Pass();
 
-        Assert.Equal(AdmissionBlockers.RolloutStopped, stopped.Held[Key(2)].Blocker.Kind);
+        Assert.Equal(AdmissionBlockers.RolloutStopped, stopped.Holds[Key(2)].Blocker.Kind);
         Assert.Contains("etcd/c01 failed after being updated. Revert r1 ", stopped.Report!.Stopped, StringComparison.Ordinal);
-        Assert.Equal(Keys(0, 1), _fleet.Push("old").Begins);
+        Assert.Equal(Keys(0, 1), _fleet.Push("old").StartingClusters);
     }
 
     /// <summary>The upgraded operator's first pass already sees the commit that rescues the canary.</summary>
@@ -60,7 +60,7 @@ public sealed class ReleasedRolloutRecordTests
 
         _fleet.Set(path, value, 0).Commit().Pass();
 
-        var held = _fleet.CompleteWave().Held;
+        var held = _fleet.CompleteWave().Holds;
         Assert.Equal(Keys(1, 2), held.Keys.Order());
         Assert.All(held.Values, hold => Assert.Equal(AdmissionBlockers.RolloutStopped, hold.Blocker.Kind));
     }
@@ -84,7 +84,7 @@ public sealed class ReleasedRolloutRecordTests
         _fleet.Record = $"base r0\nrevision r2\netcd/c00 {New} {Newer} 1799990000 done\netcd/c01 {New} {Newer} 1800000000";
         _fleet.Pass();
 
-        Assert.Equal(Keys(0, 1), _fleet.Push(version).Begins);
+        Assert.Equal(Keys(0, 1), _fleet.Push(version).StartingClusters);
     }
 
     private void Open(string entries) => _fleet.Set("spec.version", "new").Commit().Record = $"base r0\nrevision r1\n{entries}";

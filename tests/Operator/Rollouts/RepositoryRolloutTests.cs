@@ -29,7 +29,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         _records = await KeptRecords.StartAsync();
         foreach (var cluster in (ClusterKey[])[Canary, Production])
         {
-            _domain.There[cluster] = new(_git.FileUrl, $"{cluster.Name}.yaml");
+            _domain.LiveOrigins[cluster] = new(_git.FileUrl, $"{cluster.Name}.yaml");
         }
 
         _git.Commit(
@@ -61,10 +61,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
         await FollowAsync();
 
-        Assert.Equal(("up == 1", "up == 0"), (ExpressionOf(Canary, "common"), ExpressionOf(Production, "common")));
+        Assert.Equal(("up == 1", "up == 0"), (GetExpression(Canary, "common"), GetExpression(Production, "common")));
         Converge(Canary);
         await FollowAsync();
-        Assert.Equal("up == 1", ExpressionOf(Production, "common"));
+        Assert.Equal("up == 1", GetExpression(Production, "common"));
     }
 
     [Fact]
@@ -92,10 +92,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
         await FollowAsync();
 
-        Assert.Equal(("v3.5.0", "v3.4.0"), (VersionOf(Canary), VersionOf(Production)));
+        Assert.Equal(("v3.5.0", "v3.4.0"), (GetVersion(Canary), GetVersion(Production)));
         Converge(Canary);
         await FollowAsync();
-        Assert.Equal("v3.5.0", VersionOf(Production));
+        Assert.Equal("v3.5.0", GetVersion(Production));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         _git.Commit("A slip", ("production.yaml", Prometheus("production", "banana")));
         await FollowAsync();
 
-        Assert.Equal("document-unusable", _domain.Kept[Production].Held!.Rule);
+        Assert.Equal("document-unusable", _domain.Kept[Production].HoldReason!.Rule);
     }
 
     /// <summary>The misspelled name creates a new cluster, and later waves wait for that cluster.</summary>
@@ -124,10 +124,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await FollowAsync();
 
         var misnamed = Canary with { Name = "canari" };
-        Assert.Equal(("v3.5.0", "v3.4.0"), (VersionOf(misnamed), VersionOf(Production)));
+        Assert.Equal(("v3.5.0", "v3.4.0"), (GetVersion(misnamed), GetVersion(Production)));
         Converge(misnamed);
         await FollowAsync();
-        Assert.Equal("v3.5.0", VersionOf(Production));
+        Assert.Equal("v3.5.0", GetVersion(Production));
     }
 
     /// <summary>The renamed cluster already holds data when the next commit arrives, so that commit must not bypass the canary.</summary>
@@ -144,15 +144,15 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
             ("production.yaml", Rename(Prometheus("production", version)))
         );
         await FollowAsync();
-        Assert.Equal(version, VersionOf(renamed));
+        Assert.Equal(version, GetVersion(renamed));
 
         _git.Commit("Another version", ("production.yaml", Rename(Prometheus("production", "v3.5.0"))));
         await FollowAsync();
 
-        Assert.Equal(version, VersionOf(renamed));
+        Assert.Equal(version, GetVersion(renamed));
         Converge(Canary);
         await FollowAsync();
-        Assert.Equal("v3.5.0", VersionOf(renamed));
+        Assert.Equal("v3.5.0", GetVersion(renamed));
 
         static string Rename(string document) => document.Replace("name: production,", "name: renamed,", StringComparison.Ordinal);
     }
@@ -169,7 +169,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         Converge(Canary);
         await FollowAsync();
 
-        Assert.Equal("up == 0", ExpressionOf(Production, "production"));
+        Assert.Equal("up == 0", GetExpression(Production, "production"));
         Assert.Contains(
             "prometheus/monitoring/canary has selected an invalid resource",
             _domain.Held[Production].Reason,
@@ -179,7 +179,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await FollowAsync();
         Converge(Canary);
         await FollowAsync();
-        Assert.Equal("up == 1", ExpressionOf(Production, "production"));
+        Assert.Equal("up == 1", GetExpression(Production, "production"));
     }
 
     /// <summary>The canary has converged, but the changed rule is not active on it.</summary>
@@ -196,10 +196,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
         await FollowAsync();
 
-        Assert.Equal("up == 0", ExpressionOf(Production, "common"));
+        Assert.Equal("up == 0", GetExpression(Production, "common"));
         Converge(Canary, SkippedResource.Create("rules.yaml:1", "PrometheusRule monitoring/other", "it never was right"));
         await FollowAsync();
-        Assert.Equal("up == bool(", ExpressionOf(Production, "common"));
+        Assert.Equal("up == bool(", GetExpression(Production, "common"));
     }
 
     /// <summary>This annotation makes a Prometheus drop all selected resources that are not in Git.</summary>
@@ -232,12 +232,12 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await FollowAsync();
         _git.Commit("Another version", ("production.yaml", Prometheus("production", "v3.5.0")));
         await FollowAsync();
-        Assert.Equal("v3.4.0", VersionOf(Production));
+        Assert.Equal("v3.4.0", GetVersion(Production));
 
         _git.Commit("Revert the typo", (file, valid));
         await FollowAsync();
 
-        Assert.Equal("v3.5.0", VersionOf(Production));
+        Assert.Equal("v3.5.0", GetVersion(Production));
     }
 
     [Fact]
@@ -248,12 +248,12 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await FollowAsync();
         _git.Commit("Another version", ("production.yaml", Prometheus("production", "v3.5.0")));
         await FollowAsync();
-        Assert.Equal("v3.4.0", VersionOf(Production));
+        Assert.Equal("v3.4.0", GetVersion(Production));
 
-        _life.Known.Report("platform", RolloutReports.Failed(Production, DateTimeOffset.UnixEpoch));
+        _life.Known.StoreReport("platform", RolloutReports.Failed(Production, DateTimeOffset.UnixEpoch));
         await FollowAsync();
 
-        Assert.Equal("v3.5.0", VersionOf(Production));
+        Assert.Equal("v3.5.0", GetVersion(Production));
     }
 
     [Fact]
@@ -276,10 +276,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
                 ("production.yaml", Labeled("production", "canary", after))
             );
             await FollowAsync();
-            Assert.Equal((before, after), (VersionOf(Canary), VersionOf(Production)));
+            Assert.Equal((before, after), (GetVersion(Canary), GetVersion(Production)));
             Converge(Production);
             await FollowAsync();
-            Assert.Equal(after, VersionOf(Canary));
+            Assert.Equal(after, GetVersion(Canary));
             Assert.StartsWith("wave 2 of 2 (rest)", _repository.Follower.Report.Rollout!.Summary, StringComparison.Ordinal);
             await FollowAsync();
             Assert.StartsWith("wave 2 of 2 (rest)", _repository.Follower.Report.Rollout!.Summary, StringComparison.Ordinal);
@@ -299,10 +299,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
         await UpgradeAsync();
 
-        Assert.Equal("v3.4.0", VersionOf(Canary));
+        Assert.Equal("v3.4.0", GetVersion(Canary));
         Assert.Contains($"ConfigMap default/{KeptRecords.Name}", _repository.Follower.Report.Rollout!.Stopped, StringComparison.Ordinal);
         await RestoreAccessAsync();
-        Assert.Equal(("v3.5.0", "v3.4.0"), (VersionOf(Canary), VersionOf(Production)));
+        Assert.Equal(("v3.5.0", "v3.4.0"), (GetVersion(Canary), GetVersion(Production)));
     }
 
     /// <summary>Only the record shows that the canary was reverted before it passed the change.</summary>
@@ -316,10 +316,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         _records.IsDenied = true;
 
         await RestartAsync();
-        Assert.Equal("v3.4.0", VersionOf(Production));
+        Assert.Equal("v3.4.0", GetVersion(Production));
         await RestoreAccessAsync();
 
-        Assert.Equal("v3.4.0", VersionOf(Production));
+        Assert.Equal("v3.4.0", GetVersion(Production));
         Assert.Contains("no longer has the change", _repository.Follower.Report.Rollout!.Stopped, StringComparison.Ordinal);
     }
 
@@ -332,7 +332,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
         await RevertAsync();
 
-        Assert.Equal("v3.4.0", VersionOf(Canary));
+        Assert.Equal("v3.4.0", GetVersion(Canary));
     }
 
     [Fact]
@@ -343,11 +343,11 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         _records.IsDenied = true;
 
         await RevertAsync();
-        Assert.Equal("v3.4.0", VersionOf(Canary));
+        Assert.Equal("v3.4.0", GetVersion(Canary));
         _git.Commit("A third version", ("canary.yaml", Prometheus("canary", "v3.6.0")));
         await FollowAsync();
 
-        Assert.Equal(("v3.4.0", "rollout-stopped"), (VersionOf(Canary), _domain.Held[Canary].Rule));
+        Assert.Equal(("v3.4.0", "rollout-stopped"), (GetVersion(Canary), _domain.Held[Canary].Rule));
     }
 
     [Theory]
@@ -381,7 +381,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await FollowAsync();
         await FollowAsync();
 
-        Assert.Equal(isEditedAgain ? "v3.5.1" : "v3.5.0", VersionOf(Production));
+        Assert.Equal(isEditedAgain ? "v3.5.1" : "v3.5.0", GetVersion(Production));
         Assert.Equal(isEditedAgain ? null : plan, _domain.Sources[Production].Reviewed);
         Assert.Null(whileWaiting);
     }
@@ -407,9 +407,9 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
             """;
 
-    private string? VersionOf(ClusterKey cluster) => _domain.Followed[cluster].Fields["spec.version"];
+    private string? GetVersion(ClusterKey cluster) => _domain.Followed[cluster].Fields["spec.version"];
 
-    private string? ExpressionOf(ClusterKey cluster, string rule) =>
+    private string? GetExpression(ClusterKey cluster, string rule) =>
         _domain.Followed[cluster].Fields[$"PrometheusRule monitoring/{rule} spec.groups[0].rules[0].expr"];
 
     private void StartOperator()
@@ -456,11 +456,11 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         return FollowAsync();
     }
 
-    private Task FollowAsync() => _repository.Follower.PassAsync(TestContext.Current.CancellationToken);
+    private Task FollowAsync() => _repository.Follower.SyncAsync(TestContext.Current.CancellationToken);
 
     /// <summary>Reports the cluster as converged, with the given skipped resources.</summary>
-    private void Converge(ClusterKey cluster, params SkippedResource[] leftOut) =>
-        _life.Known.Report(
+    private void Converge(ClusterKey cluster, params SkippedResource[] skipped) =>
+        _life.Known.StoreReport(
             "platform",
             new()
             {
@@ -468,7 +468,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
                 Desired = "",
                 Phase = ClusterPhase.Converged,
                 Summary = "1/1 ready",
-                LeftOut = [.. leftOut],
+                Skipped = [.. skipped],
             }
         );
 }

@@ -13,7 +13,7 @@ public sealed class RolloutForecastTests
         var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
 
         Assert.NotEmpty(forecast.Lines);
-        Assert.Null(forecast.Blocked);
+        Assert.Null(forecast.BlockedReason);
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class RolloutForecastTests
 
         var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
 
-        Assert.Matches("^etcd/c01, etcd/c02 would be blocked: .* etcd/c00 is suspended$", forecast.Blocked);
+        Assert.Matches("^etcd/c01, etcd/c02 would be blocked: .* etcd/c00 is suspended$", forecast.BlockedReason);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class RolloutForecastTests
         var forecast = await _fleet.Set("spec.version", "old", 0).ReviewAsync();
 
         Assert.Contains(forecast.Lines, line => line.StartsWith("blocked: etcd/c01", StringComparison.Ordinal));
-        Assert.Null(forecast.Blocked);
+        Assert.Null(forecast.BlockedReason);
     }
 
     [Fact]
@@ -46,21 +46,21 @@ public sealed class RolloutForecastTests
 
         var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
 
-        var approval = _fleet.Commit().Pass().Held[Key(2)].Blocker.Remediation.Split('"')[1];
+        var approval = _fleet.Commit().Pass().Holds[Key(2)].Blocker.Remediation.Split('"')[1];
         Assert.Contains(forecast.Lines, line => line.Contains(approval, StringComparison.Ordinal));
-        Assert.Null(forecast.Blocked);
+        Assert.Null(forecast.BlockedReason);
     }
 
     [Fact]
     public void Status_of_a_failed_cluster_shows_the_approval_that_skips_the_canary()
     {
         _fleet.Fail(2);
-        var hold = _fleet.Push("new").Held[Key(2)].Blocker;
+        var hold = _fleet.Push("new").Holds[Key(2)].Blocker;
         var failed = RolloutReports.Failed(Key(2), _fleet.Now);
 
-        var published = failed.NotNewest(hold);
+        var published = failed.WithPendingCommit(hold);
 
-        Assert.Equal(failed.Doing, published.Doing);
+        Assert.Equal(failed.Activity, published.Activity);
         Assert.Contains(hold.Remediation, published.Remedy, StringComparison.Ordinal);
     }
 
@@ -70,9 +70,9 @@ public sealed class RolloutForecastTests
         const string Path = "ServiceMonitor a/web spec.jobLabel";
         _fleet.Set(Path, "bad").Commit().Pass();
         _fleet.Skip(0, "web");
-        Assert.Empty(_fleet.CompleteWave().Begins);
+        Assert.Empty(_fleet.CompleteWave().StartingClusters);
 
-        Assert.Null((await _fleet.Set(Path, "good").ReviewAsync()).Blocked);
+        Assert.Null((await _fleet.Set(Path, "good").ReviewAsync()).BlockedReason);
     }
 
     /// <summary>Both lists contain the canary if the bulk change limit holds an earlier edit of its manifest.</summary>
@@ -83,6 +83,6 @@ public sealed class RolloutForecastTests
 
         var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
 
-        Assert.EndsWith("etcd/c00 has an invalid manifest", forecast.Blocked, StringComparison.Ordinal);
+        Assert.EndsWith("etcd/c00 has an invalid manifest", forecast.BlockedReason, StringComparison.Ordinal);
     }
 }

@@ -15,19 +15,19 @@ public sealed class RolloutPlannerTests
     [Fact]
     public void Wave_starts_after_the_previous_wave_is_healthy_for_its_soak_time()
     {
-        Assert.Equal(6, _fleet.Push("new").Begins.Count());
+        Assert.Equal(6, _fleet.Push("new").StartingClusters.Count());
         _fleet.Heal();
         _fleet.Now += Soak - TimeSpan.FromSeconds(1);
         var waits = _fleet.Pass();
-        Assert.Empty(waits.Begins);
+        Assert.Empty(waits.StartingClusters);
         Assert.Equal("wave 1 of 3 (canary): 0 of 60 clusters done", waits.Report!.Summary);
-        Assert.Matches(@"^wave 2 of 3 \(second\) .* wave 1 of 3 \(canary\) .* 10m$", waits.Held[Key(6)].Blocker.Reason);
-        Assert.Equal(_fleet.Now + TimeSpan.FromSeconds(1), waits.Due);
+        Assert.Matches(@"^wave 2 of 3 \(second\) .* wave 1 of 3 \(canary\) .* 10m$", waits.Holds[Key(6)].Blocker.Reason);
+        Assert.Equal(_fleet.Now + TimeSpan.FromSeconds(1), waits.NextSoakEnd);
 
         _fleet.Now += TimeSpan.FromSeconds(1);
-        Assert.Equal(18, _fleet.Pass().Begins.Count());
+        Assert.Equal(18, _fleet.Pass().StartingClusters.Count());
         Assert.Equal("wave 2 of 3 (second): 6 of 60 clusters done", _fleet.Pass().Report!.Summary);
-        Assert.Equal(36, _fleet.CompleteWave().Begins.Count());
+        Assert.Equal(36, _fleet.CompleteWave().StartingClusters.Count());
         Assert.NotNull(_fleet.Pass().Report);
         _fleet.Heal();
         var ended = _fleet.Pass();
@@ -44,12 +44,12 @@ public sealed class RolloutPlannerTests
         _fleet.Heal();
         _fleet.Now += Soak / 2;
         _fleet.ForgetReport(0);
-        Assert.Empty(_fleet.Pass().Begins);
+        Assert.Empty(_fleet.Pass().StartingClusters);
         _fleet.Heal();
         _fleet.Now += Soak / 2;
-        Assert.Empty(_fleet.Pass().Begins);
+        Assert.Empty(_fleet.Pass().StartingClusters);
         _fleet.Now += Soak / 2;
-        Assert.Equal(18, _fleet.Pass().Begins.Count());
+        Assert.Equal(18, _fleet.Pass().StartingClusters.Count());
     }
 
     [Theory]
@@ -65,14 +65,14 @@ public sealed class RolloutPlannerTests
 
         var stopped = _fleet.CompleteWave();
 
-        Assert.Empty(stopped.Begins);
-        Assert.Equal(36, stopped.Held.Count);
-        Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.Empty(stopped.StartingClusters);
+        Assert.Equal(36, stopped.Holds.Count);
+        Assert.All(stopped.Holds.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
         Assert.Contains($"because {string.Join(", ", broken.Select(Key))} failed", stopped.Report!.Stopped, StringComparison.Ordinal);
 
         // The rollout continues if the number of failures is below the threshold.
         _fleet.Heal(6);
-        Assert.Equal(36, _fleet.CompleteWave().Begins.Count());
+        Assert.Equal(36, _fleet.CompleteWave().StartingClusters.Count());
     }
 
     /// <summary>The unrelated commits arrive in the same poll as the change, and after the failure.</summary>
@@ -94,8 +94,8 @@ public sealed class RolloutPlannerTests
 
         var back = _fleet.Push("old");
 
-        Assert.Equal(24, back.Begins.Count());
-        Assert.Empty(back.Held);
+        Assert.Equal(24, back.StartingClusters.Count());
+        Assert.Empty(back.Holds);
         _fleet.Heal();
         Assert.Null(_fleet.Pass().Report);
     }
@@ -108,9 +108,9 @@ public sealed class RolloutPlannerTests
         _fleet.CompleteWave();
         Assert.Null(_fleet.CompleteWave().Report);
 
-        Assert.Equal(60, _fleet.Push("old").Begins.Count());
+        Assert.Equal(60, _fleet.Push("old").StartingClusters.Count());
         Assert.Null(_fleet.CompleteWave().Report);
-        Assert.Equal(6, _fleet.Push("new").Begins.Count());
+        Assert.Equal(6, _fleet.Push("new").StartingClusters.Count());
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class RolloutPlannerTests
     {
         FailInSecondWave();
 
-        Assert.Equal(Keys(7), _fleet.Push("newer", 7).Begins);
+        Assert.Equal(Keys(7), _fleet.Push("newer", 7).StartingClusters);
     }
 
     [Fact]
@@ -126,8 +126,8 @@ public sealed class RolloutPlannerTests
     {
         FailInSecondWave();
 
-        Assert.Equal(Keys(0, 1, 2, 3, 4, 5), _fleet.Push("newer").Begins);
-        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
+        Assert.Equal(Keys(0, 1, 2, 3, 4, 5), _fleet.Push("newer").StartingClusters);
+        Assert.Equal(18, _fleet.CompleteWave().StartingClusters.Count());
     }
 
     [Fact]
@@ -135,21 +135,21 @@ public sealed class RolloutPlannerTests
     {
         FailInSecondWave();
 
-        _fleet.Approvals = _fleet.Push("newer").Held[Key(7)].Blocker.Remediation.Split('"')[1];
+        _fleet.Approvals = _fleet.Push("newer").Holds[Key(7)].Blocker.Remediation.Split('"')[1];
 
-        Assert.Equal(Keys(7), _fleet.Commit().Pass().Begins);
+        Assert.Equal(Keys(7), _fleet.Commit().Pass().StartingClusters);
     }
 
     [Fact]
     public void Wave_limits_the_number_of_concurrent_changes()
     {
         _fleet.AtOnce = 4;
-        Assert.Equal(4, _fleet.Push("new").Begins.Count());
+        Assert.Equal(4, _fleet.Push("new").StartingClusters.Count());
         var full = _fleet.Pass();
-        Assert.Empty(full.Begins);
-        Assert.Matches(@"wave 1 of 3 \(canary\).* limit of 4$", full.Held[Key(5)].Blocker.Reason);
+        Assert.Empty(full.StartingClusters);
+        Assert.Matches(@"wave 1 of 3 \(canary\).* limit of 4$", full.Holds[Key(5)].Blocker.Reason);
         _fleet.Heal(0);
-        Assert.Equal(Keys(4), _fleet.Pass().Begins);
+        Assert.Equal(Keys(4), _fleet.Pass().StartingClusters);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class RolloutPlannerTests
         _fleet.Push("new");
         _fleet.Set("spec.suspend", "true", 3).Commit().Pass();
 
-        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
+        Assert.Equal(18, _fleet.CompleteWave().StartingClusters.Count());
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class RolloutPlannerTests
     {
         var plan = _fleet.Push("new", 59);
 
-        Assert.Equal(Keys(59), plan.Begins);
+        Assert.Equal(Keys(59), plan.StartingClusters);
         Assert.Equal("wave 1 of 1 (rest): 0 of 1 clusters done", plan.Report!.Summary);
     }
 
@@ -175,15 +175,15 @@ public sealed class RolloutPlannerTests
     public void Invalid_manifest_blocks_later_waves_until_it_is_fixed()
     {
         _fleet.Invalid.Add(0);
-        Assert.Equal(Keys(1, 2, 3, 4, 5), _fleet.Push("new").Begins);
+        Assert.Equal(Keys(1, 2, 3, 4, 5), _fleet.Push("new").StartingClusters);
 
         var waits = _fleet.CompleteWave();
 
-        Assert.Empty(waits.Begins);
-        Assert.Matches(@"^wave 2 of 3 \(second\) .* \(canary\).* etcd/c00 .* invalid manifest$", waits.Held[Key(6)].Blocker.Reason);
+        Assert.Empty(waits.StartingClusters);
+        Assert.Matches(@"^wave 2 of 3 \(second\) .* \(canary\).* etcd/c00 .* invalid manifest$", waits.Holds[Key(6)].Blocker.Reason);
         _fleet.Invalid.Clear();
-        Assert.Equal(Keys(0), _fleet.Commit().Pass().Begins);
-        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
+        Assert.Equal(Keys(0), _fleet.Commit().Pass().StartingClusters);
+        Assert.Equal(18, _fleet.CompleteWave().StartingClusters.Count());
     }
 
     [Fact]
@@ -196,8 +196,8 @@ public sealed class RolloutPlannerTests
         _fleet.Invalid.Add(0);
         var stopped = _fleet.Push("newer");
 
-        Assert.Empty(stopped.Begins);
-        Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.Empty(stopped.StartingClusters);
+        Assert.All(stopped.Holds.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
     }
 
     /// <summary>Otherwise, the cluster would roll back to its previous spec and later roll forward again.</summary>
@@ -223,9 +223,9 @@ public sealed class RolloutPlannerTests
 
         var stopped = _fleet.Pass();
 
-        Assert.Empty(stopped.Begins);
+        Assert.Empty(stopped.StartingClusters);
         Assert.Contains("because etcd/c00 failed", stopped.Report!.Stopped, StringComparison.Ordinal);
-        Assert.Contains(Key(0), _fleet.Push("newer").Begins);
+        Assert.Contains(Key(0), _fleet.Push("newer").StartingClusters);
         Assert.Null(_fleet.Pass().Report!.Stopped);
     }
 
@@ -242,7 +242,7 @@ public sealed class RolloutPlannerTests
         _fleet.CompleteWave();
 
         // The last wave has not received the newer commit yet.
-        Assert.Equal(24, _fleet.Push("new").Begins.Count());
+        Assert.Equal(24, _fleet.Push("new").StartingClusters.Count());
     }
 
     [Fact]
@@ -262,9 +262,9 @@ public sealed class RolloutPlannerTests
         _fleet.Heal();
         _fleet.Now += Soak;
         _fleet.Fail(0);
-        Assert.Equal(_fleet.Now + Soak, _fleet.Pass().Due);
+        Assert.Equal(_fleet.Now + Soak, _fleet.Pass().NextSoakEnd);
         _fleet.Now += Soak;
-        Assert.Equal(18, _fleet.Pass().Begins.Count());
+        Assert.Equal(18, _fleet.Pass().StartingClusters.Count());
     }
 
     [Fact]
@@ -278,9 +278,9 @@ public sealed class RolloutPlannerTests
         Assert.Null(_fleet.CompleteWave().Report);
 
         _fleet.ForgetReport(0);
-        Assert.Equal(Keys(59), _fleet.Push("newer", 59).Begins);
+        Assert.Equal(Keys(59), _fleet.Push("newer", 59).StartingClusters);
         _fleet.Fail(0);
-        Assert.Equal(Keys(58), _fleet.Push("newer", 58).Begins);
+        Assert.Equal(Keys(58), _fleet.Push("newer", 58).StartingClusters);
     }
 
     [Fact]
@@ -291,7 +291,7 @@ public sealed class RolloutPlannerTests
         _fleet.Invalid.Add(0);
         _fleet.Push("new");
 
-        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
+        Assert.Equal(18, _fleet.CompleteWave().StartingClusters.Count());
     }
 
     [Fact]
@@ -301,7 +301,7 @@ public sealed class RolloutPlannerTests
         _fleet.Invalid.Add(0);
         _fleet.Commit().Pass();
 
-        Assert.Equal(Keys(7), _fleet.Push("newer", 7).Begins);
+        Assert.Equal(Keys(7), _fleet.Push("newer", 7).StartingClusters);
     }
 
     [Theory]
@@ -318,7 +318,7 @@ public sealed class RolloutPlannerTests
 
         _fleet.Report(59, ClusterPhase.Blocked, new(new("cluster-lost"), "all members are lost", "Restore") { Approval = approval });
 
-        Assert.Equal(Keys(59), _fleet.Set("spec.restore", "snapshot", 58, 59).Commit().Pass().Begins);
+        Assert.Equal(Keys(59), _fleet.Set("spec.restore", "snapshot", 58, 59).Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -328,9 +328,9 @@ public sealed class RolloutPlannerTests
         _fleet.Fail(0);
         _fleet.Fail(59);
 
-        _fleet.Approvals = _fleet.Push("newer", 1, 59).Held[Key(59)].Blocker.Remediation.Split('"')[1];
+        _fleet.Approvals = _fleet.Push("newer", 1, 59).Holds[Key(59)].Blocker.Remediation.Split('"')[1];
 
-        Assert.Equal(Keys(59), _fleet.Commit().Pass().Begins);
+        Assert.Equal(Keys(59), _fleet.Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -340,7 +340,7 @@ public sealed class RolloutPlannerTests
         _fleet.Report(58, ClusterPhase.Blocked, new(AdmissionBlockers.RolloutStopped, "untested", "Approve") { Approval = "d1" });
         _fleet.Report(59, ClusterPhase.Blocked, new(ReconcileBlockers.ReportOnly, "the cluster has drift", "Correct the drift"));
 
-        Assert.Empty(_fleet.Push("newer", 58, 59).Begins);
+        Assert.Empty(_fleet.Push("newer", 58, 59).StartingClusters);
     }
 
     [Fact]
@@ -352,7 +352,7 @@ public sealed class RolloutPlannerTests
 
         _fleet.Tombstones.Clear();
 
-        Assert.Equal(Keys(59), _fleet.Set("spec.restore", "snapshot", 59).Commit().Pass().Begins);
+        Assert.Equal(Keys(59), _fleet.Set("spec.restore", "snapshot", 59).Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -364,7 +364,7 @@ public sealed class RolloutPlannerTests
 
         var plan = _fleet.Push("new", 59);
 
-        Assert.Empty(plan.Begins);
+        Assert.Empty(plan.StartingClusters);
         Assert.Equal("r2", plan.Rollout.Entries[Key(59)].Revision);
     }
 

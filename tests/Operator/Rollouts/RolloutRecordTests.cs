@@ -27,7 +27,10 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     [Tier(Tier.Long)]
     public async Task Two_rollouts_of_ten_thousand_clusters_survive_a_restart()
     {
-        var rollouts = ((string[])["platform", "teams"]).ToDictionary(name => $"{name}.rollout", name => Begun(name, clusters: 10_000));
+        var rollouts = ((string[])["platform", "teams"]).ToDictionary(
+            name => $"{name}.rollout",
+            name => StartRollout(name, clusters: 10_000)
+        );
         Assert.All(
             rollouts.Values,
             rollout => Assert.True(RolloutRecord.Write(rollout).Length > 1 << 20, "as text, one alone is too long")
@@ -51,11 +54,11 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     public async Task Oversized_record_fails_to_write_and_leaves_the_previous_record_intact()
     {
         var records = _records.Open();
-        var last = RolloutRecord.Write(Begun("platform", clusters: 3));
+        var last = RolloutRecord.Write(StartRollout("platform", clusters: 3));
         await records.WriteAsync(Key, last, Token);
 
         await Assert.ThrowsAsync<IOException>(() =>
-            records.WriteAsync(Key, RolloutRecord.Write(Begun("platform", clusters: 30_000)), Token)
+            records.WriteAsync(Key, RolloutRecord.Write(StartRollout("platform", clusters: 30_000)), Token)
         );
 
         Assert.Equal(last, await _records.Open().ReadAsync(Key, Token));
@@ -65,7 +68,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     [Fact]
     public async Task Small_record_is_stored_as_plain_text()
     {
-        var text = RolloutRecord.Write(Begun("platform", clusters: 100));
+        var text = RolloutRecord.Write(StartRollout("platform", clusters: 100));
 
         await _records.Open().WriteAsync(Key, text, Token);
 
@@ -79,7 +82,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     [InlineData(400)]
     public async Task Truncated_compressed_record_is_treated_as_missing(int charactersLeft)
     {
-        var stored = CompactText.Write(RolloutRecord.Write(Begun("platform", clusters: 1_000)));
+        var stored = CompactText.Encode(RolloutRecord.Write(StartRollout("platform", clusters: 1_000)));
         var map = new V1ConfigMap
         {
             Metadata = new() { Name = KeptRecords.Name },
@@ -95,7 +98,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     {
         var time = new FakeTimeProvider();
         var records = _records.Open(time: time);
-        var text = RolloutRecord.Write(Begun("platform", clusters: 3));
+        var text = RolloutRecord.Write(StartRollout("platform", clusters: 3));
         await records.WriteAsync(Key, text, Token);
         await _records.Client.CoreV1.DeleteNamespacedConfigMapAsync(KeptRecords.Name, "default", cancellationToken: Token);
 
@@ -108,7 +111,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     /// <summary>
     /// Returns a rollout in which all clusters have started the same edit. Every cluster has a different spec, which compresses badly.
     /// </summary>
-    private static Rollout Begun(string repository, int clusters)
+    private static Rollout StartRollout(string repository, int clusters)
     {
         var keys = Enumerable
             .Range(0, clusters)
@@ -116,7 +119,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         return new()
         {
             Base = new('a', 40),
-            Seen = new('b', 40),
+            SeenRevision = new('b', 40),
             Entries = keys.ToImmutableSortedDictionary(
                 key => key,
                 key => new RolloutEntry(
@@ -129,7 +132,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
                     HasFailed = key.Name.EndsWith('1'),
                 }
             ),
-            Former = keys.ToImmutableSortedDictionary(
+            PreviousSpecs = keys.ToImmutableSortedDictionary(
                 key => key,
                 key => ImmutableArray.Create(Digest(key, "long before"), Digest(key, "before"))
             ),

@@ -21,7 +21,7 @@ public sealed class SuspendedManifestTests
     {
         foreach (var start in (string[])[Etcd, Prometheus, Alertmanager])
         {
-            Assert.Equal(isSuspended, Read($"{start}{value}}}\n").IsSwitchedOff);
+            Assert.Equal(isSuspended, Read($"{start}{value}}}\n").IsSuspended);
         }
     }
 
@@ -30,7 +30,7 @@ public sealed class SuspendedManifestTests
     [InlineData(Prometheus)]
     [InlineData(Alertmanager)]
     public void Switch_of_another_kind_does_not_suspend_a_cluster(string start) =>
-        Assert.False(Read($"{start}false, suspend: true}}\n").IsSwitchedOff);
+        Assert.False(Read($"{start}false, suspend: true}}\n").IsSuspended);
 
     private static ClusterDocument Read(string text) =>
         Assert.Single(new DocumentReader(Modules.AllKinds).Read([new("a.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Documents);

@@ -89,7 +89,7 @@ internal sealed class TestFleet
         {
             var annotations = Empty.Add(ClusterDocument.ApprovalAnnotation, Approvals);
             annotations = Tombstones.Contains(number) ? annotations.Add(ClusterDocument.TombstoneAnnotation, "uid") : annotations;
-            var document = new ToyDocument(KeyOf(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1) { Fields = fields };
+            var document = new ToyDocument(GetKey(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1) { Fields = fields };
             var before = previous?.GetValueOrDefault(document.Key);
             var sourced = new SourcedDocument(document, before?.Document.Fields == fields ? before.Source : new("test", _head));
             if (Invalid.Contains(number))
@@ -120,7 +120,7 @@ internal sealed class TestFleet
     public RolloutPlan Pass()
     {
         var documents = _revisions[_head];
-        var keys = Enumerable.Range(0, _files.Length).Select(KeyOf).ToList();
+        var keys = Enumerable.Range(0, _files.Length).Select(GetKey).ToList();
         var unusable = keys.Except(documents.Keys).ToList();
         var target = new RolloutTarget(
             _head,
@@ -133,12 +133,12 @@ internal sealed class TestFleet
         );
         var plan = RolloutPlanner.Decide(CreateInput(target));
         Record = RolloutRecord.Write(plan.Rollout);
-        foreach (var cluster in plan.Begins)
+        foreach (var cluster in plan.StartingClusters)
         {
             _reports[cluster] = null;
         }
 
-        foreach (var (cluster, sourced) in documents.ExceptBy(plan.Held.Keys, entry => entry.Key))
+        foreach (var (cluster, sourced) in documents.ExceptBy(plan.Holds.Keys, entry => entry.Key))
         {
             _received[cluster] = sourced.Document;
         }
@@ -151,16 +151,19 @@ internal sealed class TestFleet
     {
         var changes =
             from file in _files.Index()
-            let document = _revisions[_head][KeyOf(file.Index)].Document
+            let document = _revisions[_head][GetKey(file.Index)].Document
             where document.Fields != file.Item
             select new ProposedChange(document.Key, "", DocumentChange.Changed, [], document with { Fields = file.Item });
-        var proposal = new Proposal(_head, "head", _files.Length, [.. changes], [], 0, null) { Invalid = [.. Invalid.Select(KeyOf)] };
+        var proposal = new Proposal(_head, "head", _files.Length, [.. changes], [], 0, null)
+        {
+            InvalidClusters = [.. Invalid.Select(GetKey)],
+        };
         var reviewer = new WaveReviewer(
             Waves,
             revision => _revisions[revision].ToDictionary(entry => entry.Key, entry => entry.Value.Document),
             new((target, _) => Task.FromResult(CreateInput(target)), _ => false)
         );
-        return reviewer.DescribeAsync(proposal, usesLiveState: true, TestContext.Current.CancellationToken);
+        return reviewer.ForecastRolloutAsync(proposal, usesLiveState: true, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Lets the given clusters become healthy. If none is given, all clusters that have no report do.</summary>
@@ -182,7 +185,7 @@ internal sealed class TestFleet
     public void Skip(int cluster, params string[] names) =>
         _reports[Key(cluster)] = RolloutReports.Healthy(Key(cluster), Now) with
         {
-            LeftOut = [.. names.Select(name => SkippedResource.Create("a.yaml:1", $"ServiceMonitor a/{name}", "unknown scrape class"))],
+            Skipped = [.. names.Select(name => SkippedResource.Create("a.yaml:1", $"ServiceMonitor a/{name}", "unknown scrape class"))],
         };
 
     /// <summary>Sets the health results in a cluster's report, and keeps the time at which the cluster converged.</summary>
@@ -204,8 +207,8 @@ internal sealed class TestFleet
     private RolloutInput CreateInput(RolloutTarget target) =>
         new(Waves, RolloutRecord.Read(Record), target, key => _reports.GetValueOrDefault(key), Now);
 
-    private ClusterKey KeyOf(int number) => number == _prometheus ? new("prometheus", "default", Key(number).Name) : Key(number);
+    private ClusterKey GetKey(int number) => number == _prometheus ? new("prometheus", "default", Key(number).Name) : Key(number);
 
     private Wave CreateWave(string name, int first, int count, int atOnce) =>
-        new(name, null, [.. Enumerable.Range(first, count).Select(number => $"{KeyOf(number)}")], Soak, atOnce);
+        new(name, null, [.. Enumerable.Range(first, count).Select(number => $"{GetKey(number)}")], Soak, atOnce);
 }

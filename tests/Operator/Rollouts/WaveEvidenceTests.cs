@@ -16,7 +16,7 @@ public sealed class WaveEvidenceTests
     {
         _fleet.Set("spec.size", "5", 0).Push("new", 1, 2);
 
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class WaveEvidenceTests
         _fleet.Pass();
         _fleet.Set("spec.memory", "1Gi", 0).Commit().Pass();
 
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class WaveEvidenceTests
         _fleet.Pass();
         _fleet.Set("spec.memory", "1Gi").Commit().Pass();
 
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -75,10 +75,10 @@ public sealed class WaveEvidenceTests
     public void Approval_skips_one_wave_for_one_change()
     {
         _fleet.Set("spec.suspend", "true", 0);
-        _fleet.Approvals = _fleet.Push("new").Held[Key(1)].Blocker.Approval!;
+        _fleet.Approvals = _fleet.Push("new").Holds[Key(1)].Blocker.Approval!;
 
-        Assert.Equal(Keys(1), _fleet.Commit().Pass().Begins);
-        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1), _fleet.Commit().Pass().StartingClusters);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().StartingClusters);
         _fleet.Push("old");
         _fleet.CompleteWave();
         AssertStopped(_fleet.Push("new"), "etcd/c00 is suspended");
@@ -104,7 +104,7 @@ public sealed class WaveEvidenceTests
 
         _fleet.Commit().Pass();
 
-        Assert.Equal(isCanaryEdited ? [] : Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(isCanaryEdited ? [] : Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -125,15 +125,15 @@ public sealed class WaveEvidenceTests
         _fleet.Push("new");
 
         AssertStopped(_fleet.CompleteWave(), "etcd/c00 is hibernating or deleted");
-        Assert.Equal(Keys(0), _fleet.Set("spec.hibernate", null, 0).Commit().Pass().Begins);
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(0), _fleet.Set("spec.hibernate", null, 0).Commit().Pass().StartingClusters);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
     public void Hibernation_of_all_clusters_passes_the_waves()
     {
-        Assert.Equal(Keys(0), _fleet.Set("spec.hibernate", "true").Commit().Pass().Begins);
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(0), _fleet.Set("spec.hibernate", "true").Commit().Pass().StartingClusters);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class WaveEvidenceTests
 
         var plan = _fleet.CompleteWave();
 
-        Assert.Empty(plan.Begins);
+        Assert.Empty(plan.StartingClusters);
         Assert.Contains("etcd/c00 failed", plan.Report!.Stopped, StringComparison.Ordinal);
     }
 
@@ -162,11 +162,11 @@ public sealed class WaveEvidenceTests
     {
         _fleet.Invalid.Add(0);
         _fleet.Commit().Pass();
-        Assert.Empty(_fleet.Push("new", 2).Begins);
+        Assert.Empty(_fleet.Push("new", 2).StartingClusters);
 
         _fleet.Invalid.Clear();
 
-        Assert.Equal(Keys(2), _fleet.Commit().Pass().Begins);
+        Assert.Equal(Keys(2), _fleet.Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -196,8 +196,8 @@ public sealed class WaveEvidenceTests
         var third = _fleet.Set(second, "also harmless", 1, 2).Commit().Pass();
         AssertStopped(third, "etcd/c00 failed with it");
         Assert.Contains("Revert r4, r3, r1 ", third.Report!.Stopped, StringComparison.Ordinal);
-        _fleet.Approvals = third.Held[Key(1)].Blocker.Approval!;
-        Assert.Equal(Keys(1), _fleet.Commit().Pass().Begins);
+        _fleet.Approvals = third.Holds[Key(1)].Blocker.Approval!;
+        Assert.Equal(Keys(1), _fleet.Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -217,8 +217,8 @@ public sealed class WaveEvidenceTests
     {
         _fleet.Set("spec.flags[0]", "good").Commit().Pass();
 
-        Assert.Empty(_fleet.Set("spec.flags[1]", "harmless", 1, 2).Commit().Pass().Begins);
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Empty(_fleet.Set("spec.flags[1]", "harmless", 1, 2).Commit().Pass().StartingClusters);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -229,7 +229,7 @@ public sealed class WaveEvidenceTests
         _fleet.Pass();
         _fleet.Set("spec.flags[0]", "good").Commit().Pass();
 
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -238,7 +238,7 @@ public sealed class WaveEvidenceTests
         _fleet.Set("spec.suspend", "true", 0).Set("spec.flags[0]", "bad").Commit().Pass();
         _fleet.Set("spec.flags[0]", null, 1, 2).Commit().Pass();
 
-        Assert.Equal(Keys(1), _fleet.Set("spec.flags[0]", "other", 1, 2).Commit().Pass().Begins);
+        Assert.Equal(Keys(1), _fleet.Set("spec.flags[0]", "other", 1, 2).Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -247,8 +247,8 @@ public sealed class WaveEvidenceTests
         _fleet.Invalid.Add(0);
         _fleet.Push("new");
 
-        Assert.Equal(Keys(0), _fleet.RelaxPolicy().Pass().Begins);
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(0), _fleet.RelaxPolicy().Pass().StartingClusters);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Theory]
@@ -259,7 +259,7 @@ public sealed class WaveEvidenceTests
         _fleet.Invalid.UnionWith([0, 1, 2]);
         _fleet.Push("new");
         _fleet.RelaxPolicy();
-        Assert.Equal(Keys(0), (hasUnrelatedCommit ? _fleet.Commit() : _fleet).Pass().Begins);
+        Assert.Equal(Keys(0), (hasUnrelatedCommit ? _fleet.Commit() : _fleet).Pass().StartingClusters);
 
         AssertStopped(_fleet.Set("spec.suspend", "true", 0).Commit().Pass(), "etcd/c00 is suspended");
     }
@@ -271,9 +271,9 @@ public sealed class WaveEvidenceTests
         _fleet.Heal();
         _fleet.Record = "";
 
-        Assert.Equal(Keys(1, 2), _fleet.Pass().Held.Keys.Order());
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
-        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(1, 2), _fleet.Pass().Holds.Keys.Order());
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().StartingClusters);
         Assert.Null(_fleet.CompleteWave().Report);
     }
 
@@ -285,8 +285,8 @@ public sealed class WaveEvidenceTests
         _fleet.Record = "";
 
         AssertStopped(_fleet.Pass(), "etcd/c00 is suspended");
-        Assert.Equal(Keys(0), _fleet.Set("spec.suspend", null, 0).Commit().Pass().Begins);
-        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(0), _fleet.Set("spec.suspend", null, 0).Commit().Pass().StartingClusters);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -299,9 +299,9 @@ public sealed class WaveEvidenceTests
 
     private static void AssertStopped(RolloutPlan plan, string cause)
     {
-        Assert.Empty(plan.Begins);
-        Assert.Equal(2, plan.Held.Count);
-        Assert.All(plan.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.Empty(plan.StartingClusters);
+        Assert.Equal(2, plan.Holds.Count);
+        Assert.All(plan.Holds.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
         Assert.Contains($"wave 'canary', because {cause}", plan.Report!.Stopped, StringComparison.Ordinal);
     }
 }

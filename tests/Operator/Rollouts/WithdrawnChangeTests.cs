@@ -16,7 +16,7 @@ public sealed class WithdrawnChangeTests
     {
         _fleet.Set("spec.memory", "900Ti", 2).Commit().Pass();
 
-        var held = _fleet.Set(path, value, 2).Push("new").Held;
+        var held = _fleet.Set(path, value, 2).Push("new").Holds;
 
         Assert.Equal((false, isSuperseded), (held[Key(1)].Blocker.SupersedesManifest, held[Key(2)].Blocker.SupersedesManifest));
     }
@@ -28,9 +28,9 @@ public sealed class WithdrawnChangeTests
     public void Held_commit_supersedes_a_rollback_only_if_it_applies_an_undone_edit(string path, string value, bool isSuperseded)
     {
         _fleet.Set("spec.memory", "900Ti", 2).Commit().Pass();
-        Assert.Equal(Keys(2), _fleet.Set("spec.memory", null, 2).Commit().Pass().Begins);
+        Assert.Equal(Keys(2), _fleet.Set("spec.memory", null, 2).Commit().Pass().StartingClusters);
 
-        var held = _fleet.Set(path, value, 2).Push("new").Held;
+        var held = _fleet.Set(path, value, 2).Push("new").Holds;
 
         Assert.Equal(isSuperseded, held[Key(2)].Blocker.SupersedesManifest);
     }
@@ -42,7 +42,7 @@ public sealed class WithdrawnChangeTests
         Assert.Null(_fleet.CompleteWave().Report);
         _fleet.Set("spec.memory", null, 2).Commit().Pass();
 
-        Assert.False(_fleet.Push("new").Held[Key(2)].Blocker.SupersedesManifest);
+        Assert.False(_fleet.Push("new").Holds[Key(2)].Blocker.SupersedesManifest);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class WithdrawnChangeTests
         _fleet.Tombstones.Add(2);
         _fleet.Commit().Pass();
 
-        Assert.True(_fleet.Push("new").Held[Key(2)].Blocker.SupersedesManifest);
+        Assert.True(_fleet.Push("new").Holds[Key(2)].Blocker.SupersedesManifest);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class WithdrawnChangeTests
         _fleet.Commit().Pass();
         _fleet.Approvals = "";
 
-        Assert.True(_fleet.Push("new").Held[Key(2)].Blocker.SupersedesManifest);
+        Assert.True(_fleet.Push("new").Holds[Key(2)].Blocker.SupersedesManifest);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class WithdrawnChangeTests
         _fleet.Set("spec.memory", null, 2).Commit().Pass();
         _fleet.Set("spec.nodeSelector", null, 0).Commit().Pass();
 
-        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class WithdrawnChangeTests
         _fleet.Set("spec.version", "new").Commit();
         _fleet.Set("spec.memory", "1Gi", 2).Commit().Pass();
 
-        var held = _fleet.Push("old", 0).Held;
+        var held = _fleet.Push("old", 0).Holds;
 
         Assert.StartsWith("Revert r1 ", held[Key(1)].Blocker.Remediation, StringComparison.Ordinal);
         Assert.StartsWith("Revert the pending edits ", held[Key(2)].Blocker.Remediation, StringComparison.Ordinal);
@@ -100,7 +100,7 @@ public sealed class WithdrawnChangeTests
 
         _fleet.Set("spec.flags[1]", null).Commit().Pass();
 
-        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().StartingClusters);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class WithdrawnChangeTests
         FailListItemAndRevertCanary();
         _fleet.Set("spec.flags[1]", "harmless", 1, 2).Commit().Pass();
 
-        Assert.Empty(_fleet.Set("spec.flags[1]", null, 1, 2).Commit().Pass().Begins);
+        Assert.Empty(_fleet.Set("spec.flags[1]", null, 1, 2).Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class WithdrawnChangeTests
     {
         _fleet.Set("spec.suspend", "true", 0).Set("spec.flags[0]", "untested").Commit().Pass();
 
-        Assert.Empty(_fleet.Set("spec.flags[0]", null, 0).Set("spec.flags[1]", "harmless", 1, 2).Commit().Pass().Begins);
+        Assert.Empty(_fleet.Set("spec.flags[0]", null, 0).Set("spec.flags[1]", "harmless", 1, 2).Commit().Pass().StartingClusters);
     }
 
     [Fact]
@@ -126,18 +126,18 @@ public sealed class WithdrawnChangeTests
         var fleet = new TestFleet(1, 0, 2);
         fleet.Set("spec.suspend", "true", 0).Set("spec.flags[0]", "untested", 0, 1).Commit().Pass();
 
-        Assert.Equal(Keys(2), fleet.Set("spec.flags[1]", "harmless", 1).Push("new", 2).Begins);
+        Assert.Equal(Keys(2), fleet.Set("spec.flags[1]", "harmless", 1).Push("new", 2).StartingClusters);
     }
 
     [Fact]
     public void Approval_of_a_list_edit_outlasts_a_second_edit()
     {
-        _fleet.Approvals = FailListItemAndRevertCanary().Held[Key(2)].Blocker.Approval!;
-        Assert.Equal(Keys(1), _fleet.Commit().Pass().Begins);
+        _fleet.Approvals = FailListItemAndRevertCanary().Holds[Key(2)].Blocker.Approval!;
+        Assert.Equal(Keys(1), _fleet.Commit().Pass().StartingClusters);
 
         _fleet.Set("spec.flags[1]", "harmless", 2).Commit().Pass();
 
-        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().StartingClusters);
     }
 
     private RolloutPlan FailListItemAndRevertCanary()

@@ -27,7 +27,7 @@ public sealed class AssignedUserIdTests
 
         await world.StartOperatorAsync("operator", modules: () => configuration.Modules);
 
-        var pods = await Eventually.AnswersAsync(
+        var pods = await Eventually.ReturnsAsync(
             () => ReadPodSpecsAsync(client),
             specs => specs.Length == 2,
             specs => $"expected a member and a restore pod, but found {specs.Length} objects",

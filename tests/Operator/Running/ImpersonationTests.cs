@@ -26,7 +26,7 @@ public sealed class ImpersonationTests
         );
         var host = await world.StartOperatorAsync(
             "tenant",
-            await world.KubeconfigOfAsync(Operator, "gitops-operator"),
+            await world.CreateKubeconfigAsync(Operator, "gitops-operator"),
             Operator,
             configure: configuration => configuration.Repositories[0].Impersonate = "default/deployer"
         );

@@ -33,11 +33,11 @@ public sealed class MovedDocumentTests : IDisposable
         world.Commit("stock.yaml", _ => document.Replace("orders", "stock", StringComparison.Ordinal));
         _other.Commit("The same cluster", ("orders.yaml", document.Replace("size: 3", "size: 1", StringComparison.Ordinal)));
         var host = await StartAsync("first");
-        await OperatorWorld.UntilAsync(async () => await RepositoryOfAsync() == world.RepositoryUrl, "the first member is started");
+        await OperatorWorld.UntilAsync(async () => await GetRepositoryAsync() == world.RepositoryUrl, "the first member is started");
         Assert.Null(OperatorWorld.State(host).Clusters.Find("other", Orders));
 
         world.Commit("orders.yaml", _ => "");
-        await OperatorWorld.UntilAsync(async () => await RepositoryOfAsync() == _other.FileUrl, "the objects say that it has moved");
+        await OperatorWorld.UntilAsync(async () => await GetRepositoryAsync() == _other.FileUrl, "the objects say that it has moved");
         await world.StopOperatorAsync(host);
 
         Directory.Move(world.RepositoryUrl, world.RepositoryUrl + "-gone");
@@ -62,7 +62,7 @@ public sealed class MovedDocumentTests : IDisposable
                     )
             );
 
-        async Task<string?> RepositoryOfAsync() =>
+        async Task<string?> GetRepositoryAsync() =>
             (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token))
                 .Items.FirstOrDefault(set => set.GetLabel(ObjectLabels.Cluster) == "orders")
                 ?.GetAnnotation(ObjectLabels.RepositoryAnnotation);

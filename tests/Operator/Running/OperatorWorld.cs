@@ -125,7 +125,7 @@ internal sealed class OperatorWorld : IAsyncDisposable
     }
 
     /// <summary>Writes a kubeconfig that authenticates as a service account, and returns its path.</summary>
-    public async Task<string> KubeconfigOfAsync(string @namespace, string account)
+    public async Task<string> CreateKubeconfigAsync(string @namespace, string account)
     {
         using var client = new Kubernetes(Api.ClientConfiguration());
         var request = new Authenticationv1TokenRequest { Spec = new() { Audiences = [] } };
@@ -196,27 +196,27 @@ internal sealed class OperatorWorld : IAsyncDisposable
     public static OperatorState State(IHost host) => host.Services.GetRequiredService<OperatorState>();
 
     /// <summary>Sends an HTTP request to the operator. Probe paths use the health port, and other paths use the main port.</summary>
-    public static Task<(HttpStatusCode Code, string Text)> AskAsync(IHost host, string path, HttpMethod? method = null)
+    public static Task<(HttpStatusCode Code, string Text)> QueryAsync(IHost host, string path, HttpMethod? method = null)
     {
         var endpoint = host.Services.GetRequiredService<HttpEndpoint>();
-        return AskAsync((path is "/healthz" or "/readyz" ? endpoint.HealthAddress : endpoint.Address)!, path, method);
+        return QueryAsync((path is "/healthz" or "/readyz" ? endpoint.HealthAddress : endpoint.Address)!, path, method);
     }
 
-    public static async Task<(HttpStatusCode Code, string Text)> AskAsync(Uri address, string path, HttpMethod? method = null)
+    public static async Task<(HttpStatusCode Code, string Text)> QueryAsync(Uri address, string path, HttpMethod? method = null)
     {
         using var client = new HttpClient { BaseAddress = address };
         using var request = new HttpRequestMessage(method ?? HttpMethod.Get, path);
-        using var answer = await client.SendAsync(request, Token);
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync(Token));
+        using var response = await client.SendAsync(request, Token);
+        return (response.StatusCode, await response.Content.ReadAsStringAsync(Token));
     }
 
-    public static Task UntilAsync(Func<Task<bool>> condition, string what) => UntilAsync(condition, () => what);
+    public static Task UntilAsync(Func<Task<bool>> condition, string description) => UntilAsync(condition, () => description);
 
-    public static Task UntilAsync(Func<Task<bool>> condition, Func<string> what) =>
-        Eventually.AnswersAsync(condition, isSo => isSo, _ => $"it is not so yet: {what()}", Token);
+    public static Task UntilAsync(Func<Task<bool>> condition, Func<string> description) =>
+        Eventually.ReturnsAsync(condition, isSo => isSo, _ => $"it is not so yet: {description()}", Token);
 
     public static Task UntilReadyAsync(IHost host) =>
-        UntilAsync(async () => (await AskAsync(host, "/readyz")).Code == HttpStatusCode.OK, "the operator is ready");
+        UntilAsync(async () => (await QueryAsync(host, "/readyz")).Code == HttpStatusCode.OK, "the operator is ready");
 
     public async ValueTask DisposeAsync()
     {

@@ -69,7 +69,7 @@ public sealed class OthersObjectsTests
                 "the first member is started"
             );
 
-            var peak = PeakOf(program);
+            var peak = GetPeakMemory(program);
             TestContext.Current.TestOutputHelper?.WriteLine(
                 $"{peak >> 20} MiB at most, {(limit.Holds ? "under a limit of 512 MiB" : "without a limit")}"
             );
@@ -83,7 +83,7 @@ public sealed class OthersObjectsTests
     }
 
     /// <summary>Returns the peak resident memory in bytes (VmHWM in proc(5)).</summary>
-    private static long PeakOf(Process program)
+    private static long GetPeakMemory(Process program)
     {
         var line = File.ReadLines($"/proc/{program.Id}/status").Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) << 10;
@@ -93,8 +93,8 @@ public sealed class OthersObjectsTests
     {
         try
         {
-            using var answer = await http.GetAsync("/readyz", Token);
-            return answer.StatusCode == HttpStatusCode.OK;
+            using var response = await http.GetAsync("/readyz", Token);
+            return response.StatusCode == HttpStatusCode.OK;
         }
         catch (HttpRequestException)
         {

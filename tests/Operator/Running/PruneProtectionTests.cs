@@ -70,7 +70,7 @@ public sealed class PruneProtectionTests
         $"{item.GetType().Name} {item.Name()}: {item.GetAnnotation(SyncOptions)}";
 
     private static Task<IMetadata<V1ObjectMeta>[]> WaitAsync(Kubernetes client, Func<IMetadata<V1ObjectMeta>[], bool> isExpected) =>
-        Eventually.AnswersAsync(() => ListTrackedAsync(client), isExpected, objects => string.Join(", ", objects.Select(Describe)), Token);
+        Eventually.ReturnsAsync(() => ListTrackedAsync(client), isExpected, objects => string.Join(", ", objects.Select(Describe)), Token);
 
     /// <summary>Lists the StatefulSets first, so that the result also has every object that was created before them.</summary>
     private static async Task<IMetadata<V1ObjectMeta>[]> ListTrackedAsync(Kubernetes client) =>

@@ -57,7 +57,7 @@ public sealed class RestartWithoutGitTests
         world.Commit("parts.yaml", _ => Parts);
         world.Commit("main.yaml", _ => Monitoring);
         var host = await world.StartOperatorAsync("first", configure: EnableMonitoring);
-        await UntilAsync(() => Reports().Count(report => report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: true }) == 2);
+        await UntilAsync(() => Reports().Count(report => report is { Phase: ClusterPhase.Converged, Skipped.IsEmpty: true }) == 2);
         await world.StopAfterPollAsync(host);
         var before = await ListVersionsAsync(client);
         Assert.Contains(before, item => item.Contains("rulefiles", StringComparison.Ordinal));
@@ -87,7 +87,7 @@ public sealed class RestartWithoutGitTests
                 () =>
                     string.Join(
                         '\n',
-                        Reports().Select(report => $"{report.Cluster} {report.Phase} {report.Doing} {string.Concat(report.Findings)}")
+                        Reports().Select(report => $"{report.Cluster} {report.Phase} {report.Activity} {string.Concat(report.Findings)}")
                     )
             );
     }

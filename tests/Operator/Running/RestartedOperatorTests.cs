@@ -35,7 +35,11 @@ public sealed class RestartedOperatorTests
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(Restarts))]
-    public async Task Restart_with_an_unreadable_invalid_or_held_manifest_modifies_no_objects(string cluster, string document, string told)
+    public async Task Restart_with_an_unreadable_invalid_or_held_manifest_modifies_no_objects(
+        string cluster,
+        string document,
+        string message
+    )
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -56,7 +60,7 @@ public sealed class RestartedOperatorTests
         Change(world, document);
 
         host = await StartAsync(world, "second");
-        await OperatorWorld.UntilAsync(() => Task.FromResult(Says(host, told)), () => $"{Report(host)}");
+        await OperatorWorld.UntilAsync(() => Task.FromResult(ReportsRule(host, message)), () => $"{Report(host)}");
         await host.Services.GetRequiredService<ClusterSupervisor>().ReconcileNowAsync(Orders);
 
         Assert.Equal(before, await VersionsAsync(client));
@@ -122,7 +126,7 @@ public sealed class RestartedOperatorTests
     /// Returns whether the report shows the expected problem. If the cluster has another blocker, the manifest's error appears in the
     /// findings.
     /// </summary>
-    private static bool Says(IHost host, string rule) =>
+    private static bool ReportsRule(IHost host, string rule) =>
         Report(host) is { } report
         && (
             rule.Length == 0

@@ -39,10 +39,10 @@ public sealed class ScheduleTests
         );
 
         var known = OperatorWorld.State(host).Repositories;
-        await OperatorWorld.UntilAsync(() => Task.FromResult(known.All.All(one => one.IsPolled)), "every repository polled");
+        await OperatorWorld.UntilAsync(() => Task.FromResult(known.All.All(repository => repository.IsPolled)), "every repository polled");
         var scheduler = await host.Services.GetRequiredService<ISchedulerFactory>().GetScheduler(Token);
         var due = new List<DateTimeOffset>();
-        foreach (var key in names.Select(RepositoryJob.KeyOf))
+        foreach (var key in names.Select(RepositoryJob.CreateKey))
         {
             due.Add((await scheduler.GetTrigger(new(key.Name, key.Group), Token))!.NextFireTimeUtc!.Value);
         }

@@ -89,12 +89,12 @@ public sealed class DebianDownloadTests : IDisposable
         _checkout.Write("os-release", "ID=debian\n");
         _checkout.Write(
             "sources.list",
-            $"deb copy:{_checkout.PathOf("a-vendor")} stable main\ndeb copy:{_checkout.PathOf("archive")} sid main\n"
+            $"deb copy:{_checkout.GetPath("a-vendor")} stable main\ndeb copy:{_checkout.GetPath("archive")} sid main\n"
         );
         _checkout.Write(
             "apt.conf",
             $"""
-            Dir::Etc::SourceList "{_checkout.PathOf("sources.list")}";
+            Dir::Etc::SourceList "{_checkout.GetPath("sources.list")}";
             Dir::Etc::SourceParts "/dev/null";
             Dir::Etc::Parts "/dev/null";
             Acquire::AllowInsecureRepositories "true";
@@ -117,7 +117,7 @@ public sealed class DebianDownloadTests : IDisposable
         _checkout.WriteProgram("package/usr/bin/etcd", commands);
         await _checkout.RunAsync($"rm -rf archive && mkdir archive && chmod -R 755 package && dpkg-deb -Zxz --build package {package}");
         var checksum = _checkout.ComputeChecksum(package);
-        var size = new FileInfo(_checkout.PathOf(package)).Length;
+        var size = new FileInfo(_checkout.GetPath(package)).Length;
         foreach (var architecture in (string[])["amd64", "arm64"])
         {
             var index = $"archive/dists/sid/main/binary-{architecture}/Packages";

@@ -23,7 +23,7 @@ public sealed class DownloadTests : IAsyncLifetime
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         _server = builder.Build();
-        var files = new PhysicalFileProvider(Directory.CreateDirectory(_checkout.PathOf("server")).FullName);
+        var files = new PhysicalFileProvider(Directory.CreateDirectory(_checkout.GetPath("server")).FullName);
         _server.UseStaticFiles(new StaticFileOptions { FileProvider = files });
         await _server.StartAsync(TestContext.Current.CancellationToken);
         _checkout.LinkHostPrograms("curl");
@@ -54,7 +54,7 @@ public sealed class DownloadTests : IAsyncLifetime
 
         await _checkout.RunAsync(Download);
 
-        Assert.True(File.Exists(_checkout.PathOf(Etcd)));
+        Assert.True(File.Exists(_checkout.GetPath(Etcd)));
     }
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class DownloadTests : IAsyncLifetime
 
         await _checkout.RunAsync($"server={_server.Urls.Single()}; GITOPS_DOWNLOAD_MIRROR={mirror} {Download}");
 
-        Assert.True(File.Exists(_checkout.PathOf(Etcd)));
+        Assert.True(File.Exists(_checkout.GetPath(Etcd)));
     }
 
     [Theory]
@@ -81,7 +81,7 @@ public sealed class DownloadTests : IAsyncLifetime
         var output = await _checkout.RunAsync(Download, ChecksumMismatch);
 
         Assert.Contains(_checkout.ComputeChecksum(Archive), output, StringComparison.Ordinal);
-        Assert.Empty(Directory.EnumerateFiles(_checkout.PathOf(".cache"), "*", SearchOption.AllDirectories));
+        Assert.Empty(Directory.EnumerateFiles(_checkout.GetPath(".cache"), "*", SearchOption.AllDirectories));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class DownloadTests : IAsyncLifetime
 
         await _checkout.RunAsync(Download, ChecksumMismatch);
 
-        Assert.False(File.Exists(_checkout.PathOf(Etcd)));
+        Assert.False(File.Exists(_checkout.GetPath(Etcd)));
     }
 
     [Theory]
@@ -116,7 +116,7 @@ public sealed class DownloadTests : IAsyncLifetime
 
         await _checkout.RunAsync($"make update-tools && {Download}");
 
-        Assert.True(File.Exists(_checkout.PathOf(Etcd)));
+        Assert.True(File.Exists(_checkout.GetPath(Etcd)));
     }
 
     [Fact]

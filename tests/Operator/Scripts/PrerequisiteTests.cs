@@ -42,8 +42,8 @@ public sealed class PrerequisiteTests : IDisposable
         _checkout.WriteProgram("bin/unshare", ForbiddenNamespaces);
 
         Assert.Contains("Operation not permitted", await _checkout.RunAsync(command, MakeFailed), StringComparison.Ordinal);
-        Assert.False(File.Exists(_checkout.PathOf("built")));
-        Assert.False(Directory.Exists(_checkout.PathOf(".cache")));
+        Assert.False(File.Exists(_checkout.GetPath("built")));
+        Assert.False(Directory.Exists(_checkout.GetPath(".cache")));
     }
 
     [Fact]

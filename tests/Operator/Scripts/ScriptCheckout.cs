@@ -27,7 +27,7 @@ internal sealed class ScriptCheckout : IDisposable
         LinkHostPrograms(HostPrograms.Split(' '));
     }
 
-    public string PathOf(string relativePath) => Path.Combine(_root.FullName, relativePath);
+    public string GetPath(string relativePath) => Path.Combine(_root.FullName, relativePath);
 
     public void Write(string path, string text) => File.WriteAllText(CreateParentFolder(path), text);
 
@@ -36,7 +36,7 @@ internal sealed class ScriptCheckout : IDisposable
         // The path may be a link to a program of the host.
         File.Delete(CreateParentFolder(path));
         Write(path, $"#!/bin/sh\n{commands}\n");
-        new FileInfo(PathOf(path)).UnixFileMode |= UnixFileMode.UserExecute;
+        new FileInfo(GetPath(path)).UnixFileMode |= UnixFileMode.UserExecute;
     }
 
     /// <summary>Adds programs to the PATH, and skips the test if the host lacks one.</summary>
@@ -51,7 +51,7 @@ internal sealed class ScriptCheckout : IDisposable
         }
     }
 
-    public string ComputeChecksum(string path) => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(PathOf(path))));
+    public string ComputeChecksum(string path) => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(GetPath(path))));
 
     /// <summary>Runs a shell command in the checkout, asserts its exit code, and returns all of its output.</summary>
     public async Task<string> RunAsync(string command, int expectedExitCode = 0)
@@ -62,7 +62,7 @@ internal sealed class ScriptCheckout : IDisposable
                 "-i",
                 "-C",
                 _root.FullName,
-                $"PATH={PathOf("bin")}",
+                $"PATH={GetPath("bin")}",
                 $"HOME={_root.FullName}",
                 "bash",
                 "--norc",
@@ -80,7 +80,7 @@ internal sealed class ScriptCheckout : IDisposable
 
     private string CreateParentFolder(string path)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
-        return PathOf(path);
+        Directory.CreateDirectory(Path.GetDirectoryName(GetPath(path))!);
+        return GetPath(path);
     }
 }

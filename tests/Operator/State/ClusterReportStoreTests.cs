@@ -9,35 +9,35 @@ public sealed class ClusterReportStoreTests
     private static readonly ClusterKey Cluster = new("etcd", "default", "orders");
 
     private readonly ClusterReportStore _known = new();
-    private readonly List<ClusterChangeNotice> _news = [];
+    private readonly List<ClusterChangeNotice> _notices = [];
 
     public ClusterReportStoreTests()
     {
-        _known.Manage("main", Cluster);
-        _known.Changed += _news.Add;
+        _known.MarkManaged("main", Cluster);
+        _known.Changed += _notices.Add;
     }
 
     [Fact]
     public void Store_notifies_only_if_a_report_changes()
     {
-        _known.Report("main", Report("1/1 healthy"));
-        _known.Report("main", Report("1/1 healthy"));
-        Assert.Single(_news);
+        _known.StoreReport("main", Report("1/1 healthy"));
+        _known.StoreReport("main", Report("1/1 healthy"));
+        Assert.Single(_notices);
 
-        _known.Report("main", Report("0/1 healthy"));
-        Assert.Equal(2, _news.Count);
+        _known.StoreReport("main", Report("0/1 healthy"));
+        Assert.Equal(2, _notices.Count);
     }
 
     [Fact]
     public void Store_notifies_when_a_pending_report_completes_even_if_it_is_unchanged()
     {
-        _known.Report("main", Report("1/1 healthy"));
+        _known.StoreReport("main", Report("1/1 healthy"));
         _known.MarkReportPending(Cluster);
-        _known.Report("main", Report("1/1 healthy"), isCurrent: false);
-        Assert.Single(_news);
+        _known.StoreReport("main", Report("1/1 healthy"), isCurrent: false);
+        Assert.Single(_notices);
 
-        _known.Report("main", Report("1/1 healthy"));
-        Assert.Equal(2, _news.Count);
+        _known.StoreReport("main", Report("1/1 healthy"));
+        Assert.Equal(2, _notices.Count);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class ClusterReportStoreTests
         Assert.Equal([Cluster], _known.ListUnobserved("main"));
         Assert.Empty(_known.ListUnobserved("other"));
 
-        _known.Report("main", Report("1/1 healthy"));
+        _known.StoreReport("main", Report("1/1 healthy"));
 
         Assert.Empty(_known.ListUnobserved("main"));
     }

@@ -11,13 +11,13 @@ public sealed class ReportedClusterTests
     public void Invalid_new_cluster_is_listed_as_refused_but_an_invalid_rule_is_not_listed()
     {
         var state = new OperatorState(
-            LeadershipState.Unconditional(TimeProvider.System),
+            LeadershipState.CreateAlwaysActive(TimeProvider.System),
             new([new("platform", "https://git.example/a.git")])
         );
         Finding[] errors = [Error(new("etcd", "default", "orders")), Error(new("prometheusrule", "default", "alerts"))];
         state.Repositories.Set(state.Repositories["platform"] with { Report = new("platform", "c0ffee05", null, [.. errors]) });
 
-        var report = Assert.Single(ReportedCluster.All(state)).Report;
+        var report = Assert.Single(ReportedCluster.ListAll(state)).Report;
 
         Assert.Equal(("etcd/orders", ClusterPhase.Refused), ($"{report.Cluster}", report.Phase));
         Assert.Equal([$"{errors[0]}"], report.Findings);
@@ -28,15 +28,15 @@ public sealed class ReportedClusterTests
     {
         var main = new ClusterKey("alertmanager", "monitoring", "main");
         var state = new OperatorState(
-            LeadershipState.Unconditional(TimeProvider.System),
+            LeadershipState.CreateAlwaysActive(TimeProvider.System),
             new([new("shop", "https://git.example/a.git"), new("platform", "https://git.example/b.git")])
         );
         state.Repositories.Set(state.Repositories["shop"] with { Report = new("shop", "c0ffee05", null, [Error(main)]) });
 
         // The cluster has not been observed yet, as is the case after a restart.
-        state.Clusters.Manage("platform", main);
+        state.Clusters.MarkManaged("platform", main);
 
-        Assert.Equal("platform", Assert.Single(ReportedCluster.All(state)).Repository);
+        Assert.Equal("platform", Assert.Single(ReportedCluster.ListAll(state)).Repository);
     }
 
     private static Finding Error(ClusterKey subject) =>

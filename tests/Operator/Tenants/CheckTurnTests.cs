@@ -27,7 +27,7 @@ public sealed class CheckTurnTests : IDisposable
 
         await File.WriteAllTextAsync(queued, "", TestContext.Current.CancellationToken);
 
-        Assert.All(await Task.WhenAll(runs), answer => Assert.Equal((true, null), answer));
+        Assert.All(await Task.WhenAll(runs), response => Assert.Equal((true, null), response));
     }
 
     private static string Until(string file) => $"until [ -e '{file}' ]; do sleep 0.05; done";
@@ -36,7 +36,7 @@ public sealed class CheckTurnTests : IDisposable
         Impersonation.RunAsync<(bool, string?)>(
             account,
             () =>
-                ConfigurationTool.ReadAsync(
+                ConfigurationTool.ValidateAsync(
                     "/bin/sh",
                     [script],
                     [],

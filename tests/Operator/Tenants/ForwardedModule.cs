@@ -13,7 +13,7 @@ internal sealed class ForwardedModule(IDomainModule module, PodConnections conne
 {
     public ImmutableArray<DocumentKind> Kinds => module.Kinds;
 
-    public ImmutableArray<DocumentKind> KindsOfOthers => module.KindsOfOthers;
+    public ImmutableArray<DocumentKind> ForeignKinds => module.ForeignKinds;
 
     public DomainOptions? Options => module.Options;
 
@@ -25,6 +25,6 @@ internal sealed class ForwardedModule(IDomainModule module, PodConnections conne
 
     public IDocumentCheck? Check => module.Check;
 
-    public IClusterDomain Open(DocumentKind clusters, DomainServices services) =>
-        module.Open(clusters, services with { Connections = connections });
+    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) =>
+        module.CreateDomain(clusterKind, services with { Connections = connections });
 }

@@ -11,7 +11,7 @@ internal sealed class PodServer(WebApplication app) : IAsyncDisposable
 {
     public int Port => new Uri(app.Urls.Single()).Port;
 
-    public static async Task<PodServer> StartAsync(RequestDelegate answer)
+    public static async Task<PodServer> StartAsync(RequestDelegate handler)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -21,7 +21,7 @@ internal sealed class PodServer(WebApplication app) : IAsyncDisposable
             kestrel.Limits.MinResponseDataRate = null;
         });
         var app = builder.Build();
-        app.Run(answer);
+        app.Run(handler);
         await app.StartAsync(TestContext.Current.CancellationToken);
         return new(app);
     }

@@ -38,8 +38,8 @@ public sealed class RecalledPolicyTests
             await world.Client.CoreV1.DeleteNamespacedServiceAsync("orders-client", TeamA, cancellationToken: Token);
         });
 
-        var why = await world.BlockedAsync("orders", "etcd", NotAllowed);
-        Assert.Contains("registries: registry.example.com", why.Reason, StringComparison.Ordinal);
+        var reason = await world.BlockedAsync("orders", "etcd", NotAllowed);
+        Assert.Contains("registries: registry.example.com", reason.Reason, StringComparison.Ordinal);
         Assert.Equal(NotAllowed, world.Plan("orders")?.Forecast.Stop?.Rule);
         Assert.Empty(await ListSetsAsync(world));
         var accepted = world.Report(TeamA, "orders")!.Conditions.Single(condition => condition.Type == "Accepted");
@@ -150,9 +150,9 @@ public sealed class RecalledPolicyTests
     {
         var edited = new FollowedDocument("Edited", "main.yaml", 1, "b10b", [], [], """{"image":"other.example.com/p:v3.0.0"}""", "c0ffee");
 
-        var recalled = PrometheusDomain.DocumentOf(new("prometheus", TeamA, "main"), edited).Prometheus;
+        var stored = PrometheusDomain.RestoreDocument(new("prometheus", TeamA, "main"), edited).Prometheus;
 
-        Assert.NotNull(new PolicyViolations(new() { Images = ["quay.io"] }, recalled.Kind, recalled).Pods);
+        Assert.NotNull(new PolicyViolations(new() { Images = ["quay.io"] }, stored.Kind, stored).Pods);
     }
 
     private static async Task<IList<V1StatefulSet>> ListSetsAsync(TenantWorld world) =>

@@ -73,18 +73,18 @@ public sealed class TenantPodTests
     {
         var version = Binaries.Etcd(Binaries.Newest);
         var names = new EtcdNames(new("etcd", TeamB, "single"));
-        await using var etcd = new EtcdProcess(version, names.Member(0), names.PeerUrl(0));
+        await using var etcd = new EtcdProcess(version, names.GetMemberName(0), names.GetPeerUrl(0));
         etcd.Start("new", $"{etcd.Name}={etcd.AdvertisedPeerUrl}");
         await etcd.WaitReadyAsync(Token);
         await using var world = await StartAsync();
         var single = Cluster("single", TeamB).Replace("size: 3, version: 3.5.33", $"size: 1, version: {version}", StringComparison.Ordinal);
         world.Commit(TeamB, ("single.yaml", single));
         await world.BeginsAsync(TeamB, "single");
-        var pod = await world.Pods.RunAsync(TeamB, names.Member(0), 0, etcd.ClientPort);
+        var pod = await world.Pods.RunAsync(TeamB, names.GetMemberName(0), 0, etcd.ClientPort);
 
         await world.ApplyAsync(ClientSecret("own"));
         await world.GrantAsync(TeamA, "etcd-tls");
-        world.Commit(TeamA, ("taken.yaml", Importing(names.ClientUrl(0), "own")));
+        world.Commit(TeamA, ("taken.yaml", Importing(names.GetClientUrl(0), "own")));
         await world.BlockedAsync("taken", "etcd", "import-unreachable");
 
         // Team A's connections fail immediately, so a connection that outlasts several newer ones belongs to team B.
@@ -97,7 +97,7 @@ public sealed class TenantPodTests
             () => $"the second team's cluster converges: {world.Report(TeamB, "single")}"
         );
         await world.TeamBIsServedAsync();
-        Assert.DoesNotContain(names.PeerUrl(0), await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain(names.GetPeerUrl(0), await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
     }
 
     private static async Task BeginAlertmanagerAsync(TenantWorld world, string team, int replicas)

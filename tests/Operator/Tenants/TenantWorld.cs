@@ -104,7 +104,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         }
 
         prepare?.Invoke(world);
-        var kubeconfig = await world._world.KubeconfigOfAsync(Operator, "gitops-operator");
+        var kubeconfig = await world._world.CreateKubeconfigAsync(Operator, "gitops-operator");
         world._start = () =>
             world._world.StartOperatorAsync(
                 "tenants",

@@ -32,8 +32,8 @@ public sealed class ToyKind : DocumentKind
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var nodes = spec.Integer("nodes", "give the number of nodes");
-        spec.Close();
+        var nodes = spec.ReadInteger("nodes", "give the number of nodes");
+        spec.ReportUnknownFields();
         return metadata is null || nodes is null
             ? null
             : new ToyDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, (int)nodes);
@@ -49,7 +49,7 @@ public sealed record ToyDocument(
     int Nodes
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
-    public override bool IsSwitchedOff => Fields.GetValueOrDefault("spec.suspend") == "true";
+    public override bool IsSuspended => Fields.GetValueOrDefault("spec.suspend") == "true";
 }
 
 public sealed record ToyDesired(ToyDocument Document, string Commit) : IDesired
@@ -92,7 +92,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
     public override bool IsChange(ClusterDocument document) =>
         system.TryGetValue(document.Key, out var nodes) && nodes != ((ToyDocument)document).Nodes;
 
-    protected override ToyDesired DesiredOf(ClusterDocument document, DocumentSource source, ToyDesired? before) =>
+    protected override ToyDesired BuildDesired(ClusterDocument document, DocumentSource source, ToyDesired? before) =>
         new((ToyDocument)document, source.Commit);
 
     protected override Task<ToyLive> ObserveAsync(ToyDesired desired, CancellationToken cancellationToken)
@@ -105,7 +105,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         return Task.FromResult(new ToyLive(desired.Cluster, nodes, drifts));
     }
 
-    protected override ImmutableArray<DriftFact> DriftsOf(ToyLive live) => live.Drifts;
+    protected override ImmutableArray<DriftFact> GetDrifts(ToyLive live) => live.Drifts;
 
     protected override ToyLive WithDrifts(ToyLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
@@ -122,10 +122,13 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         }
 
         ImmutableArray<DataEffect> effects = [new($"{desired.Document.Nodes} nodes", "more", "what the removed nodes have stored")];
-        var digest = ApprovalDigest.Compute(live.Cluster, [], effects, used: 0);
+        var digest = ApprovalDigest.Compute(live.Cluster, [], effects, usedApprovals: 0);
         return desired.Document.Approvals.Contains(digest)
             ? (new Decision<ToyStep>.Act(new ToyStep.RemoveNode()), "shrink")
-            : (new Decision<ToyStep>.Blocked(ApprovalRules.Needed(desired.Document, effects, digest)), ReconcileBlockers.NeedsApproval.Id);
+            : (
+                new Decision<ToyStep>.Blocked(ApprovalRules.CreateBlocker(desired.Document, effects, digest)),
+                ReconcileBlockers.NeedsApproval.Id
+            );
     }
 
     protected override Task<StepOutcome> ExecuteAsync(
@@ -147,7 +150,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
             Revision = desired.Commit,
             Path = desired.Document.Location.Path,
             Desired = $"{desired.Document.Nodes} nodes",
-            Phase = DecisionReport.Phase(decision, suspended: false),
+            Phase = DecisionReport.GetPhase(decision, suspended: false),
             Summary = $"{live.Nodes} nodes",
             Blocker = decision.Blocker,
         };
@@ -156,7 +159,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
 
     protected override PlanForecast Plan(ToyDesired desired, ToyLive live)
     {
-        var forecast = Forecast.Unfold<ToyLive, ToyStep>(
+        var forecast = Forecast.Simulate<ToyLive, ToyStep>(
             live.Cluster,
             live,
             at => Decide(desired, at).Decision,
@@ -173,7 +176,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         };
     }
 
-    protected override object Facts(ToyDesired desired, ToyLive live, Decision<ToyStep> decision) => live;
+    protected override object GetDecisionFacts(ToyDesired desired, ToyLive live, Decision<ToyStep> decision) => live;
 }
 
 /// <summary>Registers the toy domain with the operator, as a separate domain project would.</summary>
@@ -181,5 +184,5 @@ public sealed class ToyModule(ToySystem system) : IDomainModule
 {
     public ImmutableArray<DocumentKind> Kinds { get; } = [new ToyKind()];
 
-    public IClusterDomain Open(DocumentKind clusters, DomainServices services) => new ToyDomain(services, system);
+    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new ToyDomain(services, system);
 }

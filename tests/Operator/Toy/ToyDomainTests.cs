@@ -46,8 +46,8 @@ public sealed partial class ToyDomainTests
         );
 
         // The cluster appears in the web UI and the metrics.
-        Assert.Contains("toy/box", (await OperatorWorld.AskAsync(host, "/")).Text, StringComparison.Ordinal);
-        Assert.Contains("domain=\"toy\"", (await OperatorWorld.AskAsync(host, "/metrics")).Text, StringComparison.Ordinal);
+        Assert.Contains("toy/box", (await OperatorWorld.QueryAsync(host, "/")).Text, StringComparison.Ordinal);
+        Assert.Contains("domain=\"toy\"", (await OperatorWorld.QueryAsync(host, "/metrics")).Text, StringComparison.Ordinal);
 
         // The operator restores a manually removed node and reports the drift.
         _system[Box] = 1;
@@ -66,11 +66,11 @@ public sealed partial class ToyDomainTests
         var plan = await domain.PlanAsync(Read(Document(3)), new("", "c0ffee05"), Token);
         Assert.Contains("+  1. add a node", plan.Text, StringComparison.Ordinal);
         Assert.EndsWith("Plan: 2 nodes to add, 0 to remove, 0 to replace.\n", plan.Text, StringComparison.Ordinal);
-        Assert.All(plan.Forecast.Steps, step => Assert.NotNull(step.Takes));
+        Assert.All(plan.Forecast.Steps, step => Assert.NotNull(step.Duration));
         var review = new Review
         {
             Head = "c0ffee05",
-            ClustersInAll = 1,
+            TotalClusters = 1,
             Clusters = [new(Box, DocumentChange.Changed, [], plan.Forecast)],
         };
         Assert.StartsWith("**Safe: 2 steps for 1 of 1 cluster**", ReviewMarkdown.Write(review, 10_000), StringComparison.Ordinal);

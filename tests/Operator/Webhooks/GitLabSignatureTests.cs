@@ -64,10 +64,15 @@ public sealed class GitLabSignatureTests
     /// <summary>An empty key would let any client create a valid signature.</summary>
     [Theory]
     [InlineData("whsec_"), InlineData("whsec_%"), InlineData("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")]
-    public void Signing_token_without_a_key_is_rejected(string secret) => Assert.Null(StandardWebhook.KeyOf(secret));
+    public void Signing_token_without_a_key_is_rejected(string secret) => Assert.Null(StandardWebhook.DecodeKey(secret));
 
     private static Task<bool> FitsAsync(HttpRequest request, string[] secrets, int later = 0) =>
-        GitLab.FitsAsync(request, [.. secrets], DateTimeOffset.FromUnixTimeSeconds(SentAt + later), TestContext.Current.CancellationToken);
+        GitLab.VerifyAsync(
+            request,
+            [.. secrets],
+            DateTimeOffset.FromUnixTimeSeconds(SentAt + later),
+            TestContext.Current.CancellationToken
+        );
 
     private static HttpRequest Signed(string body = Body)
     {

@@ -57,7 +57,7 @@ internal static class Hook
     /// <summary>Returns the headers that a standby sends when it forwards a webhook.</summary>
     public static (string Name, string Value)[] OfStandby(string repository, string secret = Secret) =>
         [
-            (LeaderClient.Marker, "1"),
+            (LeaderClient.ForwardedHeader, "1"),
             .. Standard("", Encoding.UTF8.GetBytes(secret), $"standby:{repository}", TimeProvider.System.GetUtcNow()),
         ];
 
@@ -90,7 +90,7 @@ internal static class Hook
             request.Headers.TryAddWithoutValidation(name, value);
         }
 
-        using var answer = await Client.SendAsync(request, Token);
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync(Token));
+        using var response = await Client.SendAsync(request, Token);
+        return (response.StatusCode, await response.Content.ReadAsStringAsync(Token));
     }
 }

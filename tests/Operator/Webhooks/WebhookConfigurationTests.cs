@@ -13,7 +13,7 @@ public sealed class WebhookConfigurationTests
     [InlineData("github", "/dev/null", "", @"^webhook: .*http.listen is empty.* \*:8080")]
     public void Invalid_webhook_configuration_is_rejected_at_startup(string forge, string secretFile, string listen, string? expected)
     {
-        var errors = new WebhookConfiguration { Forge = forge, SecretFile = secretFile }.Errors("webhook", new() { Listen = listen });
+        var errors = new WebhookConfiguration { Forge = forge, SecretFile = secretFile }.Validate("webhook", new() { Listen = listen });
 
         if (expected is null)
         {
@@ -31,7 +31,7 @@ public sealed class WebhookConfigurationTests
         Assert.Equal(
             expected,
             new WebhookConfiguration { Forge = forge }
-                .Signature(pulls is null ? null : new() { Forge = pulls })
+                .FindSignatureScheme(pulls is null ? null : new() { Forge = pulls })
                 ?.Forge
         );
 

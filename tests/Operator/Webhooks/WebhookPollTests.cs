@@ -64,7 +64,7 @@ public sealed class WebhookPollTests
         );
         await Hook.FirstPollAsync(host);
         var scheduler = await host.Services.GetRequiredService<ISchedulerFactory>().GetScheduler(Token);
-        var job = PullRequestJob.KeyOf("platform");
+        var job = PullRequestJob.CreateKey("platform");
         await OperatorWorld.UntilAsync(async () => await scheduler.GetJobDetail(job, Token) is not null, "they are scheduled");
         var polled = new TaskCompletionSource();
         scheduler.ListenerManager.AddJobListener(new FiredJob(job, polled));
@@ -82,19 +82,19 @@ public sealed class WebhookPollTests
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
         await Hook.FirstPollAsync(host);
-        var begun = new TaskCompletionSource();
+        var started = new TaskCompletionSource();
         var goOn = new TaskCompletionSource();
         var passes = 0;
         OperatorWorld.State(host).Repositories.Polled += _ =>
         {
             if (Interlocked.Increment(ref passes) == 1)
             {
-                begun.SetResult();
+                started.SetResult();
                 goOn.Task.GetAwaiter().GetResult();
             }
         };
         Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))).Code);
-        await begun.Task.WaitAsync(Token);
+        await started.Task.WaitAsync(Token);
 
         Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))).Code);
 
@@ -115,17 +115,17 @@ public sealed class WebhookPollTests
         var began = TimeProvider.System.GetTimestamp();
 
         // Send the same request repeatedly, as in a replay attack.
-        var answers = await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))));
+        var responses = await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))));
 
         // On a busy machine, the requests take longer than one second, which allows additional polls.
-        var most = 2 + (int)(TimeProvider.System.GetElapsedTime(began) / PollHints.Gap);
+        var maxPolls = 2 + (int)(TimeProvider.System.GetElapsedTime(began) / PollHints.MinInterval);
         Assert.All(
-            answers,
-            answer => Assert.Contains(answer.Code, (HttpStatusCode[])[HttpStatusCode.Accepted, HttpStatusCode.TooManyRequests])
+            responses,
+            response => Assert.Contains(response.Code, (HttpStatusCode[])[HttpStatusCode.Accepted, HttpStatusCode.TooManyRequests])
         );
-        Assert.Contains(answers, answer => answer.Code == HttpStatusCode.TooManyRequests);
-        await Task.Delay(PollHints.Gap * 3, Token);
-        Assert.InRange(polls, 1, most);
+        Assert.Contains(responses, response => response.Code == HttpStatusCode.TooManyRequests);
+        await Task.Delay(PollHints.MinInterval * 3, Token);
+        Assert.InRange(polls, 1, maxPolls);
     }
 
     /// <summary>Otherwise, any client that can reach the port could block the Git provider's webhooks.</summary>
@@ -143,8 +143,8 @@ public sealed class WebhookPollTests
             Enumerable.Range(0, WebhookRoutes.MaxCalls * 3 / 4).Select(_ => Hook.CallAsync(host, "{}", headers: Hook.Signed("{}")))
         );
 
-        Assert.All(strangers, answer => Assert.Equal(HttpStatusCode.Unauthorized, answer.Code));
-        Assert.All(forge, answer => Assert.Equal(HttpStatusCode.Accepted, answer.Code));
+        Assert.All(strangers, response => Assert.Equal(HttpStatusCode.Unauthorized, response.Code));
+        Assert.All(forge, response => Assert.Equal(HttpStatusCode.Accepted, response.Code));
     }
 
     [Fact]
@@ -171,7 +171,7 @@ public sealed class WebhookPollTests
         Assert.Equal(HttpStatusCode.Unauthorized, (await Hook.CallAsync(active, "", headers: Hook.OfStandby("platform", "another"))).Code);
         Assert.Equal(
             HttpStatusCode.Unauthorized,
-            (await Hook.CallAsync(active, "{}", headers: [(LeaderClient.Marker, "1"), Hook.Signed("{}")])).Code
+            (await Hook.CallAsync(active, "{}", headers: [(LeaderClient.ForwardedHeader, "1"), Hook.Signed("{}")])).Code
         );
     }
 
@@ -180,10 +180,10 @@ public sealed class WebhookPollTests
     public async Task Forwarding_fails_if_the_leader_is_unknown_or_unreachable(bool isKnown)
     {
         var leadership = new LeadershipState("standby", TimeSpan.FromSeconds(10), TimeProvider.System);
-        leadership.SeeOtherPage(isKnown ? new(LoopbackPorts.RefusingUrl) : null);
+        leadership.SetOtherHolderUrl(isKnown ? new(LoopbackPorts.RefusingUrl) : null);
         using var calls = new WebhookForwarder(leadership, TimeProvider.System);
 
-        Assert.False(await calls.PassOnAsync("platform", [Hook.Secret], Token));
+        Assert.False(await calls.ForwardAsync("platform", [Hook.Secret], Token));
     }
 
     [Fact]
@@ -192,7 +192,7 @@ public sealed class WebhookPollTests
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
         using var connection = await ConnectAsync(host.Services.GetRequiredService<HttpEndpoint>().Address!);
-        var answer = AnswerAsync(connection);
+        var response = ReadResponseAsync(connection);
         var before = GC.GetTotalMemory(forceFullCollection: true);
         var chunk = Encoding.ASCII.GetBytes($"10000\r\n{new string('a', 0x10000)}\r\n");
         var sent = 0L;
@@ -209,9 +209,9 @@ public sealed class WebhookPollTests
         }
 
         Assert.InRange(sent, WebhookRoutes.MaxBodyBytes, 3L * WebhookRoutes.MaxBodyBytes);
-        Assert.Contains("413", await answer, StringComparison.Ordinal);
+        Assert.Contains("413", await response, StringComparison.Ordinal);
         Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, long.MinValue, WebhookRoutes.MaxBodyBytes / 2);
-        Assert.Equal(HttpStatusCode.OK, (await OperatorWorld.AskAsync(host, "/healthz")).Code);
+        Assert.Equal(HttpStatusCode.OK, (await OperatorWorld.QueryAsync(host, "/healthz")).Code);
     }
 
     [Fact]
@@ -221,10 +221,10 @@ public sealed class WebhookPollTests
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
         using var connection = await ConnectAsync(host.Services.GetRequiredService<HttpEndpoint>().Address!);
-        var answer = AnswerAsync(connection);
+        var response = ReadResponseAsync(connection);
 
         // Send faster than the server's minimum rate of 240 bytes per second, so that this limit does not cause the timeout.
-        while (!answer.IsCompleted)
+        while (!response.IsCompleted)
         {
             try
             {
@@ -238,7 +238,7 @@ public sealed class WebhookPollTests
             await Task.Delay(500, Token);
         }
 
-        Assert.Contains("408", await answer, StringComparison.Ordinal);
+        Assert.Contains("408", await response, StringComparison.Ordinal);
     }
 
     /// <summary>Signals when a job starts.</summary>
@@ -281,7 +281,7 @@ public sealed class WebhookPollTests
     }
 
     /// <summary>Returns the status line of the response.</summary>
-    private static async Task<string> AnswerAsync(Socket connection)
+    private static async Task<string> ReadResponseAsync(Socket connection)
     {
         var buffer = new byte[4096];
         return Encoding.ASCII.GetString(buffer, 0, await connection.ReceiveAsync(buffer, Token)).Split('\r')[0];

@@ -85,7 +85,7 @@ public sealed class WebhookSignatureTests
     [InlineData("github", "\n \n", false)]
     [InlineData("gitlab", "", false)]
     [InlineData("github", "old\nnew\n", true)]
-    public async Task Endpoint_returns_404_without_a_secret_and_accepts_either_of_two_secrets(string forge, string secrets, bool isThere)
+    public async Task Endpoint_returns_404_without_a_secret_and_accepts_either_of_two_secrets(string forge, string secrets, bool exists)
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, forge, secrets);
@@ -94,17 +94,17 @@ public sealed class WebhookSignatureTests
         foreach (var secret in (string[])["old", "new"])
         {
             Assert.Equal(
-                isThere ? HttpStatusCode.Accepted : HttpStatusCode.NotFound,
-                (await Hook.CallAsync(host, Body, headers: Hook.Signed(Body, isThere ? secret : ""))).Code
+                exists ? HttpStatusCode.Accepted : HttpStatusCode.NotFound,
+                (await Hook.CallAsync(host, Body, headers: Hook.Signed(Body, exists ? secret : ""))).Code
             );
         }
 
         Assert.Equal(HttpStatusCode.NotFound, (await Hook.CallAsync(host, Body, "other", Hook.Signed(Body, "old"))).Code);
 
         // The operator reads the secret file on every request.
-        world.Write("secret", isThere ? "" : "old");
+        world.Write("secret", exists ? "" : "old");
         Assert.Equal(
-            isThere ? HttpStatusCode.NotFound : HttpStatusCode.Accepted,
+            exists ? HttpStatusCode.NotFound : HttpStatusCode.Accepted,
             (await Hook.CallAsync(host, Body, headers: forge == "gitlab" ? ("X-Gitlab-Token", "old") : Hook.Signed(Body, "old"))).Code
         );
     }

@@ -47,7 +47,7 @@ internal sealed class AdmissionSession : IAsyncDisposable
     public static string[] Describe(ImmutableArray<DriftFact> facts)
     {
         var ledger = new DriftLedger(new(), TimeProvider.System);
-        ledger.Take(facts);
+        ledger.RecordObservation(facts);
         return
         [
             .. ledger.Entries.Select(entry =>

@@ -68,7 +68,7 @@ public abstract class AdmissionTests(AdmittingApi api)
 
         await session.RevertAsync(Set(name));
         Assert.Equal([$"Admission {path}"], session.Observe(Set(name)));
-        Assert.Equal(TemplateOf(before), TemplateOf(await session.ReadAsync(name)));
+        Assert.Equal(GetTemplate(before), GetTemplate(await session.ReadAsync(name)));
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public abstract class AdmissionTests(AdmittingApi api)
         await session.RevertAsync(Set(Name));
 
         Assert.Equal([$"Admission {Memory}"], session.Observe(Set(Name)));
-        Assert.Equal(TemplateOf(before), TemplateOf(await session.ReadAsync(Name)));
+        Assert.Equal(GetTemplate(before), GetTemplate(await session.ReadAsync(Name)));
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public abstract class AdmissionTests(AdmittingApi api)
 
         var after = await session.ReadAsync(Name);
         Assert.Contains($"Admission {Memory}", Describe(await session.CompareAsync(newer, sameDesired: true)));
-        Assert.Equal((1, TemplateOf(before)), (after.Spec.Replicas, TemplateOf(after)));
+        Assert.Equal((1, GetTemplate(before)), (after.Spec.Replicas, GetTemplate(after)));
     }
 
     [Fact]
@@ -182,8 +182,8 @@ public abstract class AdmissionTests(AdmittingApi api)
     {
         const string Name = "label-pod";
         await using var session = await StartAsync(api);
-        var rendered = ObjectDrift.PodOf(Set(Name), Name);
-        var pod = ObjectDrift.PodOf(Set(Name), Name);
+        var rendered = ObjectDrift.CreateExpectedPod(Set(Name), Name);
+        var pod = ObjectDrift.CreateExpectedPod(Set(Name), Name);
         pod.Metadata.Labels["team"] = "platform";
         pod.Spec = Set(Name).Spec.Template.Spec;
         await session.Client.CoreV1.CreateNamespacedPodAsync(pod, "default", fieldManager: "controller", cancellationToken: Token);
@@ -221,7 +221,7 @@ public abstract class AdmissionTests(AdmittingApi api)
     private static string Annotate(string key, string? value) =>
         KubernetesJson.Serialize(new { metadata = new { annotations = new Dictionary<string, string?> { [key] = value } } });
 
-    private static string TemplateOf(V1StatefulSet set) => KubernetesJson.Serialize(set.Spec.Template);
+    private static string GetTemplate(V1StatefulSet set) => KubernetesJson.Serialize(set.Spec.Template);
 
     private static V1StatefulSet Set(string name, string memory = "128Mi") =>
         RenderedHash.WithHash(

@@ -10,7 +10,7 @@ public sealed class ConfigurationToolTests
     {
         var text = new string('a', ConfigurationTool.MaxTextBytes / 2);
 
-        var (isDone, fault) = await ConfigurationTool.ReadAsync(
+        var (isDone, error) = await ConfigurationTool.ValidateAsync(
             "/nowhere/promtool",
             [text, $"{text}a"],
             ["check"],
@@ -19,6 +19,6 @@ public sealed class ConfigurationToolTests
         );
 
         Assert.True(isDone);
-        Assert.Contains("64 MiB", fault, StringComparison.Ordinal);
+        Assert.Contains("64 MiB", error, StringComparison.Ordinal);
     }
 }

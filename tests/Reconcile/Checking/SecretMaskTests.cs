@@ -21,12 +21,12 @@ public sealed class SecretMaskTests
     [InlineData("a/b c", "Get https://example/a%2Fb%20c: no such host")]
     public void Secret_is_masked_completely(string secret, string words)
     {
-        var hidden = SecretMask.Hide(words, [secret, "x"]);
+        var hidden = SecretMask.Redact(words, [secret, "x"]);
 
-        Assert.Contains(SecretMask.Mark, hidden, StringComparison.Ordinal);
+        Assert.Contains(SecretMask.Placeholder, hidden, StringComparison.Ordinal);
         foreach (var piece in new[] { "hooks", "XyZ", "%zz", "cr", "my-pass", "a%2F" })
         {
-            Assert.DoesNotContain(piece, hidden.Replace(SecretMask.Mark, "", StringComparison.Ordinal), StringComparison.Ordinal);
+            Assert.DoesNotContain(piece, hidden.Replace(SecretMask.Placeholder, "", StringComparison.Ordinal), StringComparison.Ordinal);
         }
     }
 
@@ -38,7 +38,7 @@ public sealed class SecretMaskTests
     {
         for (var length = 1; length < words.Length; length++)
         {
-            var hidden = SecretMask.Hide(SecretMask.Shorten(words, length), [secret]);
+            var hidden = SecretMask.Redact(SecretMask.Shorten(words, length), [secret]);
 
             Assert.EndsWith("…", hidden, StringComparison.Ordinal);
             foreach (var piece in new[] { "hook", "ook", "XyZ", "T0", "horse", "corre" })
@@ -53,10 +53,10 @@ public sealed class SecretMaskTests
     public void Value_quoted_in_an_unmarshal_error_is_masked() =>
         Assert.Equal(
             "line 3: cannot unmarshal !!str `(secret)` into config.BasicAuth, nor !!seq",
-            SecretMask.Hide("line 3: cannot unmarshal !!str `hunter2` into config.BasicAuth, nor !!seq", [])
+            SecretMask.Redact("line 3: cannot unmarshal !!str `hunter2` into config.BasicAuth, nor !!seq", [])
         );
 
     [Fact]
     public void Message_without_secrets_is_unchanged() =>
-        Assert.Equal("no such file \"/etc/ca.crt\"", SecretMask.Hide("no such file \"/etc/ca.crt\"", ["password", "ca"]));
+        Assert.Equal("no such file \"/etc/ca.crt\"", SecretMask.Redact("no such file \"/etc/ca.crt\"", ["password", "ca"]));
 }

@@ -33,7 +33,7 @@ public sealed class PodConnectionsTests
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
         var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
 
         var error = Assert.Throws<CommandException>(connections.EnsureReached);
         Assert.StartsWith($"cannot reach a-0.a.default.svc:2379: {words}", error.Message, StringComparison.Ordinal);
@@ -49,8 +49,8 @@ public sealed class PodConnectionsTests
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
         var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
-        Assert.Equal("served", await AskAsync(connections, "a-1"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
+        Assert.Equal("served", await QueryAsync(connections, "a-1"));
 
         connections.EnsureReached();
         Assert.Equal("a-0 is not responding to requests forwarded through the API server", connections.DescribeUnresponsive(["a-0"]));
@@ -65,9 +65,9 @@ public sealed class PodConnectionsTests
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
         var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System);
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
 
-        Assert.Equal("served", await AskAsync(connections, "a-0"));
+        Assert.Equal("served", await QueryAsync(connections, "a-0"));
     }
 
     /// <summary>Simulates a network policy that drops the command's packets. A listener with a full backlog has the same effect.</summary>
@@ -77,18 +77,18 @@ public sealed class PodConnectionsTests
         await using var api = await StartAsync(_ => 101);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
         var connections = new PodConnections(client, null, isInPod: true, TimeProvider.System);
-        connections.Add("127.0.0.1", new("default", "a-0"));
+        connections.AddHost("127.0.0.1", new("default", "a-0"));
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen(0);
         using var first = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await first.ConnectAsync(listener.LocalEndPoint!, Token);
 
-        Assert.Equal("served", await AskAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
+        Assert.Equal("served", await QueryAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
 
         // After one direct connection has succeeded, a failed connection means that the member is unresponsive.
-        Assert.Equal("served", await AskAsync(connections, new Uri($"http://127.0.0.1:{new Uri(api.Urls.Single()).Port}/served")));
-        await Assert.ThrowsAnyAsync<Exception>(() => AskAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
+        Assert.Equal("served", await QueryAsync(connections, new Uri($"http://127.0.0.1:{new Uri(api.Urls.Single()).Port}/served")));
+        await Assert.ThrowsAnyAsync<Exception>(() => QueryAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
         connections.EnsureReached();
         Assert.Null(connections.DescribeUnresponsive(["a-0"]));
     }
@@ -101,13 +101,13 @@ public sealed class PodConnectionsTests
         await using var api = await StartAsync(_ => 403);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
         var connections = new PodConnections(client, null, isInPod: false, time);
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
         Assert.Throws<CommandException>(() => connections.EnsurePortForwardingWorks("default"));
 
         time.Advance(TimeSpan.FromMinutes(1));
 
         connections.EnsurePortForwardingWorks("default");
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
         Assert.Throws<CommandException>(() => connections.EnsurePortForwardingWorks("default"));
     }
 
@@ -118,10 +118,10 @@ public sealed class PodConnectionsTests
         await using var api = await StartAsync(_ => status);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
         var connections = new PodConnections(client, null, isInPod: false, new FakeTimeProvider());
-        await Task.WhenAll(AskAsync(connections, "a-0"), AskAsync(connections, "a-1"));
+        await Task.WhenAll(QueryAsync(connections, "a-0"), QueryAsync(connections, "a-1"));
 
         status = 403;
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
 
         Assert.Throws<CommandException>(connections.EnsureReached);
         Assert.Throws<CommandException>(() => connections.EnsurePortForwardingWorks("default"));
@@ -134,9 +134,9 @@ public sealed class PodConnectionsTests
     {
         await using var api = await StartAsync(_ => 403, _ => ReadyPodWithoutDnsRecord(deletedAt: "2026-01-01T00:00:00Z"));
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, goesOn: true);
+        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, isLongRunning: true);
 
-        var error = await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(connections, "a-0"));
 
         Assert.Contains("does not exist yet or is not ready", error.Message, StringComparison.Ordinal);
         connections.EnsurePortForwardingWorks("default");
@@ -145,22 +145,22 @@ public sealed class PodConnectionsTests
     [Fact]
     public async Task Missing_pod_does_not_prevent_a_concurrent_connection_to_a_ready_pod()
     {
-        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var requested = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var released = new ManualResetEventSlim();
         await using var api = await StartAsync(_ => 101, pod => pod == "a-0" ? RespondLate() : ReadyPodWithoutDnsRecord());
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
-        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, goesOn: true);
-        var first = AskAsync(connections, "a-0");
-        await asked.Task.WaitAsync(Token);
+        var connections = new PodConnections(client, null, isInPod: false, TimeProvider.System, isLongRunning: true);
+        var first = QueryAsync(connections, "a-0");
+        await requested.Task.WaitAsync(Token);
 
-        Assert.Equal("served", await AskAsync(connections, "a-1"));
+        Assert.Equal("served", await QueryAsync(connections, "a-1"));
 
         released.Set();
         Assert.Equal("served", await first);
 
         string? RespondLate()
         {
-            asked.SetResult();
+            requested.SetResult();
             released.Wait(Token);
             return null;
         }
@@ -176,20 +176,20 @@ public sealed class PodConnectionsTests
             }
             """;
 
-    private static Task<string> AskAsync(PodConnections connections, string pod) =>
-        AskAsync(connections, new Uri($"http://{pod}.a.default.svc:2379/"));
+    private static Task<string> QueryAsync(PodConnections connections, string pod) =>
+        QueryAsync(connections, new Uri($"http://{pod}.a.default.svc:2379/"));
 
-    private static async Task<string> AskAsync(PodConnections connections, Uri address)
+    private static async Task<string> QueryAsync(PodConnections connections, Uri address)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = connections.ConnectAsync });
         return await http.GetStringAsync(address, Token);
     }
 
-    /// <param name="answer">
+    /// <param name="getStatus">
     /// Returns the HTTP status for a port-forward request to a pod. Status 101 opens a connection that serves one page.
     /// </param>
     /// <param name="pod">Returns the API server's response body for a pod, or null if the pod does not exist.</param>
-    private static async Task<WebApplication> StartAsync(Func<string, int> answer, Func<string, string?>? pod = null)
+    private static async Task<WebApplication> StartAsync(Func<string, int> getStatus, Func<string, string?>? pod = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -205,7 +205,7 @@ public sealed class PodConnectionsTests
             "/api/v1/namespaces/default/pods/{pod}/portforward",
             async (HttpContext context, string pod) =>
             {
-                if (answer(pod) is not StatusCodes.Status101SwitchingProtocols and var code)
+                if (getStatus(pod) is not StatusCodes.Status101SwitchingProtocols and var code)
                 {
                     context.Response.StatusCode = code;
                     return;

@@ -25,7 +25,7 @@ internal static class SeenParts
             if (
                 !values.Contains(seen)
                 && !(
-                    seen.StartsWith(PassParts.Going, StringComparison.Ordinal)
+                    seen.StartsWith(PassParts.DeletingPrefix, StringComparison.Ordinal)
                     && values.Contains(PassParts.Nothing)
                     && values.Any(value => value != PassParts.Nothing)
                 )
@@ -38,7 +38,7 @@ internal static class SeenParts
         foreach (var (part, was) in before)
         {
             // The model replaces a terminating pod in one step, but a real observation can fall between the deletion and the creation.
-            var wasTerminating = was.StartsWith(PassParts.Going, StringComparison.Ordinal);
+            var wasTerminating = was.StartsWith(PassParts.DeletingPrefix, StringComparison.Ordinal);
             if (!after.ContainsKey(part) && !wasTerminating && !mayBeUnseen(part) && !known(part).Contains(PassParts.Nothing))
             {
                 yield return $"{part}, which was '{was}', is gone";

@@ -23,12 +23,12 @@ public sealed class AnswerMemoryTests : IDisposable
     {
         var ofA = Enumerable.Range(0, 100).Select(_ => Grow("a", Usual)).ToList();
 
-        Assert.Equal((ResponseMemoryLimiter.ShareBytes / Usual) + 1, ofA.Count(one => one.Granted.IsCompleted));
+        Assert.Equal((ResponseMemoryLimiter.ShareBytes / Usual) + 1, ofA.Count(request => request.Granted.IsCompleted));
         Assert.True(Grow("a", ResponseMemoryLimiter.FreeBytes).Granted.IsCompleted);
         Assert.True(Grow("b", Usual).Granted.IsCompleted);
 
         _memory.Release(ofA[0].Claim);
-        await Task.WhenAny(ofA.Skip(3).Select(one => one.Granted)).WaitAsync(Patience.Left, Token);
+        await Task.WhenAny(ofA.Skip(3).Select(request => request.Granted)).WaitAsync(Patience.Left, Token);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class AnswerMemoryTests : IDisposable
         Grow("b", Large);
         Assert.False(slow.IsCancellationRequested);
 
-        _time.Advance(ResponseMemoryLimiter.LongestPause);
+        _time.Advance(ResponseMemoryLimiter.MaxIdleTime);
 
         await Eventually.TrueAsync(() => slow.IsCancellationRequested, "the slow answer is ended", Token);
     }
@@ -63,8 +63,8 @@ public sealed class AnswerMemoryTests : IDisposable
     public async Task Steady_response_is_canceled_only_when_its_turn_expires()
     {
         var steady = Grow("a", Large).Claim;
-        _time.Advance(ResponseMemoryLimiter.LongestTurn - TimeSpan.FromSeconds(1));
-        await _memory.GrowAsync(steady, Large + 1, Token);
+        _time.Advance(ResponseMemoryLimiter.MaxOverQuotaTime - TimeSpan.FromSeconds(1));
+        await _memory.ReserveAsync(steady, Large + 1, Token);
 
         Grow("b", Large);
         Assert.False(steady.Session.IsCancellationRequested);
@@ -86,7 +86,7 @@ public sealed class AnswerMemoryTests : IDisposable
     public void Slow_response_is_not_canceled_for_a_request_from_the_same_team()
     {
         var slow = Grow("a", Large).Claim.Session;
-        _time.Advance(ResponseMemoryLimiter.LongestTurn);
+        _time.Advance(ResponseMemoryLimiter.MaxOverQuotaTime);
 
         Assert.False(Grow("a", Large).Granted.IsCompleted);
         Assert.False(slow.IsCancellationRequested);
@@ -94,10 +94,10 @@ public sealed class AnswerMemoryTests : IDisposable
 
     public void Dispose() => _sessions.ForEach(session => session.Dispose());
 
-    private (ResponseMemoryLimiter.Claim Claim, Task Granted) Grow(string account, int bytes)
+    private (ResponseMemoryLimiter.Reservation Claim, Task Granted) Grow(string account, int bytes)
     {
         _sessions.Add(new());
-        var claim = new ResponseMemoryLimiter.Claim(account, _sessions[^1]);
-        return (claim, _memory.GrowAsync(claim, bytes, _sessions[^1].Token));
+        var claim = new ResponseMemoryLimiter.Reservation(account, _sessions[^1]);
+        return (claim, _memory.ReserveAsync(claim, bytes, _sessions[^1].Token));
     }
 }

@@ -12,8 +12,8 @@ public sealed class ServerClientTests
     [Fact]
     public async Task Oversized_response_is_rejected()
     {
-        ServerAnswers? server = null;
-        await using var disposed = server = new ServerAnswers(response => server!.RepeatAsync(response, new byte[1 << 20], 1000));
+        StubHttpServer? server = null;
+        await using var disposed = server = new StubHttpServer(response => server!.RepeatAsync(response, new byte[1 << 20], 1000));
         using var client = new ServerClient(TimeProvider.System);
 
         Assert.Null(await QueryAsync(client, server, async (session, token) => await session.GetJsonAsync("api/v1/status/config", token)));
@@ -25,12 +25,12 @@ public sealed class ServerClientTests
     public async Task Responses_in_one_session_share_a_limit_on_their_parsed_size()
     {
         var zeros = Encoding.UTF8.GetBytes($"[{string.Concat(Enumerable.Repeat("0,", 3_000_000))}0]");
-        ServerAnswers? server = null;
-        await using var disposed = server = new ServerAnswers(response => server!.RepeatAsync(response, zeros, 1));
+        StubHttpServer? server = null;
+        await using var disposed = server = new StubHttpServer(response => server!.RepeatAsync(response, zeros, 1));
         using var client = new ServerClient(TimeProvider.System);
         var read = 0;
 
-        var answer = await QueryAsync(
+        var result = await QueryAsync(
             client,
             server,
             async (session, token) =>
@@ -41,15 +41,15 @@ public sealed class ServerClientTests
         );
 
         Assert.Equal(3_000_001, read);
-        Assert.Null(answer);
+        Assert.Null(result);
     }
 
     /// <summary>A server with tens of thousands of rules returns a response of this size.</summary>
     [Fact]
     public async Task Large_response_within_the_limit_is_read()
     {
-        ServerAnswers? server = null;
-        await using var disposed = server = new ServerAnswers(async response =>
+        StubHttpServer? server = null;
+        await using var disposed = server = new StubHttpServer(async response =>
         {
             await server!.RepeatAsync(response, "[0"u8.ToArray(), 1);
             await server.RepeatAsync(response, Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat(",\"rule\"", 1000))), 2000);
@@ -72,8 +72,8 @@ public sealed class ServerClientTests
         var others = Encoding.UTF8.GetBytes(
             string.Concat(Enumerable.Range(0, 10_000).Select(i => $"other_{i}{{job=\"a\"}} {i}\n")) + new string('x', 50_000) + "\n"
         );
-        ServerAnswers? server = null;
-        await using var disposed = server = new ServerAnswers(async response =>
+        StubHttpServer? server = null;
+        await using var disposed = server = new StubHttpServer(async response =>
         {
             await server!.RepeatAsync(response, others, 40);
             await server.RepeatAsync(response, "# TYPE hash gauge\nhash_of 1\nhash 2.5e+14\nhash 3\nlast 1"u8.ToArray(), 1);
@@ -81,7 +81,7 @@ public sealed class ServerClientTests
         using var client = new ServerClient(TimeProvider.System);
 
         var metrics = Assert.IsType<ScrapedValues>(
-            await QueryAsync(client, server, async (session, token) => await session.MetricsAsync(["hash", "last", "missing"], token))
+            await QueryAsync(client, server, async (session, token) => await session.ReadMetricsAsync(["hash", "last", "missing"], token))
         );
 
         Assert.Equal((2.5e14, 1d, null), (metrics["hash"], metrics["last"], metrics["missing"]));
@@ -108,9 +108,9 @@ public sealed class ServerClientTests
 
     private static Task<object?> QueryAsync(
         ServerClient client,
-        ServerAnswers server,
-        Func<ServerSession, CancellationToken, Task<object?>> ask
-    ) => client.QueryAsync(new(server.Root, null), Patience.Left, ask, Token);
+        StubHttpServer server,
+        Func<ServerSession, CancellationToken, Task<object?>> query
+    ) => client.QueryAsync(new(server.Root, null), Patience.Left, query, Token);
 
     /// <summary>A stream that returns a limited number of bytes for each read.</summary>
     private sealed class SlowStream(byte[] content, int size) : MemoryStream(content)

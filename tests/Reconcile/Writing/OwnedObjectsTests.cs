@@ -51,7 +51,7 @@ public sealed class OwnedObjectsTests
         var watching = cache.RunAsync(stop.Token);
         await view.WaitSyncedAsync(Token);
         var objects = new OwnedObjects(connection.Client, view, Leadership.Unconditional, TimeProvider.System);
-        await objects.ApplyAsync(objects.Kinds.ConfigMaps, Ours("ours"), Token);
+        await objects.ApplyAsync(objects.Kinds.ConfigMaps, CreateOwnedMap("ours"), Token);
         await connection.Client.CoreV1.PatchNamespacedConfigMapAsync(
             new V1Patch(new { data = new { ours = "theirs", added = "theirs" } }, V1Patch.PatchType.MergePatch),
             Key.Name,
@@ -61,7 +61,7 @@ public sealed class OwnedObjectsTests
         );
         var drift = new DriftFact("ConfigMap/orders", "data", DriftClass.Drift, "ours", "theirs", null, Reverts: true, "reverted");
 
-        await objects.RevertAsync(Ours("ours"), [drift], Owner, Token);
+        await objects.RevertAsync(CreateOwnedMap("ours"), [drift], Owner, Token);
 
         var live = await connection.Client.CoreV1.ReadNamespacedConfigMapAsync(Key.Name, Key.Namespace, cancellationToken: Token);
         Assert.Equal([new("ours", "ours")], live.Data);
@@ -84,7 +84,7 @@ public sealed class OwnedObjectsTests
         var watching = cache.RunAsync(stop.Token);
         await view.WaitSyncedAsync(Token);
         var objects = new OwnedObjects(client, view, Leadership.Unconditional, TimeProvider.System);
-        await objects.ApplyAsync(objects.Kinds.ConfigMaps, Ours("before"), Token);
+        await objects.ApplyAsync(objects.Kinds.ConfigMaps, CreateOwnedMap("before"), Token);
 
         var writes = 0;
         var another = new AfterEachRead(async () =>
@@ -105,7 +105,7 @@ public sealed class OwnedObjectsTests
         var disturbed = new WritableKind<V1ConfigMap>(disturbedClient, view.ConfigMaps);
         var error = await Record.ExceptionAsync(() =>
             apply
-                ? objects.ApplyAsync(disturbed, Ours("ours"), Token)
+                ? objects.ApplyAsync(disturbed, CreateOwnedMap("ours"), Token)
                 : objects.PatchAsync(disturbed, Key, Owner, new { data = new { ours = "ours" } }, Token)
         );
         var live = await client.CoreV1.ReadNamespacedConfigMapAsync(Key.Name, Key.Namespace, cancellationToken: Token);
@@ -114,7 +114,7 @@ public sealed class OwnedObjectsTests
         return (error, live);
     }
 
-    private static V1ConfigMap Ours(string value) =>
+    private static V1ConfigMap CreateOwnedMap(string value) =>
         new()
         {
             ApiVersion = "v1",

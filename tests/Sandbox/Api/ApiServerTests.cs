@@ -67,7 +67,7 @@ public sealed class ApiServerTests
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         using var client = new Kubernetes(server.ClientConfiguration());
         await client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(Claim("data"), "default", cancellationToken: Ct);
-        Assert.Contains("immutable after creation", (await RefusalAsync(() => AskAsync("2Gi"))).Message, StringComparison.Ordinal);
+        Assert.Contains("immutable after creation", (await RefusalAsync(() => ResizeAsync("2Gi"))).Message, StringComparison.Ordinal);
 
         await client.CoreV1.PatchNamespacedPersistentVolumeClaimStatusAsync(
             new V1Patch(new { status = new { phase = "Bound" } }, V1Patch.PatchType.MergePatch),
@@ -75,14 +75,14 @@ public sealed class ApiServerTests
             "default",
             cancellationToken: Ct
         );
-        Assert.Equal("2Gi", (await AskAsync("2Gi")).Spec.Resources.Requests["storage"].ToString());
+        Assert.Equal("2Gi", (await ResizeAsync("2Gi")).Spec.Resources.Requests["storage"].ToString());
         Assert.Contains(
             "can not be less than previous value",
-            (await RefusalAsync(() => AskAsync("1Gi"))).Message,
+            (await RefusalAsync(() => ResizeAsync("1Gi"))).Message,
             StringComparison.Ordinal
         );
 
-        Task<V1PersistentVolumeClaim> AskAsync(string size) =>
+        Task<V1PersistentVolumeClaim> ResizeAsync(string size) =>
             client.CoreV1.PatchNamespacedPersistentVolumeClaimAsync(
                 new V1Patch(new { spec = new { resources = new { requests = new { storage = size } } } }, V1Patch.PatchType.MergePatch),
                 "data",
@@ -227,13 +227,13 @@ public sealed class ApiServerTests
             );
         }
 
-        var told = 0;
+        var eventCount = 0;
         while (slow.Changes.TryRead(out _))
         {
-            told++;
+            eventCount++;
         }
 
-        Assert.Equal((3, true, false), (told, slow.Changes.Completion.IsCompleted, other.Changes.Completion.IsCompleted));
+        Assert.Equal((3, true, false), (eventCount, slow.Changes.Completion.IsCompleted, other.Changes.Completion.IsCompleted));
     }
 
     [Fact]

@@ -89,7 +89,7 @@ public sealed class ApiSession : IDisposable
 
     /// <summary>A real API server serves watches and reads at resourceVersion 0 from its watch cache, which lags behind writes.</summary>
     public Task UntilPodsAreCachedAsync(int count, CancellationToken cancellationToken) =>
-        Eventually.AnswersAsync(
+        Eventually.ReturnsAsync(
             () => Client.CoreV1.ListNamespacedPodAsync(Namespace, resourceVersion: "0", cancellationToken: cancellationToken),
             list => list.Items.Count == count,
             list => $"the watch cache has {list.Items.Count} of {count} pods",

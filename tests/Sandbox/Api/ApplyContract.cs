@@ -18,9 +18,9 @@ public abstract class ApplyContract(ApiUnderTest api)
     public async Task Apply_creates_and_then_updates_an_object()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");
+        var created = await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");
         var changed = await ApplyAsync(session, ConfigMap("a", ("k", "2")), "one");
-        Assert.Equal((made.Metadata.Uid, "2"), (changed.Metadata.Uid, changed.Data["k"]));
+        Assert.Equal((created.Metadata.Uid, "2"), (changed.Metadata.Uid, changed.Data["k"]));
         var entry = Assert.Single(changed.Metadata.ManagedFields);
         Assert.Equal(("one", "Apply", "v1"), (entry.Manager, entry.Operation, entry.ApiVersion));
         Assert.Contains("f:k", KubernetesJson.Serialize(entry.FieldsV1), StringComparison.Ordinal);
@@ -105,10 +105,10 @@ public abstract class ApplyContract(ApiUnderTest api)
     public async Task Update_takes_ownership_of_the_fields_it_changes()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await ApplyAsync(session, ConfigMap("a", ("k", "1"), ("l", "1")), "one");
-        made.Data["k"] = "2";
+        var created = await ApplyAsync(session, ConfigMap("a", ("k", "1"), ("l", "1")), "one");
+        created.Data["k"] = "2";
         var updated = await session.Client.CoreV1.ReplaceNamespacedConfigMapAsync(
-            made,
+            created,
             "a",
             session.Namespace,
             fieldManager: "editor",
@@ -125,13 +125,13 @@ public abstract class ApplyContract(ApiUnderTest api)
     public async Task Create_records_its_field_manager()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
+        var created = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
             ConfigMap("a", ("k", "1")),
             session.Namespace,
             fieldManager: "maker",
             cancellationToken: Ct
         );
-        var entry = Assert.Single(made.Metadata.ManagedFields);
+        var entry = Assert.Single(created.Metadata.ManagedFields);
         Assert.Equal(("maker", "Update"), (entry.Manager, entry.Operation));
         Assert.Contains("f:k", KubernetesJson.Serialize(entry.FieldsV1), StringComparison.Ordinal);
     }
@@ -209,7 +209,7 @@ public abstract class ApplyContract(ApiUnderTest api)
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");
         var patch = new V1Patch(ConfigMap("a", ("k", "2")), V1Patch.PatchType.ApplyPatch);
-        var shown = await session.Client.CoreV1.PatchNamespacedConfigMapAsync(
+        var preview = await session.Client.CoreV1.PatchNamespacedConfigMapAsync(
             patch,
             "a",
             session.Namespace,
@@ -217,7 +217,7 @@ public abstract class ApplyContract(ApiUnderTest api)
             fieldManager: "one",
             cancellationToken: Ct
         );
-        Assert.Equal("2", shown.Data["k"]);
+        Assert.Equal("2", preview.Data["k"]);
         Assert.Equal(
             "1",
             (await session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct)).Data["k"]

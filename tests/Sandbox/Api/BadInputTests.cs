@@ -80,16 +80,16 @@ public sealed class BadInputTests
         var writes = new Writes(store, TimeProvider.System);
         writes.Create(kind, home, Least(kind, "least"), new("test"));
         writes.Create(kind, home, Least(kind, "name"), new("test"));
-        var whole = Whole(kind);
+        var complete = CreateObject(kind);
         var tried = 0;
         var kept = 0;
-        foreach (var path in Paths(whole).ToList())
+        foreach (var path in Paths(complete).ToList())
         {
             // Try every value for CRDs and custom resources. The other kinds are large and similar, so one value for each field is enough.
             foreach (var value in kind == defined || kind == Kinds.Definition ? Values : [Values[tried % Values.Length]])
             {
                 tried++;
-                kept += Write(writes, kind, home, whole, path, value);
+                kept += Write(writes, kind, home, complete, path, value);
             }
         }
 
@@ -97,9 +97,9 @@ public sealed class BadInputTests
         Assert.True(tried > 10 && kept > tried / 4, $"of {tried} fields {kept} were kept");
     }
 
-    private static int Write(Writes writes, ResourceKind kind, string home, JsonObject whole, object[] path, string value)
+    private static int Write(Writes writes, ResourceKind kind, string home, JsonObject complete, object[] path, string value)
     {
-        var changed = JsonNode.Parse(whole.ToJsonString())!.AsObject();
+        var changed = JsonNode.Parse(complete.ToJsonString())!.AsObject();
         Put(changed, path, JsonNode.Parse(value));
         var created = JsonNode.Parse(changed.ToJsonString())!.AsObject();
         if (created["metadata"] is JsonObject metadata && metadata.Text("name") == "name")
@@ -127,9 +127,9 @@ public sealed class BadInputTests
             {
                 Assert.True(refusal.Code is < 500 or 501, $"{string.Join('.', path)} = {value}: {refusal.Message}");
             }
-            catch (Exception fault)
+            catch (Exception exception)
             {
-                Assert.Fail($"{string.Join('.', path)} = {value}: {fault}");
+                Assert.Fail($"{string.Join('.', path)} = {value}: {exception}");
             }
 
             return 0;
@@ -164,7 +164,7 @@ public sealed class BadInputTests
     public async Task Malformed_request_returns_a_client_error(string method, string path, string body)
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
-        var code = await AskAsync(server, method, path, "application/json", body);
+        var code = await SendAsync(server, method, path, "application/json", body);
         Assert.InRange(code, 400, 499);
     }
 
@@ -183,15 +183,15 @@ public sealed class BadInputTests
     public async Task Malformed_patch_returns_a_client_error(string type, string body)
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
-        await AskAsync(server, "POST", Maps, "application/json", "{\"metadata\":{\"name\":\"a\"}}");
-        Assert.InRange(await AskAsync(server, "PATCH", $"{Maps}/a?fieldManager=test", type, body), 400, 499);
+        await SendAsync(server, "POST", Maps, "application/json", "{\"metadata\":{\"name\":\"a\"}}");
+        Assert.InRange(await SendAsync(server, "PATCH", $"{Maps}/a?fieldManager=test", type, body), 400, 499);
     }
 
     [Fact]
     public async Task JSON_patch_is_limited_in_result_size_depth_and_operation_count()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
-        await AskAsync(
+        await SendAsync(
             server,
             "POST",
             Maps,
@@ -219,10 +219,11 @@ public sealed class BadInputTests
         );
         Assert.Equal(400, await PatchAsync(deep));
 
-        Task<int> PatchAsync(string operations) => AskAsync(server, "PATCH", $"{Maps}/a", "application/json-patch+json", $"[{operations}]");
+        Task<int> PatchAsync(string operations) =>
+            SendAsync(server, "PATCH", $"{Maps}/a", "application/json-patch+json", $"[{operations}]");
     }
 
-    private static async Task<int> AskAsync(ApiServer server, string method, string path, string type, string body)
+    private static async Task<int> SendAsync(ApiServer server, string method, string path, string type, string body)
     {
         var access = server.ClientConfiguration();
         using var handler = new HttpClientHandler
@@ -240,17 +241,17 @@ public sealed class BadInputTests
         return (int)response.StatusCode;
     }
 
-    private static JsonObject Whole(ResourceKind kind)
+    private static JsonObject CreateObject(ResourceKind kind)
     {
-        var whole = (kind == Kinds.Definition ? JsonNode.Parse(Definition) : Sample(kind.Schema, 0))!.AsObject();
-        whole["apiVersion"] = kind.ApiVersion;
-        whole["kind"] = kind.Kind;
+        var complete = (kind == Kinds.Definition ? JsonNode.Parse(Definition) : Sample(kind.Schema, 0))!.AsObject();
+        complete["apiVersion"] = kind.ApiVersion;
+        complete["kind"] = kind.Kind;
         foreach (var field in (string[])["managedFields", "resourceVersion", "uid", "namespace", "generateName"])
         {
-            whole.Metadata().Remove(field);
+            complete.Metadata().Remove(field);
         }
 
-        return whole;
+        return complete;
     }
 
     private static JsonObject Least(ResourceKind kind, string name)
@@ -289,8 +290,8 @@ public sealed class BadInputTests
                     .Fields.Select(field => KeyValuePair.Create(field.Key, Sample(field.Value, depth + 1)))
                     .Where(field => field.Value is not null)
             ),
-            Schema.MapOf map => new JsonObject { ["key"] = Sample(map.Element, depth + 1) },
-            Schema.ListOf list => new JsonArray(Sample(list.Element, depth + 1)),
+            Schema.MapType map => new JsonObject { ["key"] = Sample(map.Element, depth + 1) },
+            Schema.ListType list => new JsonArray(Sample(list.Element, depth + 1)),
             Schema.Scalar { Type: var type } when type == typeof(bool) => true,
             Schema.Scalar { Type: var type } when type == typeof(ResourceQuantity) || type == typeof(IntOrString) => "1",
             Schema.Scalar { Type: var type } when type == typeof(byte[]) => "AA==",

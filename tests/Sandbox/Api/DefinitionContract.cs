@@ -22,10 +22,13 @@ public abstract class DefinitionContract(ApiUnderTest api)
     {
         using var world = await WorldAsync();
         await world.CreateAsync("""{"metadata": {"name": "a"}, "spec": {"size": 3}}""");
-        var made = await world.ReadAsync("a");
+        var created = await world.ReadAsync("a");
         Assert.Equal(
             (3, 1),
-            (made.GetProperty("spec").GetProperty("size").GetInt32(), made.GetProperty("metadata").GetProperty("generation").GetInt32())
+            (
+                created.GetProperty("spec").GetProperty("size").GetInt32(),
+                created.GetProperty("metadata").GetProperty("generation").GetInt32()
+            )
         );
         var listed = await world.ListAsync();
         Assert.Equal(
@@ -102,7 +105,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
         using var world = await WorldAsync();
         await world.CreateAsync("""{"metadata": {"name": "a"}, "spec": {"size": 1}}""");
         await world.DeleteDefinitionAsync();
-        await EventuallyAsync(() => GoneAsync(() => world.ListAsync()), "the kind is gone", Ct);
+        await EventuallyAsync(() => IsDeletedAsync(() => world.ListAsync()), "the kind is gone", Ct);
 
         await world.DefineAsync();
         Assert.Empty((await world.ListAsync()).GetProperty("items").EnumerateArray());
@@ -178,7 +181,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
         {
             try
             {
-                return !await GoneAsync(() => ListAsync());
+                return !await IsDeletedAsync(() => ListAsync());
             }
             catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.TooManyRequests)
             {
@@ -191,7 +194,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
 
         public async Task CreateAsync(string body) =>
             await session.Client.CustomObjects.CreateNamespacedCustomObjectAsync(
-                Whole(body),
+                CreateObject(body),
                 group,
                 "v1",
                 session.Namespace,
@@ -241,9 +244,9 @@ public abstract class DefinitionContract(ApiUnderTest api)
 
         public void Dispose() => session.Dispose();
 
-        private Dictionary<string, object?> Named(string body, string name) => new(Whole(body)) { ["metadata"] = new { name } };
+        private Dictionary<string, object?> Named(string body, string name) => new(CreateObject(body)) { ["metadata"] = new { name } };
 
-        private Dictionary<string, object?> Whole(string body) =>
+        private Dictionary<string, object?> CreateObject(string body) =>
             new(JsonSerializer.Deserialize<Dictionary<string, object?>>(body)!) { ["apiVersion"] = $"{group}/v1", ["kind"] = "Shelf" };
     }
 }

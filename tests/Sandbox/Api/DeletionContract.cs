@@ -22,7 +22,7 @@ public abstract class DeletionContract(ApiUnderTest api)
         var status = await session.Client.CoreV1.DeleteNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct);
         Assert.Equal("Success", status.Status);
         Assert.True(
-            await GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
+            await IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
         );
     }
 
@@ -36,7 +36,8 @@ public abstract class DeletionContract(ApiUnderTest api)
         await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("free"), session.Namespace, cancellationToken: Ct);
         await session.Client.CoreV1.DeleteNamespaceAsync(session.Namespace, cancellationToken: Ct);
         await EventuallyAsync(
-            () => GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("free", session.Namespace, cancellationToken: Ct)),
+            () =>
+                IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("free", session.Namespace, cancellationToken: Ct)),
             "what nothing holds is gone",
             Ct
         );
@@ -56,7 +57,7 @@ public abstract class DeletionContract(ApiUnderTest api)
             cancellationToken: Ct
         );
         await EventuallyAsync(
-            () => GoneAsync(() => session.Client.CoreV1.ReadNamespaceAsync(session.Namespace, cancellationToken: Ct)),
+            () => IsDeletedAsync(() => session.Client.CoreV1.ReadNamespaceAsync(session.Namespace, cancellationToken: Ct)),
             "the namespace is gone",
             Ct
         );
@@ -66,10 +67,10 @@ public abstract class DeletionContract(ApiUnderTest api)
     public async Task Delete_with_a_different_UID_is_a_conflict()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
+        var created = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
         var refusal = await RefusalAsync(() => DeleteAsync(new V1Preconditions { Uid = Guid.NewGuid().ToString() }));
         Assert.Equal((409, "Conflict"), (refusal.Code, refusal.Reason));
-        await DeleteAsync(new V1Preconditions { Uid = made.Metadata.Uid });
+        await DeleteAsync(new V1Preconditions { Uid = created.Metadata.Uid });
 
         Task DeleteAsync(V1Preconditions preconditions) =>
             session.Client.CoreV1.DeleteNamespacedConfigMapAsync(
@@ -84,14 +85,14 @@ public abstract class DeletionContract(ApiUnderTest api)
     public async Task Delete_with_a_stale_resourceVersion_is_a_conflict()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
+        var created = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
         await session.Client.CoreV1.ReplaceNamespacedConfigMapAsync(
             ConfigMap("a", ("k", "v")),
             "a",
             session.Namespace,
             cancellationToken: Ct
         );
-        var options = new V1DeleteOptions { Preconditions = new V1Preconditions { ResourceVersion = made.Metadata.ResourceVersion } };
+        var options = new V1DeleteOptions { Preconditions = new V1Preconditions { ResourceVersion = created.Metadata.ResourceVersion } };
         var refusal = await RefusalAsync(() =>
             session.Client.CoreV1.DeleteNamespacedConfigMapAsync("a", session.Namespace, options, cancellationToken: Ct)
         );
@@ -122,7 +123,7 @@ public abstract class DeletionContract(ApiUnderTest api)
         held.Metadata.Finalizers = null;
         await session.Client.CoreV1.ReplaceNamespacedConfigMapAsync(held, "a", session.Namespace, cancellationToken: Ct);
         Assert.True(
-            await GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
+            await IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
         );
     }
 
@@ -141,7 +142,9 @@ public abstract class DeletionContract(ApiUnderTest api)
         var waiting = await session.Client.CoreV1.ReadNamespacedPodAsync("p", session.Namespace, cancellationToken: Ct);
         Assert.Equal((20L, false), (waiting.Metadata.DeletionGracePeriodSeconds, waiting.Metadata.DeletionTimestamp is null));
         await session.Client.CoreV1.DeleteNamespacedPodAsync("p", session.Namespace, gracePeriodSeconds: 0, cancellationToken: Ct);
-        Assert.True(await GoneAsync(() => session.Client.CoreV1.ReadNamespacedPodAsync("p", session.Namespace, cancellationToken: Ct)));
+        Assert.True(
+            await IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedPodAsync("p", session.Namespace, cancellationToken: Ct))
+        );
     }
 
     [Fact]
@@ -150,7 +153,9 @@ public abstract class DeletionContract(ApiUnderTest api)
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
         await session.Client.CoreV1.DeleteNamespacedPodAsync("p", session.Namespace, cancellationToken: Ct);
-        Assert.True(await GoneAsync(() => session.Client.CoreV1.ReadNamespacedPodAsync("p", session.Namespace, cancellationToken: Ct)));
+        Assert.True(
+            await IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedPodAsync("p", session.Namespace, cancellationToken: Ct))
+        );
     }
 
     [Fact]
@@ -165,7 +170,8 @@ public abstract class DeletionContract(ApiUnderTest api)
             cancellationToken: Ct
         );
         await EventuallyAsync(
-            () => GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("owned", session.Namespace, cancellationToken: Ct)),
+            () =>
+                IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("owned", session.Namespace, cancellationToken: Ct)),
             "the owned object was collected",
             Ct
         );
@@ -183,7 +189,8 @@ public abstract class DeletionContract(ApiUnderTest api)
             cancellationToken: Ct
         );
         await EventuallyAsync(
-            () => GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("owner", session.Namespace, cancellationToken: Ct)),
+            () =>
+                IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("owner", session.Namespace, cancellationToken: Ct)),
             "the owner was gone",
             Ct
         );
@@ -223,7 +230,8 @@ public abstract class DeletionContract(ApiUnderTest api)
             cancellationToken: Ct
         );
         await EventuallyAsync(
-            () => GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("owner", session.Namespace, cancellationToken: Ct)),
+            () =>
+                IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("owner", session.Namespace, cancellationToken: Ct)),
             "the owner was gone",
             Ct
         );
@@ -233,10 +241,10 @@ public abstract class DeletionContract(ApiUnderTest api)
     public async Task Object_with_two_owners_survives_the_deletion_of_one()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var one = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("one"), session.Namespace, cancellationToken: Ct);
+        var first = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("one"), session.Namespace, cancellationToken: Ct);
         var two = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("two"), session.Namespace, cancellationToken: Ct);
         var body = ConfigMap("owned");
-        body.Metadata.OwnerReferences = [Owner(one), Owner(two)];
+        body.Metadata.OwnerReferences = [Owner(first), Owner(two)];
         await session.Client.CoreV1.CreateNamespacedConfigMapAsync(body, session.Namespace, cancellationToken: Ct);
         await session.Client.CoreV1.DeleteNamespacedConfigMapAsync("one", session.Namespace, cancellationToken: Ct);
         await EventuallyAsync(

@@ -1,10 +1,10 @@
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
 /// <summary>A kubectl command line, with the exit code and output that it produces against a real API server.</summary>
-/// <param name="Says">A substring of the expected output or error message.</param>
-internal sealed record KubectlCommand(string Line, string Says, int Exit = 0)
+/// <param name="ExpectedOutput">A substring of the expected output or error message.</param>
+internal sealed record KubectlCommand(string Line, string ExpectedOutput, int Exit = 0)
 {
-    public static KubectlCommand Fails(string line, string says) => new(line, says, Exit: 1);
+    public static KubectlCommand Fails(string line, string output) => new(line, output, Exit: 1);
 }
 
 /// <summary>

@@ -92,10 +92,10 @@ public abstract class KubectlContract(ApiUnderTest api)
             "-"
         );
         Assert.Equal("3", await kubectl.RunAsync(null, "get", "sts", "web", "-o", "jsonpath={.spec.replicas}"));
-        var (exit, told) = await kubectl.TryAsync(Manifest, "apply", "--server-side", "--field-manager=other", "-f", "-");
+        var (exit, message) = await kubectl.TryAsync(Manifest, "apply", "--server-side", "--field-manager=other", "-f", "-");
         Assert.Equal(1, exit);
-        Assert.Contains("conflict with \"kubectl\"", told, StringComparison.Ordinal);
-        Assert.Contains(".spec.replicas", told, StringComparison.Ordinal);
+        Assert.Contains("conflict with \"kubectl\"", message, StringComparison.Ordinal);
+        Assert.Contains(".spec.replicas", message, StringComparison.Ordinal);
         await kubectl.RunAsync(Manifest, "apply", "--server-side", "--field-manager=other", "--force-conflicts", "-f", "-");
         Assert.Equal("2", await kubectl.RunAsync(null, "get", "sts", "web", "-o", "jsonpath={.spec.replicas}"));
     }
@@ -104,7 +104,7 @@ public abstract class KubectlContract(ApiUnderTest api)
     public async Task Apply_rejects_an_unknown_field()
     {
         await using var kubectl = await KubectlAsync();
-        var (exit, told) = await kubectl.TryAsync(
+        var (exit, message) = await kubectl.TryAsync(
             Manifest.Replace("serviceName", "servceName", StringComparison.Ordinal),
             "apply",
             "--server-side",
@@ -112,7 +112,7 @@ public abstract class KubectlContract(ApiUnderTest api)
             "-"
         );
         Assert.Equal(1, exit);
-        Assert.Contains("servceName", told, StringComparison.Ordinal);
+        Assert.Contains("servceName", message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -150,10 +150,11 @@ public abstract class KubectlContract(ApiUnderTest api)
             var (exit, output) = await kubectl.TryAsync(null, Filled(command.Line).Split(' '));
             if (
                 exit != command.Exit
-                || !string.Join(' ', Words(output.ReplaceLineEndings(" "))).Contains(Filled(command.Says), StringComparison.Ordinal)
+                || !string.Join(' ', Words(output.ReplaceLineEndings(" ")))
+                    .Contains(Filled(command.ExpectedOutput), StringComparison.Ordinal)
             )
             {
-                otherwise.Add($"kubectl {command.Line}\n  ends with {exit}, desired {command.Exit}, {command.Says}:\n  {output}");
+                otherwise.Add($"kubectl {command.Line}\n  ends with {exit}, desired {command.Exit}, {command.ExpectedOutput}:\n  {output}");
             }
         }
 

@@ -75,13 +75,13 @@ public abstract class ListContract(ApiUnderTest api)
     [Fact]
     public async Task Pagination_spans_namespaces()
     {
-        using var one = await OpenAsync("a", "b");
+        using var single = await OpenAsync("a", "b");
         using var two = await OpenAsync("a", "b");
         var seen = new List<(string, string)>();
         string? next = null;
         do
         {
-            var page = await one.Client.CoreV1.ListPodForAllNamespacesAsync(limit: 1, continueParameter: next, cancellationToken: Ct);
+            var page = await single.Client.CoreV1.ListPodForAllNamespacesAsync(limit: 1, continueParameter: next, cancellationToken: Ct);
             Assert.True(page.Items.Count <= 1);
             seen.AddRange(page.Items.Select(pod => (pod.Metadata.NamespaceProperty, pod.Metadata.Name)));
             next = page.Metadata.ContinueProperty;
@@ -89,8 +89,8 @@ public abstract class ListContract(ApiUnderTest api)
 
         Assert.Equal(seen.Distinct(), seen);
         var written = new HashSet<(string, string)>([
-            (one.Namespace, "a"),
-            (one.Namespace, "b"),
+            (single.Namespace, "a"),
+            (single.Namespace, "b"),
             (two.Namespace, "a"),
             (two.Namespace, "b"),
         ]);
@@ -135,8 +135,8 @@ public abstract class ListContract(ApiUnderTest api)
     public async Task Invalid_continue_token_or_limit_is_rejected(string query, int code)
     {
         using var session = await OpenAsync("a");
-        var (status, answer) = await GetAsync(session, $"pods?{query}", "application/json");
-        Assert.Equal((code, code), (status, (int?)answer["code"]));
+        var (status, response) = await GetAsync(session, $"pods?{query}", "application/json");
+        Assert.Equal((code, code), (status, (int?)response["code"]));
     }
 
     [Fact]
@@ -185,14 +185,14 @@ public abstract class ListContract(ApiUnderTest api)
     public async Task Object_metadata_can_be_read_and_watched_without_the_spec()
     {
         using var session = await OpenAsync("a");
-        var (_, one) = await GetAsync(session, "pods/a", Objects);
-        Assert.Equal(("PartialObjectMetadata", "a", null), ((string?)one["kind"], (string?)one["metadata"]!["name"], one["spec"]));
+        var (_, single) = await GetAsync(session, "pods/a", Objects);
+        Assert.Equal(("PartialObjectMetadata", "a", null), ((string?)single["kind"], (string?)single["metadata"]!["name"], single["spec"]));
 
-        using var watch = await AskAsync(session, "pods?watch=1&allowWatchBookmarks=true", Objects);
+        using var watch = await QueryAsync(session, "pods?watch=1&allowWatchBookmarks=true", Objects);
         using var lines = new StreamReader(await watch.Content.ReadAsStreamAsync(Ct));
-        var told = JsonNode.Parse((await lines.ReadLineAsync(Ct))!)!;
-        var seen = told["object"]!;
-        Assert.Equal(("ADDED", "PartialObjectMetadata"), ((string?)told["type"], (string?)seen["kind"]));
+        var watchEvent = JsonNode.Parse((await lines.ReadLineAsync(Ct))!)!;
+        var seen = watchEvent["object"]!;
+        Assert.Equal(("ADDED", "PartialObjectMetadata"), ((string?)watchEvent["type"], (string?)seen["kind"]));
         Assert.Equal(("a", null), ((string?)seen["metadata"]!["name"], seen["spec"]));
     }
 
@@ -223,13 +223,13 @@ public abstract class ListContract(ApiUnderTest api)
 
     private static string[] Names(V1PodList list) => [.. list.Items.Select(pod => pod.Metadata.Name)];
 
-    private static async Task<(int Status, JsonNode Answer)> GetAsync(ApiSession session, string path, string accept)
+    private static async Task<(int Status, JsonNode Response)> GetAsync(ApiSession session, string path, string accept)
     {
-        using var response = await AskAsync(session, path, accept);
+        using var response = await QueryAsync(session, path, accept);
         return ((int)response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(Ct))!);
     }
 
-    private static async Task<HttpResponseMessage> AskAsync(ApiSession session, string path, string accept)
+    private static async Task<HttpResponseMessage> QueryAsync(ApiSession session, string path, string accept)
     {
         var url = new Uri(session.Client.BaseUri, $"api/v1/namespaces/{session.Namespace}/{path}");
         using var request = new HttpRequestMessage(HttpMethod.Get, url);

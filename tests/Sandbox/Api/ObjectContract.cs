@@ -18,17 +18,17 @@ public abstract class ObjectContract(ApiUnderTest api)
     public async Task Created_object_gets_a_UID_and_can_be_read()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
+        var created = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
             ConfigMap("a", ("k", "v")),
             session.Namespace,
             cancellationToken: Ct
         );
         var read = await session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct);
-        Assert.False(string.IsNullOrEmpty(made.Metadata.Uid));
-        Assert.NotNull(made.Metadata.CreationTimestamp);
-        Assert.Equal(session.Namespace, made.Metadata.NamespaceProperty);
+        Assert.False(string.IsNullOrEmpty(created.Metadata.Uid));
+        Assert.NotNull(created.Metadata.CreationTimestamp);
+        Assert.Equal(session.Namespace, created.Metadata.NamespaceProperty);
         Assert.Equal(
-            (made.Metadata.Uid, made.Metadata.ResourceVersion, "v"),
+            (created.Metadata.Uid, created.Metadata.ResourceVersion, "v"),
             (read.Metadata.Uid, read.Metadata.ResourceVersion, read.Data["k"])
         );
     }
@@ -49,10 +49,10 @@ public abstract class ObjectContract(ApiUnderTest api)
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var body = new V1ConfigMap { Metadata = new V1ObjectMeta { GenerateName = "cm-" } };
-        var one = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(body, session.Namespace, cancellationToken: Ct);
+        var first = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(body, session.Namespace, cancellationToken: Ct);
         var two = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(body, session.Namespace, cancellationToken: Ct);
-        Assert.Matches("^cm-[a-z0-9]{5}$", one.Metadata.Name);
-        Assert.NotEqual(one.Metadata.Name, two.Metadata.Name);
+        Assert.Matches("^cm-[a-z0-9]{5}$", first.Metadata.Name);
+        Assert.NotEqual(first.Metadata.Name, two.Metadata.Name);
     }
 
     [Fact]
@@ -130,13 +130,13 @@ public abstract class ObjectContract(ApiUnderTest api)
     public async Task Update_without_changes_keeps_the_resourceVersion()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
+        var created = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
             ConfigMap("a", ("k", "1")),
             session.Namespace,
             cancellationToken: Ct
         );
-        var same = await session.Client.CoreV1.ReplaceNamespacedConfigMapAsync(made, "a", session.Namespace, cancellationToken: Ct);
-        Assert.Equal(made.Metadata.ResourceVersion, same.Metadata.ResourceVersion);
+        var same = await session.Client.CoreV1.ReplaceNamespacedConfigMapAsync(created, "a", session.Namespace, cancellationToken: Ct);
+        Assert.Equal(created.Metadata.ResourceVersion, same.Metadata.ResourceVersion);
     }
 
     [Fact]
@@ -232,20 +232,20 @@ public abstract class ObjectContract(ApiUnderTest api)
     public async Task Dry_run_create_and_delete_change_nothing()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
+        var created = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
             ConfigMap("a"),
             session.Namespace,
             dryRun: "All",
             cancellationToken: Ct
         );
-        Assert.False(string.IsNullOrEmpty(made.Metadata.Uid));
+        Assert.False(string.IsNullOrEmpty(created.Metadata.Uid));
         Assert.True(
-            await GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
+            await IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
         );
         await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
         await session.Client.CoreV1.DeleteNamespacedConfigMapAsync("a", session.Namespace, dryRun: "All", cancellationToken: Ct);
         Assert.False(
-            await GoneAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
+            await IsDeletedAsync(() => session.Client.CoreV1.ReadNamespacedConfigMapAsync("a", session.Namespace, cancellationToken: Ct))
         );
     }
 
@@ -253,14 +253,19 @@ public abstract class ObjectContract(ApiUnderTest api)
     public async Task Spec_and_status_are_updated_independently()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
+        var created = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
             StatefulSet("web", replicas: 2),
             session.Namespace,
             cancellationToken: Ct
         );
-        made.Status = new V1StatefulSetStatus { Replicas = 7, ReadyReplicas = 7 };
-        made.Spec.Replicas = 3;
-        var updated = await session.Client.AppsV1.ReplaceNamespacedStatefulSetAsync(made, "web", session.Namespace, cancellationToken: Ct);
+        created.Status = new V1StatefulSetStatus { Replicas = 7, ReadyReplicas = 7 };
+        created.Spec.Replicas = 3;
+        var updated = await session.Client.AppsV1.ReplaceNamespacedStatefulSetAsync(
+            created,
+            "web",
+            session.Namespace,
+            cancellationToken: Ct
+        );
         Assert.Equal((3, 0), (updated.Spec.Replicas, updated.Status.Replicas));
 
         updated.Spec.Replicas = 9;
@@ -283,14 +288,19 @@ public abstract class ObjectContract(ApiUnderTest api)
     public async Task Generation_increments_only_on_spec_changes()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
+        var created = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
             StatefulSet("web"),
             session.Namespace,
             cancellationToken: Ct
         );
-        Assert.Equal(1, made.Metadata.Generation);
-        made.Metadata.Labels = new Dictionary<string, string> { ["a"] = "b" };
-        var labelled = await session.Client.AppsV1.ReplaceNamespacedStatefulSetAsync(made, "web", session.Namespace, cancellationToken: Ct);
+        Assert.Equal(1, created.Metadata.Generation);
+        created.Metadata.Labels = new Dictionary<string, string> { ["a"] = "b" };
+        var labelled = await session.Client.AppsV1.ReplaceNamespacedStatefulSetAsync(
+            created,
+            "web",
+            session.Namespace,
+            cancellationToken: Ct
+        );
         Assert.Equal(1, labelled.Metadata.Generation);
         labelled.Spec.Replicas = 3;
         var scaled = await session.Client.AppsV1.ReplaceNamespacedStatefulSetAsync(
@@ -306,7 +316,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     public async Task Change_to_an_immutable_StatefulSet_field_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
+        var created = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
             StatefulSet("web"),
             session.Namespace,
             cancellationToken: Ct
@@ -329,7 +339,7 @@ public abstract class ObjectContract(ApiUnderTest api)
             Assert.Contains(refusal.Details.Causes, cause => cause.Field == "spec" && cause.Reason == "FieldValueForbidden");
         }
 
-        Assert.Equal("OrderedReady", made.Spec.PodManagementPolicy);
+        Assert.Equal("OrderedReady", created.Spec.PodManagementPolicy);
     }
 
     [Fact]
@@ -348,15 +358,15 @@ public abstract class ObjectContract(ApiUnderTest api)
     public async Task Change_to_an_immutable_PVC_field_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var made = await session.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
+        var created = await session.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
             Claim("data"),
             session.Namespace,
             cancellationToken: Ct
         );
-        Assert.Equal("Pending", made.Status.Phase);
-        made.Spec.AccessModes = ["ReadWriteMany"];
+        Assert.Equal("Pending", created.Status.Phase);
+        created.Spec.AccessModes = ["ReadWriteMany"];
         var refusal = await RefusalAsync(() =>
-            session.Client.CoreV1.ReplaceNamespacedPersistentVolumeClaimAsync(made, "data", session.Namespace, cancellationToken: Ct)
+            session.Client.CoreV1.ReplaceNamespacedPersistentVolumeClaimAsync(created, "data", session.Namespace, cancellationToken: Ct)
         );
         Assert.Equal((422, "Invalid"), (refusal.Code, refusal.Reason));
     }
@@ -421,14 +431,14 @@ public abstract class ObjectContract(ApiUnderTest api)
             Metadata = new V1ObjectMeta { Name = "svc" },
             Spec = new V1ServiceSpec { Ports = [new V1ServicePort { Port = 80 }] },
         };
-        var made = await session.Client.CoreV1.CreateNamespacedServiceAsync(body, session.Namespace, cancellationToken: Ct);
-        made.Spec.Ports[0].Port = 81;
-        made = await session.Client.CoreV1.ReplaceNamespacedServiceAsync(made, "svc", session.Namespace, cancellationToken: Ct);
-        Assert.Equal(81, made.Spec.Ports[0].Port);
-        made.Spec.ClusterIP = "10.96.99.99";
-        made.Spec.ClusterIPs = ["10.96.99.99"];
+        var created = await session.Client.CoreV1.CreateNamespacedServiceAsync(body, session.Namespace, cancellationToken: Ct);
+        created.Spec.Ports[0].Port = 81;
+        created = await session.Client.CoreV1.ReplaceNamespacedServiceAsync(created, "svc", session.Namespace, cancellationToken: Ct);
+        Assert.Equal(81, created.Spec.Ports[0].Port);
+        created.Spec.ClusterIP = "10.96.99.99";
+        created.Spec.ClusterIPs = ["10.96.99.99"];
         var refusal = await RefusalAsync(() =>
-            session.Client.CoreV1.ReplaceNamespacedServiceAsync(made, "svc", session.Namespace, cancellationToken: Ct)
+            session.Client.CoreV1.ReplaceNamespacedServiceAsync(created, "svc", session.Namespace, cancellationToken: Ct)
         );
         Assert.Equal((422, "Invalid"), (refusal.Code, refusal.Reason));
     }
@@ -439,7 +449,11 @@ public abstract class ObjectContract(ApiUnderTest api)
         using var session = await ApiSession.OpenAsync(api, Ct);
         var claim = Claim("data");
         claim.Spec.Resources.Requests["storage"] = new ResourceQuantity("1024Mi");
-        var made = await session.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(claim, session.Namespace, cancellationToken: Ct);
-        Assert.Equal("1Gi", made.Spec.Resources.Requests["storage"].ToString());
+        var created = await session.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
+            claim,
+            session.Namespace,
+            cancellationToken: Ct
+        );
+        Assert.Equal("1Gi", created.Spec.Resources.Requests["storage"].ToString());
     }
 }

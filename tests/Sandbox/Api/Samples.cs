@@ -107,10 +107,10 @@ internal static class Samples
     }
 
     /// <summary>Polls until the condition is true, because controllers work asynchronously.</summary>
-    public static Task EventuallyAsync(Func<Task<bool>> holds, string what, CancellationToken cancellationToken) =>
-        Eventually.AnswersAsync(holds, isSo => isSo, _ => $"it is not so that {what}", cancellationToken);
+    public static Task EventuallyAsync(Func<Task<bool>> holds, string description, CancellationToken cancellationToken) =>
+        Eventually.ReturnsAsync(holds, isSo => isSo, _ => $"it is not so that {description}", cancellationToken);
 
-    public static async Task<bool> GoneAsync(Func<Task> read)
+    public static async Task<bool> IsDeletedAsync(Func<Task> read)
     {
         try
         {

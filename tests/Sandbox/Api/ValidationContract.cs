@@ -116,10 +116,10 @@ public abstract class ValidationContract(ApiUnderTest api)
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task Invalid_object_is_rejected_with_the_field_path(string what)
+    public async Task Invalid_object_is_rejected_with_the_field_path(string description)
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        var (make, field) = Refused[what];
+        var (make, field) = Refused[description];
 
         var refusal = await RefusalAsync(() => CreateAsync(session, make()));
 
@@ -138,15 +138,15 @@ public abstract class ValidationContract(ApiUnderTest api)
     private static Task CreateAsync(ApiSession session, IKubernetesObject<V1ObjectMeta> item)
     {
         var client = session.Client;
-        var space = session.Namespace;
+        var namespaceName = session.Namespace;
         return item switch
         {
-            V1Pod pod => client.CoreV1.CreateNamespacedPodAsync(pod, space, cancellationToken: Ct),
-            V1StatefulSet set => client.AppsV1.CreateNamespacedStatefulSetAsync(set, space, cancellationToken: Ct),
-            V1DaemonSet set => client.AppsV1.CreateNamespacedDaemonSetAsync(set, space, cancellationToken: Ct),
-            V1Service service => client.CoreV1.CreateNamespacedServiceAsync(service, space, cancellationToken: Ct),
-            V1Secret secret => client.CoreV1.CreateNamespacedSecretAsync(secret, space, cancellationToken: Ct),
-            V1ConfigMap map => client.CoreV1.CreateNamespacedConfigMapAsync(map, space, cancellationToken: Ct),
+            V1Pod pod => client.CoreV1.CreateNamespacedPodAsync(pod, namespaceName, cancellationToken: Ct),
+            V1StatefulSet set => client.AppsV1.CreateNamespacedStatefulSetAsync(set, namespaceName, cancellationToken: Ct),
+            V1DaemonSet set => client.AppsV1.CreateNamespacedDaemonSetAsync(set, namespaceName, cancellationToken: Ct),
+            V1Service service => client.CoreV1.CreateNamespacedServiceAsync(service, namespaceName, cancellationToken: Ct),
+            V1Secret secret => client.CoreV1.CreateNamespacedSecretAsync(secret, namespaceName, cancellationToken: Ct),
+            V1ConfigMap map => client.CoreV1.CreateNamespacedConfigMapAsync(map, namespaceName, cancellationToken: Ct),
             _ => throw new InvalidOperationException($"no case makes a {item.Kind}"),
         };
     }

@@ -27,10 +27,10 @@ public abstract class WatchContract(ApiUnderTest api)
         var events = await TakeAsync(session, 4, list.Metadata.ResourceVersion);
         Assert.Equal(
             [WatchEventType.Added, WatchEventType.Modified, WatchEventType.Modified, WatchEventType.Deleted],
-            events.Select(one => one.Type)
+            events.Select(change => change.Type)
         );
         Assert.NotNull(events[2].Pod.Metadata.DeletionTimestamp);
-        var versions = events.Select(one => long.Parse(one.Pod.Metadata.ResourceVersion)).ToList();
+        var versions = events.Select(change => long.Parse(change.Pod.Metadata.ResourceVersion)).ToList();
         Assert.Equal(versions.Order().Distinct(), versions);
     }
 
@@ -46,8 +46,8 @@ public abstract class WatchContract(ApiUnderTest api)
         // With a stale cache, the pods would arrive as later changes, and the test would not cover the initial events.
         await session.UntilPodsAreCachedAsync(2, Ct);
         var events = await TakeAsync(session, 2, version);
-        Assert.Equal(["a", "b"], events.Select(one => one.Pod.Metadata.Name).Order());
-        Assert.All(events, one => Assert.Equal(WatchEventType.Added, one.Type));
+        Assert.Equal(["a", "b"], events.Select(change => change.Pod.Metadata.Name).Order());
+        Assert.All(events, change => Assert.Equal(WatchEventType.Added, change.Type));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public abstract class WatchContract(ApiUnderTest api)
         }
 
         var events = await TakeAsync(session, 2, start, labels: "desired=yes");
-        Assert.Equal([WatchEventType.Added, WatchEventType.Deleted], events.Select(one => one.Type));
+        Assert.Equal([WatchEventType.Added, WatchEventType.Deleted], events.Select(change => change.Type));
     }
 
     [Fact]

@@ -43,13 +43,13 @@ public sealed class SandboxCommandsTests
     public void Legacy_command_names_are_still_accepted(string line) => Assert.Empty(Errors(line));
 
     [Theory, InlineData("cut", "partition"), InlineData("lose", "node-down"), InlineData("return", "node-up"), InlineData("heal", "heal")]
-    public void Legacy_fault_name_resolves_to_the_current_fault(string given, string name) => Assert.Equal(name, Faults.Find(given)?.Name);
+    public void Legacy_fault_name_resolves_to_the_current_fault(string input, string name) => Assert.Equal(name, Faults.Find(input)?.Name);
 
     [Fact]
     public void Legacy_names_are_hidden_from_help()
     {
-        var shown = SandboxCommands.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
-        Assert.Equal(["up", "exec", "fault", "write", "verify", "storm", "objects", "alerts"], shown);
+        var visible = SandboxCommands.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
+        Assert.Equal(["up", "exec", "fault", "write", "verify", "storm", "objects", "alerts"], visible);
         Assert.DoesNotContain("lose", FaultCommand.Create().Arguments[0].Description, StringComparison.Ordinal);
     }
 

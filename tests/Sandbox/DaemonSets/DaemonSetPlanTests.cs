@@ -38,7 +38,7 @@ public sealed class DaemonSetPlanTests
 
         Assert.Equal(create, string.Join(' ', actions.Create));
         Assert.Equal(delete, string.Join(' ', actions.Delete.Select(pod => pod.Metadata.Name)));
-        Assert.Equal("b", DaemonSetPlan.NodeOf(DaemonSetPlan.Render(set, "b", "new")));
+        Assert.Equal("b", DaemonSetPlan.GetNode(DaemonSetPlan.Render(set, "b", "new")));
     }
 
     [Fact]
@@ -49,15 +49,15 @@ public sealed class DaemonSetPlanTests
             Metadata = new() { Name = "edge", Uid = "1" },
             Spec = new() { Template = new() { Spec = new() } },
         };
-        var silent = Node("a", "worker");
-        silent.Spec.Taints =
+        var unresponsive = Node("a", "worker");
+        unresponsive.Spec.Taints =
         [
             new() { Key = "node.kubernetes.io/unreachable", Effect = "NoSchedule" },
             new() { Key = "node.kubernetes.io/unreachable", Effect = "NoExecute" },
         ];
 
-        Assert.Empty(DaemonSetPlan.Next(set, [silent], [Pod(["a", "new", "unready"])], "new").Delete);
-        Assert.Empty(DaemonSetPlan.Next(set, [silent], [], "new").Create);
+        Assert.Empty(DaemonSetPlan.Next(set, [unresponsive], [Pod(["a", "new", "unready"])], "new").Delete);
+        Assert.Empty(DaemonSetPlan.Next(set, [unresponsive], [], "new").Create);
     }
 
     private static V1Node Node(string name, string role, bool isCordoned = false) =>
@@ -71,20 +71,20 @@ public sealed class DaemonSetPlanTests
             Spec = new() { Unschedulable = isCordoned },
         };
 
-    private static V1Pod Pod(string[] what) =>
+    private static V1Pod Pod(string[] description) =>
         new()
         {
             Metadata = new()
             {
-                Name = string.Join('-', what),
-                Labels = new Dictionary<string, string> { [TemplateRevision.Label] = what[1] },
-                DeletionTimestamp = what[2] == "ending" ? DateTime.UnixEpoch : null,
+                Name = string.Join('-', description),
+                Labels = new Dictionary<string, string> { [TemplateRevision.Label] = description[1] },
+                DeletionTimestamp = description[2] == "ending" ? DateTime.UnixEpoch : null,
             },
-            Spec = new() { NodeName = what[0] },
+            Spec = new() { NodeName = description[0] },
             Status = new()
             {
-                Phase = what[2] == "failed" ? "Failed" : "Running",
-                Conditions = [new() { Type = "Ready", Status = what[2] == "ready" ? "True" : "False" }],
+                Phase = description[2] == "failed" ? "Failed" : "Running",
+                Conditions = [new() { Type = "Ready", Status = description[2] == "ready" ? "True" : "False" }],
             },
         };
 }

@@ -22,48 +22,48 @@ public sealed class ClusterZoneTests
     [Fact]
     public async Task Service_name_resolves_to_its_ready_pods()
     {
-        var answer = await AskAsync(Message.Query(Client, Message.A));
-        Assert.Equal(NoError, answer.Code);
-        Assert.Equal(["10.128.0.10", "10.128.0.11"], answer.Answers.Select(record => record.Address.ToString()));
+        var response = await QueryAsync(Message.Query(Client, Message.A));
+        Assert.Equal(NoError, response.Code);
+        Assert.Equal(["10.128.0.10", "10.128.0.11"], response.Answers.Select(record => record.Address.ToString()));
         Assert.All(
-            answer.Answers,
+            response.Answers,
             record => Assert.Equal((Client, Message.A, 1, 0u), (record.Name, record.Type, record.Class, record.TimeToLive))
         );
-        Assert.Empty(answer.Authorities);
+        Assert.Empty(response.Authorities);
     }
 
     [Fact]
     public async Task Lookup_ignores_case_and_echoes_the_question_unchanged()
     {
         var query = Message.Query("Orders-CLIENT.default.svc.cluster.LOCAL", Message.A);
-        var answer = await AskAsync(query);
-        Assert.Equal(query[12..], answer.Question);
-        Assert.Equal(2, answer.Answers.Count);
+        var response = await QueryAsync(query);
+        Assert.Equal(query[12..], response.Question);
+        Assert.Equal(2, response.Answers.Count);
 
         // The flags mean: authoritative answer, recursion desired, recursion not available.
-        Assert.Equal(0x8500, answer.Flags);
+        Assert.Equal(0x8500, response.Flags);
     }
 
     [Fact]
     public async Task Pod_name_resolves_under_its_headless_Service()
     {
-        var answer = await AskAsync(Message.Query("orders-1-0.orders-peers.default.svc.cluster.local", Message.A));
-        Assert.Equal("10.128.0.11", Assert.Single(answer.Answers).Address.ToString());
+        var response = await QueryAsync(Message.Query("orders-1-0.orders-peers.default.svc.cluster.local", Message.A));
+        Assert.Equal("10.128.0.11", Assert.Single(response.Answers).Address.ToString());
     }
 
     /// <summary>etcd uses a reverse lookup to verify a peer that presents a wildcard certificate.</summary>
     [Fact]
     public async Task Reverse_lookup_returns_the_pod_name()
     {
-        var answer = await AskAsync(Message.Query("11.0.128.10.in-addr.arpa", Message.Ptr));
-        Assert.Equal("orders-1-0.orders-peers.default.svc.cluster.local", Assert.Single(answer.Answers).Host);
-        Assert.Equal(NameError, (await AskAsync(Message.Query("99.0.128.10.in-addr.arpa", Message.Ptr))).Code);
+        var response = await QueryAsync(Message.Query("11.0.128.10.in-addr.arpa", Message.Ptr));
+        Assert.Equal("orders-1-0.orders-peers.default.svc.cluster.local", Assert.Single(response.Answers).Host);
+        Assert.Equal(NameError, (await QueryAsync(Message.Query("99.0.128.10.in-addr.arpa", Message.Ptr))).Code);
     }
 
     [Fact]
     public async Task SRV_query_returns_a_resolvable_target_for_each_pod()
     {
-        var peers = await AskAsync(Message.Query("_peer._tcp.orders-peers.default.svc.cluster.local", Message.Srv));
+        var peers = await QueryAsync(Message.Query("_peer._tcp.orders-peers.default.svc.cluster.local", Message.Srv));
         Assert.Equal(
             [
                 (2380, "orders-0-0.orders-peers.default.svc.cluster.local"),
@@ -74,20 +74,23 @@ public sealed class ClusterZoneTests
         );
 
         // If a pod's subdomain is not this Service, its target name is derived from its IP address.
-        var clients = await AskAsync(Message.Query("_client._tcp.orders-client.default.svc.cluster.local", Message.Srv));
+        var clients = await QueryAsync(Message.Query("_client._tcp.orders-client.default.svc.cluster.local", Message.Srv));
         Assert.Equal("10-128-0-10.orders-client.default.svc.cluster.local", clients.Answers[0].Target.Host);
         foreach (var (record, address) in clients.Answers.Zip(["10.128.0.10", "10.128.0.11"]))
         {
-            Assert.Equal(address, Assert.Single((await AskAsync(Message.Query(record.Target.Host, Message.A))).Answers).Address.ToString());
+            Assert.Equal(
+                address,
+                Assert.Single((await QueryAsync(Message.Query(record.Target.Host, Message.A))).Answers).Address.ToString()
+            );
         }
     }
 
     [Theory, InlineData(Message.Aaaa), InlineData(Message.Srv), InlineData(Message.Ptr), InlineData((ushort)65), InlineData((ushort)0)]
     public async Task Existing_name_without_the_record_type_returns_NODATA(ushort type)
     {
-        var answer = await AskAsync(Message.Query(Client, type));
-        Assert.Equal((NoError, 0), (answer.Code, answer.Answers.Count));
-        Assert.Equal(("cluster.local", Message.Soa), (Assert.Single(answer.Authorities).Name, answer.Authorities[0].Type));
+        var response = await QueryAsync(Message.Query(Client, type));
+        Assert.Equal((NoError, 0), (response.Code, response.Answers.Count));
+        Assert.Equal(("cluster.local", Message.Soa), (Assert.Single(response.Authorities).Name, response.Authorities[0].Type));
     }
 
     [Theory]
@@ -99,56 +102,56 @@ public sealed class ClusterZoneTests
     [InlineData("")]
     public async Task Unknown_name_returns_NXDOMAIN(string name)
     {
-        var answer = await AskAsync(Message.Query(name, Message.A));
-        Assert.Equal((NameError, 0), (answer.Code, answer.Answers.Count));
-        Assert.Equal(Message.Soa, Assert.Single(answer.Authorities).Type);
+        var response = await QueryAsync(Message.Query(name, Message.A));
+        Assert.Equal((NameError, 0), (response.Code, response.Answers.Count));
+        Assert.Equal(Message.Soa, Assert.Single(response.Authorities).Type);
     }
 
     [Fact]
     public async Task EDNS_query_gets_an_EDNS_response()
     {
-        var answer = await AskAsync(Message.Query(Client, Message.A, datagram: 4096));
-        var own = Assert.Single(answer.Additional);
+        var response = await QueryAsync(Message.Query(Client, Message.A, datagram: 4096));
+        var own = Assert.Single(response.Additional);
         Assert.Equal(("", Message.Opt, (ushort)1232, 0u), (own.Name, own.Type, own.Class, own.TimeToLive));
-        Assert.Empty((await AskAsync(Message.Query(Client, Message.A))).Additional);
+        Assert.Empty((await QueryAsync(Message.Query(Client, Message.A))).Additional);
     }
 
     [Fact]
     public async Task Unknown_EDNS_version_returns_BADVERS()
     {
-        var answer = await AskAsync(Message.Query(Client, Message.A, datagram: 4096, version: 1));
+        var response = await QueryAsync(Message.Query(Client, Message.A, datagram: 4096, version: 1));
 
         // BADVERS is code 16, which is encoded as 0 in the header and 1 in the EDNS extended code.
-        Assert.Equal((0, 0, 0x0100_0000u), (answer.Code, answer.Answers.Count, Assert.Single(answer.Additional).TimeToLive));
+        Assert.Equal((0, 0, 0x0100_0000u), (response.Code, response.Answers.Count, Assert.Single(response.Additional).TimeToLive));
     }
 
     [Fact]
     public async Task Response_too_large_for_a_datagram_is_truncated()
     {
         var zone = await ZoneAsync(pods: 100);
-        Message Ask(ushort? datagram) => Message.Read(zone.Answer(Message.Query(Client, Message.A, datagram: datagram))!.ToDatagram());
+        Message Query(ushort? datagram) => Message.Read(zone.Resolve(Message.Query(Client, Message.A, datagram: datagram))!.ToDatagram());
 
-        Assert.Equal((true, 0), (Ask(null).IsTruncated, Ask(null).Answers.Count));
-        Assert.Empty(Ask(null).Authorities);
-        Assert.True(Ask(1232).IsTruncated);
-        var stream = zone.Answer(Message.Query(Client, Message.A))!.ToBytes();
+        Assert.Equal((true, 0), (Query(null).IsTruncated, Query(null).Answers.Count));
+        Assert.Empty(Query(null).Authorities);
+        Assert.True(Query(1232).IsTruncated);
+        var stream = zone.Resolve(Message.Query(Client, Message.A))!.ToBytes();
         Assert.Equal((false, 100), (Message.Read(stream).IsTruncated, Message.Read(stream).Answers.Count));
 
         // Without EDNS, the limit is 512 bytes. The header and question use 57 bytes and each address uses 16, so 28 addresses fit.
         zone = await ZoneAsync(pods: 29);
-        Assert.Equal((true, 0), (Ask(null).IsTruncated, Ask(null).Answers.Count));
-        Assert.Equal((false, 29), (Ask(1232).IsTruncated, Ask(1232).Answers.Count));
-        Assert.True(Ask(100).IsTruncated);
+        Assert.Equal((true, 0), (Query(null).IsTruncated, Query(null).Answers.Count));
+        Assert.Equal((false, 29), (Query(1232).IsTruncated, Query(1232).Answers.Count));
+        Assert.True(Query(100).IsTruncated);
         zone = await ZoneAsync(pods: 28);
-        Assert.Equal((false, 28), (Ask(null).IsTruncated, Ask(null).Answers.Count));
+        Assert.Equal((false, 28), (Query(null).IsTruncated, Query(null).Answers.Count));
     }
 
     [Fact]
     public async Task Unsupported_opcode_or_class_is_rejected()
     {
-        Assert.Equal(NotImplemented, (await AskAsync(Message.Query(Client, Message.A, flags: 0x2800))).Code);
-        Assert.Equal(Refused, (await AskAsync(Message.Query(Client, Message.A, @class: 3))).Code);
-        Assert.Equal(2, (await AskAsync(Message.Query(Client, Message.A, @class: 255))).Answers.Count);
+        Assert.Equal(NotImplemented, (await QueryAsync(Message.Query(Client, Message.A, flags: 0x2800))).Code);
+        Assert.Equal(Refused, (await QueryAsync(Message.Query(Client, Message.A, @class: 3))).Code);
+        Assert.Equal(2, (await QueryAsync(Message.Query(Client, Message.A, @class: 255))).Answers.Count);
     }
 
     public static TheoryData<string, byte[]> Malformed =>
@@ -175,30 +178,30 @@ public sealed class ClusterZoneTests
         };
 
     [Theory, MemberData(nameof(Malformed))]
-    public async Task Malformed_query_returns_FORMERR(string what, byte[] query)
+    public async Task Malformed_query_returns_FORMERR(string description, byte[] query)
     {
-        var answer = await AskAsync(query);
-        Assert.True(answer.Code == FormatError, $"{what}: {answer.Code}");
-        Assert.Empty(answer.Question);
+        var response = await QueryAsync(query);
+        Assert.True(response.Code == FormatError, $"{description}: {response.Code}");
+        Assert.Empty(response.Question);
     }
 
     [Fact]
     public async Task Short_packets_and_responses_are_ignored()
     {
         var zone = await ZoneAsync();
-        Assert.Null(zone.Answer(ReadOnlyMemory<byte>.Empty));
-        Assert.Null(zone.Answer(Message.Query(Client, Message.A).AsMemory(0, 11)));
+        Assert.Null(zone.Resolve(ReadOnlyMemory<byte>.Empty));
+        Assert.Null(zone.Resolve(Message.Query(Client, Message.A).AsMemory(0, 11)));
 
         // Responses must be ignored, because two servers could otherwise reply to each other forever.
-        Assert.Null(zone.Answer(Message.Query(Client, Message.A, flags: 0x8180)));
-        Assert.Null(zone.Answer(zone.Answer(Message.Query(Client, Message.A))!.ToBytes()));
+        Assert.Null(zone.Resolve(Message.Query(Client, Message.A, flags: 0x8180)));
+        Assert.Null(zone.Resolve(zone.Resolve(Message.Query(Client, Message.A))!.ToBytes()));
     }
 
     [Fact]
     public async Task Fuzzed_query_gets_a_valid_response_or_none()
     {
         var zone = await ZoneAsync();
-        var seed = Environment.GetEnvironmentVariable("TEST_SEED") is { Length: > 0 } given ? int.Parse(given, null) : 1;
+        var seed = Environment.GetEnvironmentVariable("TEST_SEED") is { Length: > 0 } input ? int.Parse(input, null) : 1;
         TestContext.Current.TestOutputHelper?.WriteLine($"TEST_SEED={seed}");
         var random = new Random(seed);
         byte[][] queries =
@@ -206,7 +209,7 @@ public sealed class ClusterZoneTests
             Message.Query(Client, Message.A, datagram: 4096),
             Message.Query("_peer._tcp.orders-peers.default.svc.cluster.local", Message.Srv),
         ];
-        var answered = 0;
+        var responseCount = 0;
         for (var round = 0; round < 20_000; round++)
         {
             var query = queries[random.Next(queries.Length)][..];
@@ -215,20 +218,20 @@ public sealed class ClusterZoneTests
                 query[2 + random.Next(query.Length - 2)] = (byte)random.Next(256);
             }
 
-            if (zone.Answer(query.AsMemory(0, random.Next(4) == 0 ? random.Next(query.Length) : query.Length)) is { } answer)
+            if (zone.Resolve(query.AsMemory(0, random.Next(4) == 0 ? random.Next(query.Length) : query.Length)) is { } response)
             {
-                answered++;
-                Message.Read(answer.ToBytes());
-                Assert.True(answer.ToDatagram().Length <= 1232);
+                responseCount++;
+                Message.Read(response.ToBytes());
+                Assert.True(response.ToDatagram().Length <= 1232);
             }
         }
 
-        Assert.True(answered > 5_000, $"only {answered} were answered");
+        Assert.True(responseCount > 5_000, $"only {responseCount} were answered");
     }
 
     private static byte[] Twice(byte[] query) => [.. query[..11], 2, .. query[12..], .. query[^11..]];
 
-    private static async Task<Message> AskAsync(byte[] query) => Message.Read((await ZoneAsync()).Answer(query)!.ToBytes());
+    private static async Task<Message> QueryAsync(byte[] query) => Message.Read((await ZoneAsync()).Resolve(query)!.ToBytes());
 
     internal static async Task<ClusterZone> ZoneAsync(int pods = 3) =>
         new(

@@ -44,10 +44,10 @@ public sealed class DnsResponderTests : IAsyncLifetime
         Assert.True(Message.Read((await datagrams.ReceiveAsync(cancellationToken)).Buffer).IsTruncated);
 
         using var connection = await ConnectAsync(cancellationToken);
-        Assert.Equal(100, (await AskAsync(connection, Message.Query(Client, Message.A), cancellationToken)).Answers.Count);
+        Assert.Equal(100, (await QueryAsync(connection, Message.Query(Client, Message.A), cancellationToken)).Answers.Count);
 
         // One connection can carry several queries.
-        Assert.Equal(3, (await AskAsync(connection, Message.Query("example.com", Message.A), cancellationToken)).Code);
+        Assert.Equal(3, (await QueryAsync(connection, Message.Query("example.com", Message.A), cancellationToken)).Code);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class DnsResponderTests : IAsyncLifetime
             Assert.Single(Message.Read((await datagrams.ReceiveAsync(cancellationToken)).Buffer).Answers).Address.ToString()
         );
         using var other = await ConnectAsync(cancellationToken);
-        Assert.Equal(100, (await AskAsync(other, Message.Query(Client, Message.A), cancellationToken)).Answers.Count);
+        Assert.Equal(100, (await QueryAsync(other, Message.Query(Client, Message.A), cancellationToken)).Answers.Count);
     }
 
     private async Task<Socket> ConnectAsync(CancellationToken cancellationToken)
@@ -79,14 +79,14 @@ public sealed class DnsResponderTests : IAsyncLifetime
         return socket;
     }
 
-    private static async Task<Message> AskAsync(Socket connection, byte[] query, CancellationToken cancellationToken)
+    private static async Task<Message> QueryAsync(Socket connection, byte[] query, CancellationToken cancellationToken)
     {
         await connection.SendAsync((byte[])[.. Message.Words((ushort)query.Length), .. query], cancellationToken);
         var stream = new NetworkStream(connection);
         var length = new byte[2];
         await stream.ReadExactlyAsync(length, cancellationToken);
-        var answer = new byte[(length[0] << 8) | length[1]];
-        await stream.ReadExactlyAsync(answer, cancellationToken);
-        return Message.Read(answer);
+        var response = new byte[(length[0] << 8) | length[1]];
+        await stream.ReadExactlyAsync(response, cancellationToken);
+        return Message.Read(response);
     }
 }

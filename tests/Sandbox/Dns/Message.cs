@@ -64,12 +64,12 @@ internal sealed record Message(
         Assert.Equal(Id, Word(0));
         Assert.Equal(0x8000, Word(2) & 0x8000);
         var at = 12;
-        for (var question = 0; question < Word(4); question++)
+        for (var index = 0; index < Word(4); index++)
         {
             at = NameAt(bytes, at).Next + 4;
         }
 
-        var asked = bytes[12..at];
+        var queryBytes = bytes[12..at];
         List<Record> Records(int count) =>
             [
                 .. Enumerable
@@ -88,7 +88,7 @@ internal sealed record Message(
                         );
                     }),
             ];
-        var message = new Message(Word(2), asked, Records(Word(6)), Records(Word(8)), Records(Word(10)));
+        var message = new Message(Word(2), queryBytes, Records(Word(6)), Records(Word(8)), Records(Word(10)));
         Assert.Equal(bytes.Length, at);
         return message;
     }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Sandbox.Tests.History;
 /// </summary>
 public sealed class LeaseHistoryTests
 {
-    private static readonly string Key = LeaseEvent.KeyOf(1);
+    private static readonly string Key = LeaseEvent.FormatKey(1);
 
     [Fact]
     public void Key_present_while_renewed_and_absent_after_revocation_is_valid()

@@ -99,7 +99,7 @@ public sealed class RegisterHistoryTests
         ]);
 
         Assert.Equal(["bad"], history.Verify().Inexplicable);
-        Assert.Equal(3, history.Answered);
+        Assert.Equal(3, history.Completed);
     }
 
     [Fact]
@@ -128,8 +128,8 @@ public sealed class RegisterHistoryTests
         events.AddRange(open);
         Assert.True(Explicable([.. events]));
 
-        var stale = events.FindIndex(2000, one => one is { Call: Get, Outcome: Ok });
-        events[stale] = events[stale] with { Value = events.First(one => one.Call == Put).Value };
+        var stale = events.FindIndex(2000, entry => entry is { Call: Get, Outcome: Ok });
+        events[stale] = events[stale] with { Value = events.First(entry => entry.Call == Put).Value };
         Assert.False(Explicable([.. events]));
     }
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Sandbox.History;
-using static GitOpsOperator.Sandbox.History.WatchNews;
+using static GitOpsOperator.Sandbox.History.WatchEventKind;
 
 namespace GitOpsOperator.Sandbox.Tests.History;
 
@@ -16,35 +16,67 @@ public sealed class WatchHistoryTests
     [Fact]
     public void Events_delivered_once_and_in_order_across_streams_are_valid()
     {
-        var result = Verify(Five, new(Begun, 11), Told(1), Told(2), new(Resumed, 13), Told(3), new(Resumed, 14), Told(4), Told(5));
+        var result = Verify(
+            Five,
+            new(Begun, 11),
+            CreateEvent(1),
+            CreateEvent(2),
+            new(Resumed, 13),
+            CreateEvent(3),
+            new(Resumed, 14),
+            CreateEvent(4),
+            CreateEvent(5)
+        );
 
         Assert.True(result.Holds);
-        Assert.Equal((5, 3), (result.Told, result.Streams));
+        Assert.Equal((5, 3), (result.Reported, result.Streams));
     }
 
     [Fact]
     public void Put_skipped_after_a_resume_is_flagged_as_missed() =>
-        Assert.Equal([3], Verify(Five, new(Begun, 11), Told(1), Told(2), new(Resumed, 13), Told(4), Told(5)).Missed);
+        Assert.Equal(
+            [3],
+            Verify(Five, new(Begun, 11), CreateEvent(1), CreateEvent(2), new(Resumed, 13), CreateEvent(4), CreateEvent(5)).Missed
+        );
 
     [Fact]
     public void Different_put_at_the_same_revision_counts_as_a_missed_event() =>
-        Assert.Equal([2], Verify(Five, new(Begun, 11), Told(1), new(Put, 12, 99), Told(3), Told(4), Told(5)).Missed);
+        Assert.Equal(
+            [2],
+            Verify(Five, new(Begun, 11), CreateEvent(1), new(Put, 12, 99), CreateEvent(3), CreateEvent(4), CreateEvent(5)).Missed
+        );
 
     [Fact]
     public void Compaction_excuses_only_events_before_the_compacted_revision()
     {
-        Assert.True(Verify(Five, new(Begun, 11), Told(1), new(Compacted, 14), Told(4), Told(5)) is { Holds: true, Compactions: 1 });
-        Assert.Equal([4], Verify(Five, new(Begun, 11), Told(1), new(Compacted, 14), Told(5)).Missed);
+        Assert.True(
+            Verify(Five, new(Begun, 11), CreateEvent(1), new(Compacted, 14), CreateEvent(4), CreateEvent(5))
+                is { Holds: true, Compactions: 1 }
+        );
+        Assert.Equal([4], Verify(Five, new(Begun, 11), CreateEvent(1), new(Compacted, 14), CreateEvent(5)).Missed);
     }
 
     [Fact]
     public void Late_event_is_flagged_as_out_of_order() =>
-        Assert.Equal([2], Verify(Five, new(Begun, 11), Told(1), Told(3), Told(2), Told(4), Told(5)).Disordered);
+        Assert.Equal(
+            [2],
+            Verify(Five, new(Begun, 11), CreateEvent(1), CreateEvent(3), CreateEvent(2), CreateEvent(4), CreateEvent(5)).Disordered
+        );
 
     [Fact]
     public void Duplicate_event_is_flagged_unless_an_old_etcd_release_took_part()
     {
-        WatchEvent[] events = [new(Begun, 11), Told(1), Told(2), new(Resumed, 13), Told(2), Told(3), Told(4), Told(5)];
+        WatchEvent[] events =
+        [
+            new(Begun, 11),
+            CreateEvent(1),
+            CreateEvent(2),
+            new(Resumed, 13),
+            CreateEvent(2),
+            CreateEvent(3),
+            CreateEvent(4),
+            CreateEvent(5),
+        ];
 
         Assert.Equal([2], Verify(Five, events).Disordered);
         var excused = WatchHistory.Of(events).Verify(Five, [New, Old]);
@@ -55,7 +87,7 @@ public sealed class WatchHistoryTests
     [Fact]
     public void Stalled_watch_is_flagged_for_puts_acknowledged_long_before_the_end()
     {
-        WatchEvent[] events = [new(Begun, 11), Told(1), new(Resumed, 12)];
+        WatchEvent[] events = [new(Begun, 11), CreateEvent(1), new(Resumed, 12)];
 
         Assert.True(Verify(Acknowledged(20), events).Holds);
         Assert.Equal([2, 3], Verify(Acknowledged(24), events).Missed);
@@ -66,14 +98,19 @@ public sealed class WatchHistoryTests
         Assert.True(
             Verify(
                 Acknowledged(60),
-                [new(Begun, 11), .. Enumerable.Range(1, 10).Select(Told), new(Begun, 21), .. Enumerable.Range(11, 50).Select(Told)]
+                [
+                    new(Begun, 11),
+                    .. Enumerable.Range(1, 10).Select(CreateEvent),
+                    new(Begun, 21),
+                    .. Enumerable.Range(11, 50).Select(CreateEvent),
+                ]
             ).Holds
         );
 
     [Fact]
-    public void Event_before_the_watch_starts_is_rejected() => Assert.Throws<JsonException>(() => WatchHistory.Of([Told(1)]));
+    public void Event_before_the_watch_starts_is_rejected() => Assert.Throws<JsonException>(() => WatchHistory.Of([CreateEvent(1)]));
 
-    private static WatchEvent Told(int number) => new(Put, 10 + number, number);
+    private static WatchEvent CreateEvent(int number) => new(Put, 10 + number, number);
 
     private static WatchResult Verify(PutHistory puts, params WatchEvent[] events) => WatchHistory.Of(events).Verify(puts, [New]);
 

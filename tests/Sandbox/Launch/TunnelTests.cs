@@ -77,9 +77,9 @@ public sealed class TunnelTests : IAsyncLifetime
     [Fact]
     public async Task Unreachable_server_closes_the_connection_but_not_the_tunnel()
     {
-        using (var gone = Listen())
+        using (var closedListener = Listen())
         {
-            _target = gone.LocalEndPoint!;
+            _target = closedListener.LocalEndPoint!;
         }
 
         // The reset can arrive before the client's connect call completes.

@@ -15,12 +15,12 @@ public sealed class HistoryWriterTests(SandboxFixture sandbox)
         var path = Path.Combine(sandbox.Folder, "killed.jsonl");
         using var over = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
         var writing = WriteAsync(ns, path, over.Token);
-        await UntilAsync(path, verdict => verdict.Watches.Told > 20 && verdict.Leases.Demanded > 3);
+        await UntilAsync(path, verdict => verdict.Watches.Reported > 20 && verdict.Leases.Demanded > 3);
 
         using var output = new StringWriter();
         Assert.Equal(0, await SandboxCommand.FaultAsync(sandbox.Folder, Faults.Kill, $"{ns}/{EtcdSet.Pod}", null, null, output, Cancelled));
-        var killed = (await ClientHistories.ReadAsync(path, Cancelled)).Verify([]).Watches.Told;
-        await UntilAsync(path, verdict => verdict.Watches.Streams > 1 && verdict.Watches.Told > killed + 20);
+        var killed = (await ClientHistories.ReadAsync(path, Cancelled)).Verify([]).Watches.Reported;
+        await UntilAsync(path, verdict => verdict.Watches.Streams > 1 && verdict.Watches.Reported > killed + 20);
         await over.CancelAsync();
 
         Assert.Equal(0, await writing);

@@ -22,7 +22,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         await CreateAsync(kubectl, Pod("talks", Script));
         await UntilAsync(kubectl, "talks", pod => pod.Status?.ContainerStatuses?[0] is { RestartCount: 1, Ready: true });
 
-        await SandboxFixture.UntilAsync(() => kubectl.RunAsync(null, "logs", "talks"), said => said == "second", Cancelled);
+        await SandboxFixture.UntilAsync(() => kubectl.RunAsync(null, "logs", "talks"), output => output == "second", Cancelled);
         Assert.Equal("1\n2\n3\n4\n5", await kubectl.RunAsync(null, "logs", "talks", "--previous"));
         Assert.Equal("4\n5", await kubectl.RunAsync(null, "logs", "talks", "--previous", "--tail=2"));
         Assert.Equal("", await kubectl.RunAsync(null, "logs", "talks", "--previous", "--tail=0"));
@@ -71,8 +71,8 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         channels.Start();
 
         await etcd.WriteAsync("GET /metrics HTTP/1.0\r\n\r\n"u8.ToArray(), Cancelled);
-        using var answer = new StreamReader(etcd);
-        Assert.Equal("HTTP/1.0 200 OK", await answer.ReadLineAsync(Cancelled));
+        using var response = new StreamReader(etcd);
+        Assert.Equal("HTTP/1.0 200 OK", await response.ReadLineAsync(Cancelled));
         const string Refused = "error forwarding port 1 to pod etcd";
         using var words = new StreamReader(refusal);
         var begin = new char[Refused.Length];
@@ -89,13 +89,13 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         for (var i = 0; i < 4; i++)
         {
             var before = await UntilAsync(kubectl, "web-0", StatefulSetPlan.IsReady);
-            var asked = Stopwatch.GetTimestamp();
+            var requestedAt = Stopwatch.GetTimestamp();
             using var delete = kubectl.Start("delete", "pod", "web-0");
             await delete.WaitForExitAsync(Cancelled).WaitAsync(Cancelled);
             Assert.Equal(0, delete.ExitCode);
 
             // kubectl queries the pod twice. The pod must still exist for the second query, even if its process exits immediately.
-            Assert.True(Stopwatch.GetElapsedTime(asked) >= TimeSpan.FromSeconds(1));
+            Assert.True(Stopwatch.GetElapsedTime(requestedAt) >= TimeSpan.FromSeconds(1));
             var after = await UntilAsync(kubectl, "web-0", pod => pod.Metadata.Uid != before.Metadata.Uid);
             Assert.Null(after.Metadata.DeletionTimestamp);
         }
@@ -142,7 +142,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         await kubectl.RunAsync(null, "delete", "persistentvolumeclaim", "--all");
         await kubectl.RunAsync(null, "wait", "--for=delete", $"persistentvolume/{volume}", $"--timeout={Patience.Left.TotalSeconds:0}s");
 
-        Task<string> GetAsync(string what, string fields) => kubectl.RunAsync(null, "get", what, "-o", $"jsonpath={fields}");
+        Task<string> GetAsync(string resource, string fields) => kubectl.RunAsync(null, "get", resource, "-o", $"jsonpath={fields}");
 
         Task UntilAllowedAsync(string count) =>
             SandboxFixture.UntilAsync(() => GetAsync("pdb/web", "{.status.disruptionsAllowed}"), allowed => allowed == count, Cancelled);
@@ -187,11 +187,11 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         return await KubectlRunner.CreateAsync(program!, config, ns, Cancelled);
     }
 
-    private static async Task RefusedAsync(KubectlRunner kubectl, string says, params string[] arguments)
+    private static async Task RefusedAsync(KubectlRunner kubectl, string expectedError, params string[] arguments)
     {
         var (exit, output) = await kubectl.TryAsync(null, arguments);
         Assert.Equal(1, exit);
-        Assert.Contains(says, output, StringComparison.Ordinal);
+        Assert.Contains(expectedError, output, StringComparison.Ordinal);
     }
 
     /// <summary>Starts an etcd member that listens only on its pod's loopback interface.</summary>

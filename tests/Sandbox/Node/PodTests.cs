@@ -66,7 +66,7 @@ public sealed class PodTests(SandboxFixture sandbox)
 
         // Without a readiness probe, the pod can become ready before its first command has run.
         var alive = Path.Combine(EmptyDir(running), "alive");
-        await SandboxFixture.UntilAsync(() => Task.FromResult(File.Exists(alive)), there => there, Cancelled);
+        await SandboxFixture.UntilAsync(() => Task.FromResult(File.Exists(alive)), exists => exists, Cancelled);
         File.Delete(alive);
 
         var after = await UntilAsync(ns, "stuck", p => p.Status.ContainerStatuses[0].RestartCount == 1);
@@ -193,7 +193,7 @@ public sealed class PodTests(SandboxFixture sandbox)
         await CreateAsync(pod, ns);
         await UntilAsync(ns, "shell-pod", StatefulSetPlan.IsReady);
 
-        var (code, told, complaint) = await KubectlAsync(
+        var (code, stdout, complaint) = await KubectlAsync(
             input + (input.Length > 0 ? "\n" : ""),
             "-n",
             ns,
@@ -206,7 +206,7 @@ public sealed class PodTests(SandboxFixture sandbox)
             script
         );
 
-        Assert.Equal(output, told);
+        Assert.Equal(output, stdout);
         Assert.Contains(error, complaint, StringComparison.Ordinal);
         Assert.Equal(exitCode, code);
     }
@@ -233,7 +233,7 @@ public sealed class PodTests(SandboxFixture sandbox)
             )
         )
         {
-            await SandboxFixture.UntilAsync(() => Task.FromResult(File.Exists(alive)), there => there, Cancelled);
+            await SandboxFixture.UntilAsync(() => Task.FromResult(File.Exists(alive)), exists => exists, Cancelled);
             kubectl.Kill();
         }
 
@@ -244,7 +244,7 @@ public sealed class PodTests(SandboxFixture sandbox)
                 await Task.Delay(500, Cancelled);
                 return File.Exists(alive);
             },
-            there => !there,
+            exists => !exists,
             Cancelled
         );
     }

@@ -54,12 +54,12 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
     [Theory]
     [InlineData("stop", "continue")]
     [InlineData("partition", "heal")]
-    public async Task Paused_or_partitioned_member_recovers_without_a_restart(string fault, string end)
+    public async Task Paused_or_partitioned_member_recovers_without_a_restart(string injectedFault, string end)
     {
-        var ns = await StartEtcdAsync($"etcd-{fault}");
+        var ns = await StartEtcdAsync($"etcd-{injectedFault}");
         await SandboxFixture.UntilAsync(PutAsync, code => code == 0, Cancelled);
 
-        await FaultAsync(fault, ns);
+        await FaultAsync(injectedFault, ns);
         Assert.NotEqual(0, await PutAsync());
         await FaultAsync(end, ns);
 

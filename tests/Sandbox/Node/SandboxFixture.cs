@@ -121,6 +121,6 @@ public sealed class SandboxFixture : IAsyncLifetime
     }
 
     /// <summary>Polls until the result satisfies the condition. On failure, the message contains the last result.</summary>
-    public static Task<T> UntilAsync<T>(Func<Task<T>> ask, Func<T, bool> desired, CancellationToken cancellationToken) =>
-        Eventually.AnswersAsync(ask, desired, answer => KubernetesJson.Serialize(answer), cancellationToken);
+    public static Task<T> UntilAsync<T>(Func<Task<T>> query, Func<T, bool> desired, CancellationToken cancellationToken) =>
+        Eventually.ReturnsAsync(query, desired, result => KubernetesJson.Serialize(result), cancellationToken);
 }

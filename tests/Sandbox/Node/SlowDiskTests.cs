@@ -45,11 +45,11 @@ public sealed class SlowDiskTests(SandboxFixture sandbox)
             Cancelled
         );
 
-    private async Task FaultAsync(Fault fault, string ns, string? seconds = null)
+    private async Task FaultAsync(FaultKind injectedFault, string ns, string? seconds = null)
     {
         using var output = new StringWriter();
         Assert.True(
-            await SandboxCommand.FaultAsync(sandbox.Folder, fault, $"{ns}/{EtcdSet.Pod}", null, seconds, output, Cancelled) == 0,
+            await SandboxCommand.FaultAsync(sandbox.Folder, injectedFault, $"{ns}/{EtcdSet.Pod}", null, seconds, output, Cancelled) == 0,
             output.ToString()
         );
     }

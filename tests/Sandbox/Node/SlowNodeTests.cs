@@ -88,14 +88,14 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
         var ns = await sandbox.NamespaceAsync($"silent-{seconds}", Cancelled);
         await CreateAsync(Shell("ended"), ns);
         var pod = await SandboxFixture.UntilAsync(() => ReadAsync(ns, "ended"), StatefulSetPlan.IsReady, Cancelled);
-        await SlowAsync(Faults.SilentAddresses, seconds);
+        await SlowAsync(Faults.UnresponsiveAddresses, seconds);
         await sandbox.Client.CoreV1.DeleteNamespacedPodAsync("ended", ns, gracePeriodSeconds: 1, cancellationToken: Cancelled);
         await SandboxFixture.UntilAsync(
             () => sandbox.Client.CoreV1.ListNamespacedPodAsync(ns, cancellationToken: Cancelled),
             pods => pods.Items.Count == 0,
             Cancelled
         );
-        await SlowAsync(Faults.SilentAddresses, "0");
+        await SlowAsync(Faults.UnresponsiveAddresses, "0");
 
         string[] connect = ["timeout", patience, "bash", "-c", $"exec 3<>/dev/tcp/{pod.Status.PodIP}/9000"];
         Assert.Equal(exitCode, await SandboxCommand.ExecAsync(sandbox.Folder, connect, TextWriter.Null, Cancelled));
@@ -111,10 +111,13 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
         Assert.Contains(error, output.ToString(), StringComparison.Ordinal);
     }
 
-    private async Task SlowAsync(Fault fault, string seconds)
+    private async Task SlowAsync(FaultKind injectedFault, string seconds)
     {
         using var output = new StringWriter();
-        Assert.True(await SandboxCommand.FaultAsync(sandbox.Folder, fault, Node, null, seconds, output, Cancelled) == 0, output.ToString());
+        Assert.True(
+            await SandboxCommand.FaultAsync(sandbox.Folder, injectedFault, Node, null, seconds, output, Cancelled) == 0,
+            output.ToString()
+        );
     }
 
     private Task<V1Pod> ReadAsync(string ns, string name) =>

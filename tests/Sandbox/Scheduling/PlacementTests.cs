@@ -9,23 +9,26 @@ public sealed class PlacementTests
     private const string Host = "kubernetes.io/hostname";
 
     [Fact]
-    public void Pod_is_scheduled_on_the_node_with_the_fewest_pods() => Assert.Equal(["n1", "n2", "n3", "n1"], Place(4, () => Pod()));
+    public void Pod_is_scheduled_on_the_node_with_the_fewest_pods() => Assert.Equal(["n1", "n2", "n3", "n1"], SchedulePods(4, () => Pod()));
 
     [Fact]
     public void Preferred_anti_affinity_spreads_members_despite_uneven_node_load()
     {
         var others = Enumerable.Range(0, 5).Select(_ => new PlacedPod(Pod(app: "other"), Node("n2"))).ToList();
 
-        Assert.Equal(["n1", "n3", "n2", "n1", "n3"], Place(5, () => Apart(required: false), others));
+        Assert.Equal(["n1", "n3", "n2", "n1", "n3"], SchedulePods(5, () => CreateAntiAffinityPod(required: false), others));
     }
 
     [Fact]
     public void Required_anti_affinity_leaves_a_pod_pending_without_a_free_node()
     {
         var placed = new List<PlacedPod>();
-        Assert.Equal(["n1", "n2", "n3"], Place(3, () => Apart(required: true), placed));
+        Assert.Equal(["n1", "n2", "n3"], SchedulePods(3, () => CreateAntiAffinityPod(required: true), placed));
 
-        Assert.Equal("0/3 nodes are available: 3 node(s) didn't match pod anti-affinity rules.", Of(Apart(required: true), placed).Reason);
+        Assert.Equal(
+            "0/3 nodes are available: 3 node(s) didn't match pod anti-affinity rules.",
+            Of(CreateAntiAffinityPod(required: true), placed).Reason
+        );
         Assert.Equal("0/3 nodes are available: 3 node(s) didn't satisfy existing pods anti-affinity rules.", Of(Pod(), placed).Reason);
         Assert.NotNull(Of(Pod(app: "other"), placed).Node);
     }
@@ -179,7 +182,7 @@ public sealed class PlacementTests
     private static Placement Of(V1Pod pod, IReadOnlyCollection<PlacedPod> placed) => Placement.Of(pod, Nodes(), placed, _ => null);
 
     /// <summary>Schedules pods one at a time, taking the previously scheduled pods into account.</summary>
-    private static List<string?> Place(int count, Func<V1Pod> make, List<PlacedPod>? placed = null)
+    private static List<string?> SchedulePods(int count, Func<V1Pod> make, List<PlacedPod>? placed = null)
     {
         placed ??= [];
         return
@@ -208,7 +211,7 @@ public sealed class PlacementTests
             },
         };
 
-    private static V1Pod Apart(bool required)
+    private static V1Pod CreateAntiAffinityPod(bool required)
     {
         var pod = Pod();
         pod.Spec.Affinity = new()

@@ -17,15 +17,15 @@ public sealed class ApiWayTests
     {
         await using var ways = new Ways();
         using var client = await ways.ConnectAsync();
-        await AskAsync(client);
+        await SendRequestAsync(client);
 
         ways.Way.Freeze();
-        var answer = AskAsync(client);
-        await Task.WhenAny(answer, Task.Delay(ALittle, Cancelled));
-        Assert.False(answer.IsCompleted);
+        var response = SendRequestAsync(client);
+        await Task.WhenAny(response, Task.Delay(ALittle, Cancelled));
+        Assert.False(response.IsCompleted);
         ways.Way.Thaw();
 
-        await answer.WaitAsync(Cancelled);
+        await response.WaitAsync(Cancelled);
     }
 
     [Fact]
@@ -34,12 +34,12 @@ public sealed class ApiWayTests
         await using var ways = new Ways();
         using var client = await ways.ConnectAsync();
         ways.Way.Late = ALittle;
-        var begun = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
 
-        await AskAsync(client).WaitAsync(Cancelled);
+        await SendRequestAsync(client).WaitAsync(Cancelled);
 
         // A timer can fire up to one clock tick early.
-        Assert.True(Stopwatch.GetElapsedTime(begun) >= ALittle * 0.9);
+        Assert.True(Stopwatch.GetElapsedTime(startedAt) >= ALittle * 0.9);
     }
 
     [Fact]
@@ -48,13 +48,13 @@ public sealed class ApiWayTests
         await using var ways = new Ways();
         using (var client = await ways.ConnectAsync())
         {
-            await AskAsync(client);
+            await SendRequestAsync(client);
         }
 
         await ways.ServedToItsEnd.WaitAsync(Cancelled);
     }
 
-    private static async Task AskAsync(Socket client)
+    private static async Task SendRequestAsync(Socket client)
     {
         await client.SendAsync("ask"u8.ToArray(), Cancelled);
         Assert.Equal(3, await client.ReceiveAsync(new byte[3], Cancelled));

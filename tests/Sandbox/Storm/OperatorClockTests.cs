@@ -22,10 +22,10 @@ public sealed class OperatorClockTests
         var clock = new OperatorClock(SandboxFixture.Binaries, Path.Combine(folder, "clock"));
         clock.Jump(TimeSpan.FromMinutes(minutes));
 
-        var begun = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         var before = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         var seen = await HostProgram.RunAsync("env", [.. clock.Variables, "sh", "-c", "sleep 1; date +%s"], Cancelled);
-        var took = Stopwatch.GetElapsedTime(begun);
+        var took = Stopwatch.GetElapsedTime(startedAt);
         var after = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
 
         Assert.InRange(long.Parse(seen, CultureInfo.InvariantCulture) - (minutes * 60), before, after + 1);

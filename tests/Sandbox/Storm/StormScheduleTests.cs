@@ -25,7 +25,7 @@ public sealed class StormScheduleTests
     public void Deleted_volume_belongs_to_a_member_if_a_quorum_of_the_others_lists_it(
         bool byPerson,
         int listedBy,
-        int answered,
+        int responsive,
         int voters,
         bool expected
     ) =>
@@ -36,7 +36,7 @@ public sealed class StormScheduleTests
                 DateTimeOffset.UnixEpoch,
                 byPerson,
                 [.. Enumerable.Range(0, listedBy).Select(index => $"orders-{index}")],
-                answered,
+                responsive,
                 voters,
                 []
             ).OfListedMember

@@ -44,22 +44,24 @@ internal static class ClaimTemplateCases
     public static void AssertFindings(string apiVersion, string kind, Func<string, IEnumerable<Finding>> read) =>
         Assert.All(
             All,
-            one =>
+            testCase =>
             {
-                var findings = read($"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: m}}\nspec:\n  storage: {{{one.Storage}}}")
+                var findings = read(
+                        $"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: m}}\nspec:\n  storage: {{{testCase.Storage}}}"
+                    )
                     .Where(finding => finding.Location.Line == 5 && finding.Field != "spec.remoteWrite")
                     .ToList();
-                Assert.Equal(one.Finding, string.Join(", ", findings.Select(finding => $"{finding.Severity} {finding.Field}")));
-                if (findings.Count == 0 && Render(one.Storage) is { } claim)
+                Assert.Equal(testCase.Finding, string.Join(", ", findings.Select(finding => $"{finding.Severity} {finding.Field}")));
+                if (findings.Count == 0 && Render(testCase.Storage) is { } claim)
                 {
                     Assert.NotEmpty(claim.Spec.AccessModes);
-                    Assert.True(Reconcile.Rendering.ClaimTemplate.SizeOf(claim).IsPositive);
+                    Assert.True(Reconcile.Rendering.ClaimTemplate.GetSize(claim).IsPositive);
                 }
             }
         );
 
     private static k8s.Models.V1PersistentVolumeClaim? Render(string storage) =>
-        Reconcile.Rendering.StorageFields.Claim(
+        Reconcile.Rendering.StorageFields.RenderClaim(
             Specs.Kubernetes.SpecNode.Parse(ServerScenario.Parse($"{{{storage}}}").ToJsonString()),
             "data"
         );

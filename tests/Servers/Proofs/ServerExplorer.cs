@@ -84,9 +84,9 @@ internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Fu
             natural = [natural[0], natural[^1]];
         }
 
-        foreach (var (what, to) in natural)
+        foreach (var (description, to) in natural)
         {
-            _worlds.Follows(at, _worlds.Visit(to, at, what));
+            _worlds.Follows(at, _worlds.Visit(to, at, description));
         }
 
         if (world.Disturbed && decision is Decision<ServerStep>.Converged)
@@ -105,9 +105,9 @@ internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Fu
         }
 
         var others = ServerMoves.Faults(world, WithSilence, WithLosses).Concat(ServerMoves.Recoveries(world)).Concat(moves.Commits(world));
-        foreach (var (what, to) in others)
+        foreach (var (description, to) in others)
         {
-            _worlds.Visit(to, at, what);
+            _worlds.Visit(to, at, description);
         }
     }
 
@@ -145,8 +145,8 @@ internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Fu
     {
         var end = decision switch
         {
-            Decision<ServerStep>.Blocked blocked => $"Blocked {blocked.By.Rule}",
-            Decision<ServerStep>.Refused refused => $"Refused {refused.By.Rule}",
+            Decision<ServerStep>.Blocked blocked => $"Blocked {blocked.Cause.Rule}",
+            Decision<ServerStep>.Refused refused => $"Refused {refused.Cause.Rule}",
             Decision<ServerStep>.Progress => "Progress",
             _ => "Converged",
         };

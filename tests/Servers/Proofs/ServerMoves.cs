@@ -7,22 +7,22 @@ namespace GitOpsOperator.Servers.Tests.Proofs;
 internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
 {
     /// <summary>Returns the work that a process does once it has settled.</summary>
-    protected abstract int WorkOf(ServerWorld world, ShardLive shard, ReplicaLive replica);
+    protected abstract int GetWork(ServerWorld world, ShardLive shard, ReplicaLive replica);
 
     /// <summary>Returns the status that a process reports after it has loaded the published files.</summary>
-    /// <param name="made">The desired state from which the pod's template was rendered.</param>
-    protected abstract ServerLive Answer(ServerWorld world, ServerWish made, ShardLive shard, ReplicaLive replica);
+    /// <param name="podWish">The desired state from which the pod's template was rendered.</param>
+    protected abstract ServerLive CreateResponse(ServerWorld world, ServerWish podWish, ShardLive shard, ReplicaLive replica);
 
     /// <summary>
     /// Returns the spontaneous events, in which a pod starts, settles or is removed. Each event affects one pod, and events can occur in
     /// any order.
     /// </summary>
-    public IEnumerable<(string What, ServerWorld To)> Natural(ServerWorld world)
+    public IEnumerable<(string Description, ServerWorld To)> Natural(ServerWorld world)
     {
         foreach (var (shard, replica) in Settling(world))
         {
             var settled = replica with { Server = replica.Server! with { HasSettled = true } };
-            var work = WorkOf(world, shard, settled);
+            var work = GetWork(world, shard, settled);
             var after = Put(world, shard, settled);
             after = after with { Work = after.Work.SetItem(replica.PodUid, work) };
             yield return ($"{replica.PodUid} does its work", replica.DataInPod ? after : Store(after, shard, replica, work));
@@ -49,7 +49,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
     /// Returns the transitions in which unreachable replicas respond again or unready pods become ready. The planner must not rely on these
     /// recoveries.
     /// </summary>
-    public static IEnumerable<(string What, ServerWorld To)> Recoveries(ServerWorld world)
+    public static IEnumerable<(string Description, ServerWorld To)> Recoveries(ServerWorld world)
     {
         if (world.Replicas.Any(IsUnready))
         {
@@ -57,7 +57,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
             yield return ("all pods are ready again", world.With(ready));
         }
 
-        if (world.Silent.IsEmpty)
+        if (world.Unresponsive.IsEmpty)
         {
             yield break;
         }
@@ -65,13 +65,19 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         var live = Change(
             world.Live,
             replica =>
-                world.Silent.TryGetValue(replica.PodUid, out var server) ? replica with { Server = server, IsOutOfReach = false } : replica
+                world.Unresponsive.TryGetValue(replica.PodUid, out var server)
+                    ? replica with
+                    {
+                        Server = server,
+                        IsUnreachable = false,
+                    }
+                    : replica
         );
-        yield return ("all answer again", (world with { Silent = world.Silent.Clear() }).With(live));
+        yield return ("all answer again", (world with { Unresponsive = world.Unresponsive.Clear() }).With(live));
     }
 
     /// <summary>Returns the faults that can occur next. A fault is injected only while no other fault is active.</summary>
-    public static IEnumerable<(string What, ServerWorld To)> Faults(ServerWorld world, bool withSilence, bool withLosses)
+    public static IEnumerable<(string Description, ServerWorld To)> Faults(ServerWorld world, bool withSilence, bool withLosses)
     {
         if (world.Disturbed || world.Live.Confirmed is null || world.Replicas.Any(IsUnready))
         {
@@ -81,7 +87,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         world = world with { Disturbed = true };
         if (withSilence)
         {
-            var serving = world.Replicas.Where(ProcessComparison.Serves).ToArray();
+            var serving = world.Replicas.Where(ProcessComparison.IsServing).ToArray();
             yield return ("nobody answers", Silenced(world, serving));
             yield return ("no pod is ready, and all answer", Unready(world, serving));
             foreach (var replica in serving.Length > 1 ? serving : [])
@@ -97,7 +103,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
 
         yield return (
             "what was at work is forgotten",
-            world.With(world.Live with { Confirmed = null, Rejected = null, Reached = null, Approval = ApprovalLive.None })
+            world.With(world.Live with { Confirmed = null, Rejected = null, ReachedHash = null, Approval = ApprovalLive.None })
         );
         foreach (var lost in world.Live.Shards.SelectMany(shard => Losses(world, shard)))
         {
@@ -105,7 +111,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         }
     }
 
-    public IEnumerable<(string What, ServerWorld To)> Commits(ServerWorld world) =>
+    public IEnumerable<(string Description, ServerWorld To)> Commits(ServerWorld world) =>
         world.Live.Confirmed is null && !world.Wish.IsRefused
             ? []
             : wishes
@@ -123,7 +129,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         var live = world.Wish.Model.Apply(world.Live, step);
         if (step is ServerStep.ApplySet apply)
         {
-            live = ServerModel.With(live, apply.Shard, shard => shard with { Set = world.Wish.Started(shard.Set!) });
+            live = ServerModel.WithShard(live, apply.Shard, shard => shard with { Set = world.Wish.Started(shard.Set!) });
         }
 
         return Tidy(world.With(live));
@@ -147,24 +153,24 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
     private static IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Settling(ServerWorld world) =>
         from shard in world.Live.Shards
         from replica in shard.Replicas
-        where ProcessComparison.Serves(replica) && !replica.Server!.HasSettled
+        where ProcessComparison.IsServing(replica) && !replica.Server!.HasSettled
         select (shard, replica);
 
-    private static IEnumerable<(string What, ServerWorld To)> Losses(ServerWorld world, ShardLive shard)
+    private static IEnumerable<(string Description, ServerWorld To)> Losses(ServerWorld world, ShardLive shard)
     {
         yield return (
             $"the configuration of {shard.Index} is deleted",
-            world.With(shard.Index, one => one with { ConfigurationDigest = null })
+            world.With(shard.Index, liveShard => liveShard with { ConfigurationDigest = null })
         );
         if (shard.Set is not null)
         {
             yield return (
                 $"the StatefulSet of {shard.Index} is deleted",
-                world.With(shard.Index, one => one with { Set = null, Replicas = [] })
+                world.With(shard.Index, liveShard => liveShard with { Set = null, Replicas = [] })
             );
             yield return (
                 $"the StatefulSet of {shard.Index} is deleted, its pods stay",
-                world.With(shard.Index, one => one with { Set = null })
+                world.With(shard.Index, liveShard => liveShard with { Set = null })
             );
         }
 
@@ -181,9 +187,11 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         var uids = replicas.Select(replica => replica.PodUid).ToHashSet();
         var live = Change(
             world.Live,
-            replica => uids.Contains(replica.PodUid) ? replica with { Server = null, IsOutOfReach = true } : replica
+            replica => uids.Contains(replica.PodUid) ? replica with { Server = null, IsUnreachable = true } : replica
         );
-        return (world with { Silent = replicas.ToImmutableDictionary(replica => replica.PodUid, replica => replica.Server!) }).With(live);
+        return (world with { Unresponsive = replicas.ToImmutableDictionary(replica => replica.PodUid, replica => replica.Server!) }).With(
+            live
+        );
     }
 
     /// <summary>
@@ -197,28 +205,28 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         );
     }
 
-    private static bool IsUnready(ReplicaLive replica) => ProcessComparison.Serves(replica) && !ProcessComparison.IsReady(replica);
+    private static bool IsUnready(ReplicaLive replica) => ProcessComparison.IsServing(replica) && !ProcessComparison.IsReady(replica);
 
-    private (string What, ServerWorld To)? Started(ServerWorld world, ShardLive shard, int ordinal)
+    private (string Description, ServerWorld To)? Started(ServerWorld world, ShardLive shard, int ordinal)
     {
         if (
-            shard.Replicas.Any(there => there.Ordinal < ordinal && shard.Set!.StopsAt(there))
-            && shard.Replicas.All(there => there.Ordinal != ordinal)
+            shard.Replicas.Any(existing => existing.Ordinal < ordinal && shard.Set!.IsBlockedBy(existing))
+            && shard.Replicas.All(existing => existing.Ordinal != ordinal)
         )
         {
             return null;
         }
 
         var replica =
-            shard.Replicas.FirstOrDefault(there => there.Ordinal == ordinal)
+            shard.Replicas.FirstOrDefault(existing => existing.Ordinal == ordinal)
             ?? new(ordinal, $"{shard.Index}-{ordinal}", shard.Set!.TemplateHash, false, false, false, null)
             {
-                MadeAfterFiles = true,
+                CreatedAfterFiles = true,
                 DataInPod = shard.Set.Claim is null,
                 PodIp = $"pod-{shard.Index}-{ordinal}",
                 Arguments = shard.Set.Arguments,
             };
-        if (replica.Server is not null || world.Silent.ContainsKey(replica.PodUid))
+        if (replica.Server is not null || world.Unresponsive.ContainsKey(replica.PodUid))
         {
             return null;
         }
@@ -239,8 +247,8 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
 
     private ServerWorld Reloaded(ServerWorld world, ServerStep.Reload reload)
     {
-        var shard = world.Live.Shard(reload.Shard)!;
-        var replica = shard.Replicas.First(one => one.PodUid == reload.PodUid);
+        var shard = world.Live.FindShard(reload.Shard)!;
+        var replica = shard.Replicas.First(candidate => candidate.PodUid == reload.PodUid);
         var loaded = Serving(world, shard, replica) with { Ready = replica.Ready, IsPodReady = replica.IsPodReady };
 
         // A rejected reload can still apply some of the new files, for example if one rule file is unreadable.
@@ -251,7 +259,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
                 Server = loaded.Server! with { ReloadSucceeded = false },
                 Refusal = new(reload.Digest, "refused"),
             };
-        var work = world.Work.GetValueOrDefault(replica.PodUid) & WorkOf(world, shard, loaded);
+        var work = world.Work.GetValueOrDefault(replica.PodUid) & GetWork(world, shard, loaded);
         return Put(world, shard, loaded) with { Work = world.Work.SetItem(replica.PodUid, work) };
     }
 
@@ -265,7 +273,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
 
     private ReplicaLive Serving(ServerWorld world, ShardLive shard, ReplicaLive replica)
     {
-        var made = wishes.FirstOrDefault(wish => wish.TemplateHash(shard.Index) == replica.TemplateHash) ?? world.Wish;
+        var podWish = wishes.FirstOrDefault(wish => wish.TemplateHash(shard.Index) == replica.TemplateHash) ?? world.Wish;
         return replica with
         {
             Running = true,
@@ -274,7 +282,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
             NotReadyReason = null,
             Refusal = null,
             StartError = null,
-            Server = Answer(world, made, shard, replica),
+            Server = CreateResponse(world, podWish, shard, replica),
         };
     }
 
@@ -285,22 +293,27 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         Tidy(
             world.With(
                 shard.Index,
-                one =>
-                    one with
+                liveShard =>
+                    liveShard with
                     {
                         Replicas =
                         [
-                            .. one
-                                .Replicas.Where(there => there.Ordinal != replica.Ordinal)
+                            .. liveShard
+                                .Replicas.Where(existing => existing.Ordinal != replica.Ordinal)
                                 .Append(replica)
-                                .OrderBy(there => there.Ordinal),
+                                .OrderBy(existing => existing.Ordinal),
                         ],
                     }
             )
         );
 
     private static ServerWorld Without(ServerWorld world, ShardLive shard, ReplicaLive replica) =>
-        Tidy(world.With(shard.Index, one => one with { Replicas = one.Replicas.RemoveAll(there => there.Ordinal == replica.Ordinal) }));
+        Tidy(
+            world.With(
+                shard.Index,
+                liveShard => liveShard with { Replicas = liveShard.Replicas.RemoveAll(existing => existing.Ordinal == replica.Ordinal) }
+            )
+        );
 
     private static ServersLive Change(ServersLive live, Func<ReplicaLive, ReplicaLive> change) =>
         live with
@@ -311,11 +324,14 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
     /// <summary>Removes the work and the hidden status of processes that no longer run.</summary>
     private static ServerWorld Tidy(ServerWorld world)
     {
-        var silent = world
+        var unresponsive = world
             .Replicas.Where(replica => replica is { Ready: true, Server: null })
             .Select(replica => replica.PodUid)
             .ToHashSet();
-        world = world with { Silent = world.Silent.RemoveRange(world.Silent.Keys.Where(uid => !silent.Contains(uid))) };
+        world = world with
+        {
+            Unresponsive = world.Unresponsive.RemoveRange(world.Unresponsive.Keys.Where(uid => !unresponsive.Contains(uid))),
+        };
         var serving = world.Replicas.Where(world.Serves).Select(replica => replica.PodUid).ToHashSet();
         return world with { Work = world.Work.RemoveRange(world.Work.Keys.Where(uid => !serving.Contains(uid))) };
     }

@@ -8,18 +8,18 @@ internal static class ServerMutants
     public static readonly Dictionary<string, Func<ServerWish, ServersLive, Decision<ServerStep>>> ByName = new()
     {
         [nameof(RestartsWithoutWaiting)] = RestartsWithoutWaiting,
-        [nameof(TriesWhatWasRefused)] = TriesWhatWasRefused,
+        [nameof(RetriesRefusedChange)] = RetriesRefusedChange,
         [nameof(ConfirmsTooEarly)] = ConfirmsTooEarly,
         [nameof(ForgetsToBegin)] = ForgetsToBegin,
-        [nameof(TakesSilentForDown)] = TakesSilentForDown,
+        [nameof(TreatsUnresponsiveAsDown)] = TreatsUnresponsiveAsDown,
         [nameof(TakesUnreadyForDown)] = TakesUnreadyForDown,
         [nameof(HasFilesWaitForPods)] = HasFilesWaitForPods,
         [nameof(NeedsNoApproval)] = NeedsNoApproval,
     };
 
     /// <summary>Restarts an unreachable replica as if the replica were down.</summary>
-    public static Decision<ServerStep> TakesSilentForDown(ServerWish wish, ServersLive live) =>
-        wish.Decide(live) is Decision<ServerStep>.Blocked { By.Rule: "replica-unreachable" } blocked
+    public static Decision<ServerStep> TreatsUnresponsiveAsDown(ServerWish wish, ServersLive live) =>
+        wish.Decide(live) is Decision<ServerStep>.Blocked { Cause.Rule: "replica-unreachable" } blocked
             ? RestartOutdated(wish, live, replica => replica.Server is null) ?? blocked
             : wish.Decide(live);
 
@@ -40,7 +40,7 @@ internal static class ServerMutants
 
     public static Decision<ServerStep> HasFilesWaitForPods(ServerWish wish, ServersLive live) =>
         wish.Decide(live) is Decision<ServerStep>.Act { Step: ServerStep.Publish { Reason: PublishReason.Change } }
-        && live.Shard(0)?.Set is { } set
+        && live.FindShard(0)?.Set is { } set
         && set.TemplateHash != wish.TemplateHash(0)
             ? Apply(wish, live)
             : wish.Decide(live);
@@ -49,12 +49,12 @@ internal static class ServerMutants
     public static Decision<ServerStep> NeedsNoApproval(ServerWish wish, ServersLive live)
     {
         var effects = wish.Model.Compare(live).Losses.Select(loss => loss.Name);
-        return wish.Decide(live) is Decision<ServerStep>.Blocked { By.Approval: { } digest }
+        return wish.Decide(live) is Decision<ServerStep>.Blocked { Cause.Approval: { } digest }
             ? new Decision<ServerStep>.Act(new ServerStep.TakeApproval(new(0, [.. effects]), digest))
             : wish.Decide(live);
     }
 
-    public static Decision<ServerStep> TriesWhatWasRefused(ServerWish wish, ServersLive live) =>
+    public static Decision<ServerStep> RetriesRefusedChange(ServerWish wish, ServersLive live) =>
         wish.Decide(live) is Decision<ServerStep>.Refused && live.Rejected is not null
             ? new Decision<ServerStep>.Act(new ServerStep.Publish(wish.Model.Compare(live).FilePlan.Desired!, [0], PublishReason.Change))
             : wish.Decide(live);
@@ -73,12 +73,12 @@ internal static class ServerMutants
         wish.Decide(live) is Decision<ServerStep>.Act { Step: ServerStep.Begin } ? Apply(wish, live) : wish.Decide(live);
 
     private static Decision<ServerStep>.Act Apply(ServerWish wish, ServersLive live) =>
-        new(wish.Model.Compare(live).Pods.ApplySet(0, wish.Desired.Replicas, isNew: false));
+        new(wish.Model.Compare(live).Pods.CreateApplyStep(0, wish.Desired.Replicas, isNew: false));
 
     private static Decision<ServerStep>? RestartOutdated(ServerWish wish, ServersLive live, Func<ReplicaLive, bool> isMeant)
     {
         var context = wish.Model.Compare(live);
         var (shard, replica) = context.Pods.Outdated.FirstOrDefault(entry => isMeant(entry.Replica));
-        return replica is null ? null : new Decision<ServerStep>.Act(context.Pods.Restart(shard, replica));
+        return replica is null ? null : new Decision<ServerStep>.Act(context.Pods.CreateRestartStep(shard, replica));
     }
 }

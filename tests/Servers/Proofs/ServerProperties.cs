@@ -22,7 +22,7 @@ internal static class ServerProperties
             yield return "what-was-refused-is-not-published-again";
         }
 
-        if (step is ServerStep.Confirm confirm && !IsAtWork(before, confirm))
+        if (step is ServerStep.Confirm confirm && !IsActive(before, confirm))
         {
             yield return "only-what-is-at-work-is-confirmed";
         }
@@ -57,10 +57,12 @@ internal static class ServerProperties
             yield return "files-wait-for-no-pod";
         }
 
-        var isWhole = context.Pods.ActiveShards.All(shard => world.Live.Shard(shard) is { Set: not null, Replicas.IsEmpty: false });
+        var isComplete = context.Pods.ActiveShards.All(shard => world.Live.FindShard(shard) is { Set: not null, Replicas.IsEmpty: false });
         if (
-            isWhole
-            && context.Pods.Readers.Any(entry => ProcessComparison.Serves(entry.Replica) && IsBehind(context, entry.Shard, entry.Replica))
+            isComplete
+            && context.Pods.ManagedReplicas.Any(entry =>
+                ProcessComparison.IsServing(entry.Replica) && IsBehind(context, entry.Shard, entry.Replica)
+            )
         )
         {
             yield return "who-answers-has-loaded-what-is-published";
@@ -88,7 +90,9 @@ internal static class ServerProperties
     private static bool LetsGo(ServerWorld before, ServerStep step, ServerWorld after)
     {
         var isAlone =
-            !before.Wish.KeepsWorkOnVolumes && step is ServerStep.Restart restart && before.Live.Shard(restart.Shard)!.Set!.Replicas == 1;
+            !before.Wish.KeepsWorkOnVolumes
+            && step is ServerStep.Restart restart
+            && before.Live.FindShard(restart.Shard)!.Set!.Replicas == 1;
         if (isAlone || before.Live.Confirmed is null)
         {
             return false;
@@ -100,23 +104,23 @@ internal static class ServerProperties
 
     private static bool TakesOneTooMany(ServerWorld world, ServerStep.Restart restart)
     {
-        var shard = world.Live.Shard(restart.Shard)!;
+        var shard = world.Live.FindShard(restart.Shard)!;
         var others = Enumerable
             .Range(0, shard.Set!.Replicas)
             .Where(ordinal => ordinal != restart.Ordinal)
             .Select(ordinal => shard.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal));
         return world.Serves(shard.Replicas.Single(replica => replica.Ordinal == restart.Ordinal))
-            && others.Any(other => other is null || !ProcessComparison.Serves(other));
+            && others.Any(other => other is null || !ProcessComparison.IsServing(other));
     }
 
     private static bool WasRefused(ServerWorld world, ServerFiles files) =>
-        world.Live.Rejected is { } rejected && rejected.Digest == files.Digest && rejected.Template == world.Wish.TemplateHash(0);
+        world.Live.Rejected is { } rejected && rejected.Digest == files.Digest && rejected.TemplateHash == world.Wish.TemplateHash(0);
 
-    private static bool IsAtWork(ServerWorld world, ServerStep.Confirm step)
+    private static bool IsActive(ServerWorld world, ServerStep.Confirm step)
     {
         var context = world.Wish.Model.Compare(world.Live);
         return context
-            .Pods.Running.Where(shard => step.IsFullyRolledOut || !context.Desired.IsLeaving(shard))
+            .Pods.RunningShards.Where(shard => step.IsFullyRolledOut || !context.Desired.IsLeaving(shard))
             .SelectMany(shard => shard.Replicas.Select(replica => (shard, replica)))
             .Where(entry =>
                 step.IsFullyRolledOut || (entry.replica.Server is not null && !HasRefused(entry.shard, entry.replica, step.Files))
@@ -144,9 +148,9 @@ internal static class ServerProperties
         return (world.Done & all) == all
             && context.Files.IsPublished(context.FilePlan.Desired!)
             && context.Pods.Active.All(shard =>
-                shard.Set!.Hash == context.Pods.SetHash(shard.Index)
+                shard.Set!.Hash == context.Pods.GetSetHash(shard.Index)
                 && shard.Replicas.Length == world.Wish.Desired.Replicas
-                && shard.Replicas.All(replica => ProcessComparison.Serves(replica) && replica.TemplateHash == shard.Set.TemplateHash)
+                && shard.Replicas.All(replica => ProcessComparison.IsServing(replica) && replica.TemplateHash == shard.Set.TemplateHash)
             );
     }
 
@@ -157,7 +161,12 @@ internal static class ServerProperties
         {
             Live = world.Live with
             {
-                Shards = [.. world.Live.Shards.Select(shard => shard.Index == but ? shard : shard with { Replicas = [.. shard.Staying] })],
+                Shards =
+                [
+                    .. world.Live.Shards.Select(shard =>
+                        shard.Index == but ? shard : shard with { Replicas = [.. shard.RetainedReplicas] }
+                    ),
+                ],
             },
         };
 }

@@ -77,7 +77,7 @@ internal sealed record ServerScenario(ServerSubject Subject, JsonObject Manifest
             var decision = Subject.Decide(Desired, live);
             if (decision is Decision<ServerStep>.Converged || waits == MaxWaits || stop?.Invoke(shards.Live) == true)
             {
-                var contradictions = plans.Select(noted => Judge(noted.Plan, decision, steps[noted.Steps..]));
+                var contradictions = plans.Select(noted => EvaluateRun(noted.Plan, decision, steps[noted.Steps..]));
                 return new(this with { Shards = shards }, decision, contradictions.FirstOrDefault(found => found is not null));
             }
 
@@ -98,7 +98,7 @@ internal sealed record ServerScenario(ServerSubject Subject, JsonObject Manifest
         throw new InvalidOperationException($"The run did not finish. Last steps: {string.Join("; ", steps.TakeLast(5))}");
     }
 
-    private static string? Judge(PlanForecast plan, Decision<ServerStep> last, List<string> stepsAfterPlan) =>
+    private static string? EvaluateRun(PlanForecast plan, Decision<ServerStep> last, List<string> stepsAfterPlan) =>
         new RunOutcome(
             $"{DecisionText.Format(last, step => $"{step}")}, after {string.Join("; ", stepsAfterPlan.DefaultIfEmpty("no step"))}",
             HasConverged: last is Decision<ServerStep>.Converged,

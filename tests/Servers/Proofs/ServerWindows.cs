@@ -23,7 +23,7 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
         await run.RunAsync(12);
 
         Assert.Empty(run.Disruptions);
-        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.Serves(entry.Replica)));
+        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.IsServing(entry.Replica)));
     }
 
     /// <summary>Crashes the last shard, and asserts that exactly the steps that the plan calls repairs run and cure the shard.</summary>
@@ -36,7 +36,7 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
         var plan = await run.PlanAsync();
         await run.RunAsync();
 
-        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.Serves(entry.Replica)));
+        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.IsServing(entry.Replica)));
         Assert.Equal(
             plan.Steps.Where(step => step.ClientImpact.Contains("repairs a failing replica", StringComparison.Ordinal))
                 .Select(step => step.Sentence),
@@ -60,7 +60,7 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
         await run.RunAsync();
 
         Assert.Equal(first, run.Live.Shards[0].Replicas[0].TemplateHash);
-        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.Serves(entry.Replica)));
+        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.IsServing(entry.Replica)));
     }
 
     public async Task AssertRefusedPodsAreRepairedAsync(bool isRefused)
@@ -91,7 +91,7 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
         run.Commit($"{{version: v{version}}}");
         await run.RunAsync(12);
 
-        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.Serves(entry.Replica)));
+        Assert.All(run.Replicas, entry => Assert.True(ProcessComparison.IsServing(entry.Replica)));
     }
 
     public async Task AssertReplicaIsAddedToALostOneAsync()
@@ -100,7 +100,7 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
         run.Commit("{replicas: 2}");
         for (var pass = 0; pass < 5 && run.Live.Shards[0].Set!.Replicas == 1; pass++)
         {
-            run.Change((0, 0), replica => SimulatedShards.Stop(replica) with { IsNodeSilent = true });
+            run.Change((0, 0), replica => SimulatedShards.Stop(replica) with { IsNodeUnresponsive = true });
             await run.PassAsync();
         }
 
@@ -130,7 +130,7 @@ internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
         Assert.IsType<Decision<ServerStep>.Converged>(await run.PassAsync());
     }
 
-    public async Task AssertBegunRolloutFinishesAsync(string size)
+    public async Task AssertStartedRolloutFinishesAsync(string size)
     {
         var run = await StartAsync(size);
         run.SetWindow(isOpen: true);

@@ -36,16 +36,16 @@ internal abstract class ServerWish(char name, bool isRefused)
     public virtual ShardSetLive Started(ShardSetLive set) => set;
 
     /// <summary>Returns the domain-specific part of the key that identifies a live state.</summary>
-    public virtual string KeyOf(ServersLive live) => "";
+    public virtual string GetKey(ServersLive live) => "";
 
     /// <summary>Returns the key that identifies the state of a process.</summary>
-    public abstract string KeyOf(ServerLive server);
+    public abstract string GetKey(ServerLive server);
 
     public string TemplateHash(int shard)
     {
         if (!_templates.TryGetValue(shard, out var hash))
         {
-            _templates[shard] = hash = Model.Compare(Nothing).Pods.TemplateHash(shard);
+            _templates[shard] = hash = Model.Compare(Nothing).Pods.GetTemplateHash(shard);
         }
 
         return hash;

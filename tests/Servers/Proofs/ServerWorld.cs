@@ -12,7 +12,7 @@ namespace GitOpsOperator.Servers.Tests.Proofs;
 /// Alertmanager has.
 /// </param>
 /// <param name="Stored">The work flags that are stored on volumes, keyed by shard index and ordinal.</param>
-/// <param name="Silent">The status of each process that is serving but unreachable, keyed by pod UID.</param>
+/// <param name="Unresponsive">The status of each process that is serving but unreachable, keyed by pod UID.</param>
 /// <param name="Disturbed">
 /// Whether a fault has occurred since the last convergence. No further fault is injected until the planner converges again.
 /// </param>
@@ -21,7 +21,7 @@ internal sealed record ServerWorld(
     ServersLive Live,
     ImmutableDictionary<string, int> Work,
     ImmutableSortedDictionary<string, int> Stored,
-    ImmutableDictionary<string, ServerLive> Silent,
+    ImmutableDictionary<string, ServerLive> Unresponsive,
     bool Disturbed
 )
 {
@@ -39,10 +39,10 @@ internal sealed record ServerWorld(
     public ServerWorld With(ServersLive live) => this with { Live = Wish.SeenIn(live) };
 
     public ServerWorld With(int shard, Func<ShardLive, ShardLive> change) =>
-        With(Live with { Shards = [.. Live.Shards.Select(one => one.Index == shard ? change(one) : one)] });
+        With(Live with { Shards = [.. Live.Shards.Select(liveShard => liveShard.Index == shard ? change(liveShard) : liveShard)] });
 
     /// <summary>Returns whether a replica is actually serving, even if the operator cannot reach it.</summary>
-    public bool Serves(ReplicaLive replica) => ProcessComparison.Serves(replica) || Silent.ContainsKey(replica.PodUid);
+    public bool Serves(ReplicaLive replica) => ProcessComparison.IsServing(replica) || Unresponsive.ContainsKey(replica.PodUid);
 
     public IEnumerable<ReplicaLive> Replicas => Live.Shards.SelectMany(shard => shard.Replicas);
 
@@ -71,11 +71,11 @@ internal sealed record ServerWorld(
             .Append(Disturbed ? '!' : ' ')
             .Append(Short(Live.Confirmed?.Digest))
             .Append(Short(Live.Rejected?.Digest))
-            .Append(Short(Live.Rejected?.Template))
-            .Append(Short(Live.Reached))
+            .Append(Short(Live.Rejected?.TemplateHash))
+            .Append(Short(Live.ReachedHash))
             .Append(Live.ServiceHash is null ? '-' : 's')
-            .Append(Live.Approval.InForce ? 'a' : ' ')
-            .Append(Wish.KeyOf(Live));
+            .Append(Live.Approval.IsActive ? 'a' : ' ')
+            .Append(Wish.GetKey(Live));
         foreach (var (name, suspect) in Live.Suspects.ByName)
         {
             key.Append(CultureInfo.InvariantCulture, $" {name}?{Short(suspect.Digest)}{(suspect.IsUntried ? 'u' : ' ')}");
@@ -111,17 +111,17 @@ internal sealed record ServerWorld(
 
     private void Append(StringBuilder key, ReplicaLive replica)
     {
-        if (Silent.TryGetValue(replica.PodUid, out var silent))
+        if (Unresponsive.TryGetValue(replica.PodUid, out var unresponsive))
         {
-            key.Append(CultureInfo.InvariantCulture, $" silent{Wish.KeyOf(silent)}{silent.HasSettled}");
+            key.Append(CultureInfo.InvariantCulture, $" silent{Wish.GetKey(unresponsive)}{unresponsive.HasSettled}");
         }
 
         key.Append(CultureInfo.InvariantCulture, $" {replica.Ordinal}{Short(replica.TemplateHash)}")
-            .Append(ProcessComparison.Serves(replica) ? 'u' : 'd')
+            .Append(ProcessComparison.IsServing(replica) ? 'u' : 'd')
             .Append(replica.IsPodReady ? ' ' : '!')
             .Append(replica.StartError is null ? ' ' : '?')
-            .Append(replica.MadeAfterFiles ? 'n' : ' ')
-            .Append(replica.Server is { } server ? Wish.KeyOf(server) : "-")
+            .Append(replica.CreatedAfterFiles ? 'n' : ' ')
+            .Append(replica.Server is { } server ? Wish.GetKey(server) : "-")
             .Append(replica.Server?.ReloadSucceeded == false ? 'R' : ' ')
             .Append(replica.Refusal is { } refusal ? Short(refusal.Digest) : "")
             .Append(replica.Server?.HasSettled == true ? 'S' : ' ')

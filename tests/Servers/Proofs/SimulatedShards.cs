@@ -52,7 +52,7 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
     public SimulatedShards Change(int index, Func<ShardLive, ShardLive> change) =>
         this with
         {
-            Live = ServerModel.With(Live, index, change),
+            Live = ServerModel.WithShard(Live, index, change),
         };
 
     /// <summary>Returns the replica after its container has exited and before the kubelet has restarted it.</summary>
@@ -84,7 +84,7 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
         {
             if (shard.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal) is { } existing)
             {
-                if (set.StopsAt(existing))
+                if (set.IsBlockedBy(existing))
                 {
                     break;
                 }
@@ -118,7 +118,7 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
             NotReadyReason = "ContainerCreating",
             DataInPod = set.Claim is null,
             Arguments = set.Arguments,
-            MadeAfterFiles = true,
+            CreatedAfterFiles = true,
         };
 
     private ReplicaLive Next(ShardLive shard, ReplicaLive replica, ServerModel model)
@@ -130,17 +130,17 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
 
         if (replica.Server is null)
         {
-            var started = model.Serving(Live, shard, replica with { PodIp = $"ip-of-{replica.PodUid}" });
+            var started = model.SimulateServing(Live, shard, replica with { PodIp = $"ip-of-{replica.PodUid}" });
             return started with { Server = started.Server! with { Version = Templates[replica.PodUid].Version!, HasSettled = false } };
         }
 
         if (replica.Server is { Ready: false } starting)
         {
-            return model.Serving(Live, shard, replica) with { Server = starting with { Ready = true } };
+            return model.SimulateServing(Live, shard, replica) with { Server = starting with { Ready = true } };
         }
 
         // A server that listens only on localhost reloads its configuration without the operator.
-        var current = replica.Server.IsAssumed ? model.Loaded(Live, shard, replica) : replica;
+        var current = replica.Server.IsAssumed ? model.SimulateReload(Live, shard, replica) : replica;
         return current with { Server = current.Server! with { HasSettled = true } };
     }
 }

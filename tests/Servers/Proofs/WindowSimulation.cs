@@ -18,7 +18,7 @@ internal sealed class WindowSimulation(ServerScenario scenario)
     /// <summary>The number of passes for which a replica is still starting.</summary>
     private readonly Dictionary<(int Shard, int Ordinal), int> _delays = [];
 
-    private readonly HashSet<string> _begun = [];
+    private readonly HashSet<string> _started = [];
     private readonly HashSet<((int Shard, int Ordinal) Replica, string Template)> _excused = [];
     private readonly List<string> _log = [];
 
@@ -41,7 +41,10 @@ internal sealed class WindowSimulation(ServerScenario scenario)
     public ServersLive Live => Scenario.Shards.Observe();
 
     public IEnumerable<((int Shard, int Ordinal) Key, ShardLive Shard, ReplicaLive Replica)> Replicas =>
-        Scenario.Shards.Live.Shards.SelectMany(shard => shard.Replicas, (shard, one) => ((shard.Index, one.Ordinal), shard, one));
+        Scenario.Shards.Live.Shards.SelectMany(
+            shard => shard.Replicas,
+            (shard, replica) => ((shard.Index, replica.Ordinal), shard, replica)
+        );
 
     public void SetWindow(bool isOpen)
     {
@@ -86,7 +89,11 @@ internal sealed class WindowSimulation(ServerScenario scenario)
         {
             Shards = Scenario.Shards.Change(
                 key.Shard,
-                shard => shard with { Replicas = [.. shard.Replicas.Select(one => one.Ordinal == key.Ordinal ? change(one) : one)] }
+                shard =>
+                    shard with
+                    {
+                        Replicas = [.. shard.Replicas.Select(replica => replica.Ordinal == key.Ordinal ? change(replica) : replica)],
+                    }
             ),
         };
 
@@ -160,7 +167,7 @@ internal sealed class WindowSimulation(ServerScenario scenario)
         _isChanging = (_isChanging || !isUrgent) && !ServerAdmission.EndsRollout(context.Live, step);
         if (IsOpen)
         {
-            _begun.UnionWith(context.Pods.ActiveShards.Select(context.Pods.TemplateHash));
+            _started.UnionWith(context.Pods.ActiveShards.Select(context.Pods.GetTemplateHash));
         }
 
         Disruptions.Add(description.Sentence);
@@ -169,8 +176,8 @@ internal sealed class WindowSimulation(ServerScenario scenario)
 
     private bool MayRun(ServersLive live, ServerStep step)
     {
-        var (isUrgent, hasBegun) = ServerAdmission.Classify(live, step);
-        return !step.Describe(live).IsDisruptive || isUrgent || IsUrgent(live) || IsOpen || (hasBegun ?? _isChanging);
+        var (isUrgent, hasStarted) = ServerAdmission.Classify(live, step);
+        return !step.Describe(live).IsDisruptive || isUrgent || IsUrgent(live) || IsOpen || (hasStarted ?? _isChanging);
     }
 
     private void ApplyFaults()
@@ -198,17 +205,17 @@ internal sealed class WindowSimulation(ServerScenario scenario)
     /// </summary>
     private void NoteExcuses(ServerComparison context)
     {
-        var orphans = _ran.Keys.Where(key => context.Live.Shard(key.Shard)?.Set is null);
-        _excused.UnionWith(orphans.Select(key => (key, context.Pods.TemplateHash(key.Shard))));
+        var orphans = _ran.Keys.Where(key => context.Live.FindShard(key.Shard)?.Set is null);
+        _excused.UnionWith(orphans.Select(key => (key, context.Pods.GetTemplateHash(key.Shard))));
         var isAnyCrashing = Replicas.Any(entry => Crashes(entry.Key, entry.Replica));
         foreach (var (key, shard, replica) in Replicas)
         {
             var isWaiting = shard.Set is { } set && set.TemplateHash != replica.TemplateHash;
             var isVersionKnown =
-                context.Pods.DesiredVersion == shard.Set?.Version || context.Pods.DesiredVersion == context.Pods.KeptVersion;
+                context.Pods.DesiredVersion == shard.Set?.Version || context.Pods.DesiredVersion == context.Pods.ConfirmedVersion;
             if (isVersionKnown && (Crashes(key, replica) || (isAnyCrashing && isWaiting)))
             {
-                _excused.Add((key, context.Pods.TemplateHash(key.Shard)));
+                _excused.Add((key, context.Pods.GetTemplateHash(key.Shard)));
             }
         }
     }
@@ -220,7 +227,7 @@ internal sealed class WindowSimulation(ServerScenario scenario)
             var template = replica.TemplateHash!;
             var isKept = _ran.GetValueOrDefault(key, template) == template;
             Assert.True(
-                isKept || IsOpen || _begun.Contains(template) || _excused.Contains((key, template)),
+                isKept || IsOpen || _started.Contains(template) || _excused.Contains((key, template)),
                 $"closed-window-changes-no-replica: {key} has a new template after: {string.Join("; ", _log)}"
             );
             _ran[key] = template;

@@ -80,7 +80,7 @@ public sealed class BudgetedMirrorTests : IDisposable
         CommitNoise(_first, 9);
 
         Assert.Equal(SyncErrorKind.Full, Expect.Is<PollResult.Failed>(await first.PollAsync(Token)).Error.Kind);
-        Assert.True(first.Has(accepted));
+        Assert.True(first.HasCommit(accepted));
     }
 
     [Fact]
@@ -91,11 +91,11 @@ public sealed class BudgetedMirrorTests : IDisposable
         Expect.Is<PollResult.Advanced>(await first.PollAsync(Token));
         CommitNoise(_first, 0.5);
 
-        using (var call = _disk["second"].Reserve())
+        using (var call = _disk["second"].CreateTemporaryClaim())
         {
             call.GrowUpTo(long.MaxValue);
             Assert.Equal(SyncErrorKind.Full, Expect.Is<PollResult.Failed>(await first.PollAsync(Token)).Error.Kind);
-            Assert.True(first.Has(followed));
+            Assert.True(first.HasCommit(followed));
         }
 
         Expect.Is<PollResult.Advanced>(await first.PollAsync(Token));
@@ -118,7 +118,7 @@ public sealed class BudgetedMirrorTests : IDisposable
         ];
 
         Assert.All(errors, error => Assert.Contains($"commit {huge[..12]} is 17 MiB", error?.Message, StringComparison.Ordinal));
-        Assert.False(first.Has(huge));
+        Assert.False(first.HasCommit(huge));
         _first.Git(_first.Bare, "update-ref", "refs/heads/main", main);
         _first.Commit("Goes on", ("a.yaml", "2"));
         Expect.Is<PollResult.Advanced>(await first.PollAsync(Token));

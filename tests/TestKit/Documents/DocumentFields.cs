@@ -26,16 +26,16 @@ public sealed class DocumentFields(IReadOnlyDictionary<string, ImmutableArray<Fi
     public static DocumentFields FromSchema(JsonNode schema, IReadOnlyDictionary<string, string> typesOfKubernetes)
     {
         var structures = Structures(FieldTable.Kubernetes);
-        _ = TypeOf(schema["properties"]!["spec"]!, "spec");
+        _ = GetFieldType(schema["properties"]!["spec"]!, "spec");
         return new(structures, "spec");
 
-        FieldType TypeOf(JsonNode described, string path) =>
+        FieldType GetFieldType(JsonNode described, string path) =>
             $"{described["type"]}" switch
             {
-                "array" => new FieldType.ListOf(TypeOf(described["items"]!, path)),
+                "array" => new FieldType.ListType(GetFieldType(described["items"]!, path)),
                 _ when typesOfKubernetes.TryGetValue(path, out var known) => new FieldType.Structure(known),
                 "object" when described["properties"] is JsonObject fields => Structure(fields, described["required"], path),
-                "object" => new FieldType.MapOf(Text),
+                "object" => new FieldType.MapType(Text),
                 "boolean" => new FieldType.Simple(SimpleType.Boolean),
                 "integer" => new FieldType.Simple(SimpleType.Integer),
                 _ when described["enum"] is JsonArray allowed => new FieldType.Text([.. allowed.Select(text => (string)text!)]),
@@ -49,7 +49,7 @@ public sealed class DocumentFields(IReadOnlyDictionary<string, ImmutableArray<Fi
             [
                 .. fields.Select(field => new FieldDefinition(
                     field.Key,
-                    TypeOf(field.Value!, $"{path}.{field.Key}"),
+                    GetFieldType(field.Value!, $"{path}.{field.Key}"),
                     needed.Contains(field.Key),
                     Default: null
                 )),

@@ -14,7 +14,7 @@ namespace GitOpsOperator.TestKit.Documents;
 /// <param name="usual">The base manifests, as YAML. Each must be a short, valid manifest of the kind.</param>
 public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentFields fields, params IEnumerable<string> usual)
 {
-    private const int MostChanges = 8;
+    private const int MaxChanges = 8;
 
     private static readonly FieldType Text = new FieldType.Text([]);
 
@@ -22,8 +22,8 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
     [
         new("name", Text, IsRequired: true, Default: null),
         new("namespace", Text, IsRequired: false, Default: null),
-        new("labels", new FieldType.MapOf(Text), IsRequired: false, Default: null),
-        new("annotations", new FieldType.MapOf(Text), IsRequired: false, Default: null),
+        new("labels", new FieldType.MapType(Text), IsRequired: false, Default: null),
+        new("annotations", new FieldType.MapType(Text), IsRequired: false, Default: null),
     ];
 
     private readonly ImmutableArray<DocumentKind> _kinds = [.. kinds];
@@ -68,7 +68,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         var random = new Random(unchecked((int)((uint)seed * 2_654_435_761u)));
         var root = Pick(_usual, random).AsObject();
         var accepted = Accept(root) ?? throw new InvalidOperationException($"This usual document is not valid:\n{root.ToYaml()}");
-        for (var changes = random.Next(1, MostChanges + 1); changes > 0; changes--)
+        for (var changes = random.Next(1, MaxChanges + 1); changes > 0; changes--)
         {
             var changed = accepted.Root!.DeepClone().AsObject();
             Change(changed, random);
@@ -117,7 +117,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
 
     private void Change(JsonObject root, Random random)
     {
-        var (part, structure) = random.Next(MostChanges) == 0 ? ("metadata", Metadata) : ("spec", fields.Flatten(fields.Spec));
+        var (part, structure) = random.Next(MaxChanges) == 0 ? ("metadata", Metadata) : ("spec", fields.Flatten(fields.Spec));
         Change(root[part]!.AsObject(), structure, Example?[part], random);
     }
 
@@ -128,7 +128,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         var name = field.Name;
         var type = field.Type;
         var exampleOfField = example?[field.Name];
-        if (Inner(type) is not { } inner || random.Next(MostChanges) == 0)
+        if (Inner(type) is not { } inner || random.Next(MaxChanges) == 0)
         {
             at[name] = Value(name, type, random);
             return;
@@ -145,16 +145,16 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         type switch
         {
             FieldType.Structure structure => structure.Name,
-            FieldType.ListOf list => Inner(list.Item),
-            FieldType.MapOf map => Inner(map.Value),
+            FieldType.ListType list => Inner(list.Item),
+            FieldType.MapType map => Inner(map.Value),
             _ => null,
         };
 
     private static JsonNode? First(JsonNode? example, FieldType type) =>
         type switch
         {
-            FieldType.ListOf list => First((example as JsonArray)?.FirstOrDefault(), list.Item),
-            FieldType.MapOf map => First((example as JsonObject)?.FirstOrDefault().Value, map.Value),
+            FieldType.ListType list => First((example as JsonArray)?.FirstOrDefault(), list.Item),
+            FieldType.MapType map => First((example as JsonObject)?.FirstOrDefault().Value, map.Value),
             _ => example,
         };
 
@@ -165,7 +165,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
     {
         switch (type)
         {
-            case FieldType.ListOf list:
+            case FieldType.ListType list:
                 var items = node.AsArray();
                 if (items.Count == 0 || random.Next(4) == 0)
                 {
@@ -173,8 +173,8 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
                 }
 
                 return Enter(name, items[random.Next(items.Count)]!, list.Item, random);
-            case FieldType.MapOf map:
-                var key = Pick(Forms.KeysOf(name), random);
+            case FieldType.MapType map:
+                var key = Pick(Forms.ListKeys(name), random);
                 var entries = node.AsObject();
                 entries[key] ??= Smallest(name, map.Value);
                 return Enter(name, entries[key]!, map.Value, random);
@@ -193,10 +193,10 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         return type switch
         {
             FieldType.Structure => Smallest(name, type),
-            FieldType.ListOf list => new JsonArray([.. Some(random).Select(_ => Value(name, list.Item, random))]),
-            FieldType.MapOf map => new JsonObject(
+            FieldType.ListType list => new JsonArray([.. Some(random).Select(_ => Value(name, list.Item, random))]),
+            FieldType.MapType map => new JsonObject(
                 Some(random)
-                    .Select(_ => Pick(Forms.KeysOf(name), random))
+                    .Select(_ => Pick(Forms.ListKeys(name), random))
                     .Distinct()
                     .Select(key => KeyValuePair.Create(key, Value(name, map.Value, random)))
             ),
@@ -214,8 +214,8 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
                     .Where(field => field.IsRequired)
                     .Select(field => KeyValuePair.Create(field.Name, (JsonNode?)Smallest(field.Name, field.Type)))
             ),
-            FieldType.ListOf list => new JsonArray(Smallest(name, list.Item)),
-            FieldType.MapOf map => new JsonObject { [Forms.KeysOf(name)[0]] = Smallest(name, map.Value) },
+            FieldType.ListType list => new JsonArray(Smallest(name, list.Item)),
+            FieldType.MapType map => new JsonObject { [Forms.ListKeys(name)[0]] = Smallest(name, map.Value) },
             _ => Forms.Of(name, type)[0].DeepClone(),
         };
 

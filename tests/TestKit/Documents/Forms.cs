@@ -177,7 +177,7 @@ public static class Forms
         };
 
     /// <summary>Returns candidate keys for a map. Some keys deliberately differ only in case.</summary>
-    public static IReadOnlyList<string> KeysOf(string name) =>
+    public static IReadOnlyList<string> ListKeys(string name) =>
         name is "requests" or "limits"
             ? ["memory", "cpu", "ephemeral-storage"]
             : ["team", "Team", "example.com/team", "example.com/Team", "a.b_c-d", Label63];

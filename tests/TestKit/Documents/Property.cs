@@ -10,9 +10,9 @@ namespace GitOpsOperator.TestKit.Documents;
 public static class Property
 {
     /// <summary>The maximum number of candidates to try while shrinking a failing manifest.</summary>
-    private const int MostAttempts = 5_000;
+    private const int MaxAttempts = 5_000;
 
-    private const int LongestLine = 400;
+    private const int MaxLineLength = 400;
 
     /// <summary>
     /// Checks a property against stored and newly generated manifests. A generated manifest that violates the property is shrunk before it
@@ -31,9 +31,9 @@ public static class Property
     {
         foreach (var (path, document) in Found(generator))
         {
-            if (FaultOf(document, broken) is { } fault)
+            if (FindError(document, broken) is { } error)
             {
-                Assert.Fail($"{path}: {fault}");
+                Assert.Fail($"{path}: {error}");
             }
         }
 
@@ -41,11 +41,11 @@ public static class Property
         for (var seed = first; seed < first + count; seed++)
         {
             var document = generator.Create(seed);
-            if (FaultOf(document, broken) is { } fault)
+            if (FindError(document, broken) is { } error)
             {
-                (document, fault) = Smallest(generator, document, fault, broken);
+                (document, error) = Smallest(generator, document, error, broken);
                 Assert.Fail(
-                    $"{fault}\n\n{Shortened(document.Yaml)}\nTEST_SEED={seed} makes it; all of it is in {Keep(name, document)}. "
+                    $"{error}\n\n{Shortened(document.Yaml)}\nTEST_SEED={seed} makes it; all of it is in {Keep(name, document)}. "
                         + "Once it is mended, keep it in tests/TestKit/Documents/Found."
                 );
             }
@@ -69,7 +69,7 @@ public static class Property
         }
     }
 
-    private static string? FaultOf(AcceptedDocument document, Func<AcceptedDocument, string?> broken)
+    private static string? FindError(AcceptedDocument document, Func<AcceptedDocument, string?> broken)
     {
         try
         {
@@ -83,10 +83,10 @@ public static class Property
     }
 
     /// <summary>Shrinks a manifest by removing content that is not needed to violate the property.</summary>
-    private static (AcceptedDocument Document, string Fault) Smallest(
+    private static (AcceptedDocument Document, string Error) Smallest(
         DocumentGenerator generator,
         AcceptedDocument document,
-        string fault,
+        string error,
         Func<AcceptedDocument, string?> broken
     )
     {
@@ -95,18 +95,18 @@ public static class Property
         {
             var smaller = SmallerDocuments
                 .Of(document.Root!)
-                .TakeWhile(_ => attempts++ < MostAttempts)
+                .TakeWhile(_ => attempts++ < MaxAttempts)
                 .Select(generator.Accept)
                 .OfType<AcceptedDocument>()
-                .Select(candidate => (Document: candidate, Fault: FaultOf(candidate, broken)))
-                .FirstOrDefault(candidate => candidate.Fault is not null);
-            if (smaller.Fault is null)
+                .Select(candidate => (Document: candidate, Error: FindError(candidate, broken)))
+                .FirstOrDefault(candidate => candidate.Error is not null);
+            if (smaller.Error is null)
             {
-                return (document, fault);
+                return (document, error);
             }
 
             document = smaller.Document;
-            fault = smaller.Fault;
+            error = smaller.Error;
         }
     }
 
@@ -119,5 +119,8 @@ public static class Property
     }
 
     private static string Shortened(string yaml) =>
-        string.Join('\n', yaml.Split('\n').Select(line => line.Length <= LongestLine ? line : $"{line[..LongestLine]}… ({line.Length})"));
+        string.Join(
+            '\n',
+            yaml.Split('\n').Select(line => line.Length <= MaxLineLength ? line : $"{line[..MaxLineLength]}… ({line.Length})")
+        );
 }

@@ -15,7 +15,7 @@ public static class RunnableDocuments
     /// These fields are omitted because they replace the program, refer to files that exist only in a real pod, or set flags that
     /// <c>validate</c> warns about.
     /// </summary>
-    private static readonly string[] LeftOut = ["containers", "initContainers", "volumes", "volumeMounts", "additionalArgs"];
+    private static readonly string[] SkippedFields = ["containers", "initContainers", "volumes", "volumeMounts", "additionalArgs"];
 
     /// <summary>Returns theory rows that each contain a release and a case number.</summary>
     public static TheoryData<string, int> ListCases(int each, params string[] releases) =>
@@ -44,7 +44,7 @@ public static class RunnableDocuments
             var spec = root["spec"]!.AsObject();
             foreach (var (field, value) in generator.Create(seed).Root!["spec"]!.AsObject())
             {
-                if (!spec.ContainsKey(field) && !LeftOut.Contains(field) && !NeedsPod(value))
+                if (!spec.ContainsKey(field) && !SkippedFields.Contains(field) && !NeedsPod(value))
                 {
                     spec[field] = value?.DeepClone();
                 }

@@ -94,7 +94,7 @@ public sealed record HandEdit(string Name, JsonArray Patch)
     private static bool IsMap(string pointer) =>
         pointer.EndsWith("abels", StringComparison.Ordinal) || pointer.EndsWith("elector", StringComparison.Ordinal) || pointer is "/data";
 
-    private static HandEdit Edit(string what, string operation, string pointer, JsonNode? value)
+    private static HandEdit Edit(string description, string operation, string pointer, JsonNode? value)
     {
         var step = new JsonObject { ["op"] = operation, ["path"] = pointer };
         if (value is not null)
@@ -102,7 +102,7 @@ public sealed record HandEdit(string Name, JsonArray Patch)
             step["value"] = value;
         }
 
-        return new($"{pointer} {what}", [step]);
+        return new($"{pointer} {description}", [step]);
     }
 
     /// <summary>Returns a copy of a node with different scalar values, chosen so that the copy is likely to remain valid.</summary>

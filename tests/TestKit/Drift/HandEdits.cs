@@ -76,15 +76,15 @@ public sealed class HandEdits : IAsyncDisposable
             async before =>
             {
                 var changed = await kind.ReadAsync(ObjectKey.From(before), cancellationToken);
-                if (!Ownership.IsOurs(changed.Metadata, _owner))
+                if (!Ownership.IsOwned(changed.Metadata, _owner))
                 {
                     return null;
                 }
 
-                await Objects.ApplyAsync(kind, ManualEditMerger.Keep(rendered(), applied(), changed), cancellationToken);
+                await Objects.ApplyAsync(kind, ManualEditMerger.MergeEdits(rendered(), applied(), changed), cancellationToken);
                 var after = await kind.ReadAsync(ObjectKey.From(before), cancellationToken);
-                return ChangesOf(applied(), changed)
-                    .Except(ChangesOf(rendered(), after))
+                return ListChanges(applied(), changed)
+                    .Except(ListChanges(rendered(), after))
                     .Select(lost => $"{lost} is lost")
                     .FirstOrDefault();
             },
@@ -94,7 +94,7 @@ public sealed class HandEdits : IAsyncDisposable
     /// <summary>
     /// Returns the manual changes to an object's spec. Ignores pod template annotations, which record the inputs of the rendering.
     /// </summary>
-    private static IEnumerable<string> ChangesOf<T>(T rendered, T live)
+    private static IEnumerable<string> ListChanges<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>
         ObjectDrift
             .Compare(rendered, live)
@@ -119,7 +119,7 @@ public sealed class HandEdits : IAsyncDisposable
         var unseen = new List<string>();
         var key = ObjectKey.From(applied());
         var tried = 0;
-        var made = 0;
+        var editCount = 0;
         foreach (var edit in HandEdit.Of(applied()))
         {
             if (tried++ > 0)
@@ -138,14 +138,14 @@ public sealed class HandEdits : IAsyncDisposable
                 continue;
             }
 
-            made++;
-            if (await find(before) is { } fault)
+            editCount++;
+            if (await find(before) is { } error)
             {
-                unseen.Add($"{applied().Kind}{edit.Name}: {fault}");
+                unseen.Add($"{applied().Kind}{edit.Name}: {error}");
             }
         }
 
-        Assert.True(made > 5, $"only {made} changes of {applied().Kind} were possible");
+        Assert.True(editCount > 5, $"only {editCount} changes of {applied().Kind} were possible");
         Assert.True(unseen.Count == 0, string.Join('\n', unseen));
     }
 
@@ -160,15 +160,15 @@ public sealed class HandEdits : IAsyncDisposable
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var changed = await kind.ReadAsync(key, cancellationToken);
-        if (!Ownership.IsOurs(changed.Metadata, _owner))
+        if (!Ownership.IsOwned(changed.Metadata, _owner))
         {
             // The edit changed the object's owner. The operator reports foreign-objects in the status and does not modify the object.
             return null;
         }
 
-        var known = ObjectDrift.Compare(rendered(), before).Select(fact => fact.Where).ToHashSet();
+        var known = ObjectDrift.Compare(rendered(), before).Select(fact => fact.FieldKey).ToHashSet();
         var facts = ObjectDrift.Compare(rendered(), changed);
-        var found = facts.Where(fact => !known.Contains(fact.Where) || fact.Class == DriftClass.Drift).ToArray();
+        var found = facts.Where(fact => !known.Contains(fact.FieldKey) || fact.Class == DriftClass.Drift).ToArray();
         if (found.Length == 0)
         {
             return "not seen";
@@ -194,7 +194,7 @@ public sealed class HandEdits : IAsyncDisposable
             return $"{left.Path} is {left.Live} after it was reverted";
         }
 
-        return TemplateOf(applied, after).Except(TemplateOf(applied, changed)).FirstOrDefault() is { } early
+        return ListTemplateChanges(applied, after).Except(ListTemplateChanges(applied, changed)).FirstOrDefault() is { } early
             ? $"{early} came with it before its turn"
             : null;
     }
@@ -216,41 +216,41 @@ public sealed class HandEdits : IAsyncDisposable
     public Task PatchAsync(IKubernetesObject<V1ObjectMeta> item, V1Patch patch, CancellationToken cancellationToken)
     {
         var name = item.Metadata.Name;
-        var space = item.Metadata.NamespaceProperty;
+        var namespaceName = item.Metadata.NamespaceProperty;
         return item switch
         {
             V1StatefulSet => Client.AppsV1.PatchNamespacedStatefulSetAsync(
                 patch,
                 name,
-                space,
+                namespaceName,
                 fieldManager: Somebody,
                 cancellationToken: cancellationToken
             ),
             V1Service => Client.CoreV1.PatchNamespacedServiceAsync(
                 patch,
                 name,
-                space,
+                namespaceName,
                 fieldManager: Somebody,
                 cancellationToken: cancellationToken
             ),
             V1ConfigMap => Client.CoreV1.PatchNamespacedConfigMapAsync(
                 patch,
                 name,
-                space,
+                namespaceName,
                 fieldManager: Somebody,
                 cancellationToken: cancellationToken
             ),
             V1NetworkPolicy => Client.NetworkingV1.PatchNamespacedNetworkPolicyAsync(
                 patch,
                 name,
-                space,
+                namespaceName,
                 fieldManager: Somebody,
                 cancellationToken: cancellationToken
             ),
             V1PodDisruptionBudget => Client.PolicyV1.PatchNamespacedPodDisruptionBudgetAsync(
                 patch,
                 name,
-                space,
+                namespaceName,
                 fieldManager: Somebody,
                 cancellationToken: cancellationToken
             ),
@@ -272,7 +272,7 @@ public sealed class HandEdits : IAsyncDisposable
     }
 
     /// <summary>Returns the paths at which the live pod template differs from the applied template.</summary>
-    private static IEnumerable<string> TemplateOf<T>(T applied, T live)
+    private static IEnumerable<string> ListTemplateChanges<T>(T applied, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>
         ObjectDrift
             .Compare(applied, live)

@@ -6,8 +6,8 @@ namespace GitOpsOperator.TestKit.Etcd;
 /// </summary>
 public static class EtcdBinaries
 {
-    public static readonly string Folder = Environment.GetEnvironmentVariable("ETCD_BINARIES") is { Length: > 0 } given
-        ? given
+    public static readonly string Folder = Environment.GetEnvironmentVariable("ETCD_BINARIES") is { Length: > 0 } specified
+        ? specified
         : Path.Combine(Binaries.Folder, "etcd");
 
     public static string Find(string version)

@@ -42,7 +42,7 @@ public sealed class ForgejoDescription(JsonElement root)
     }
 
     /// <summary>Returns the ways in which a request or its response violates the specification.</summary>
-    public List<string> Faults(HttpRequest request, string path, JsonObject body, StandInAnswer answer)
+    public List<string> Faults(HttpRequest request, string path, JsonObject body, StandInResponse actual)
     {
         var faults = new List<string>();
         if (Operation.Find(root, request.Method, path) is not { } operation)
@@ -51,19 +51,19 @@ public sealed class ForgejoDescription(JsonElement root)
         }
 
         var parameters = operation.Description.TryGetProperty("parameters", out var described) ? described.EnumerateArray().ToArray() : [];
-        foreach (var given in request.Query)
+        foreach (var provided in request.Query)
         {
-            var parameter = Array.Find(parameters, parameter => In(parameter) == "query" && NameOf(parameter) == given.Key);
+            var parameter = Array.Find(parameters, parameter => In(parameter) == "query" && GetName(parameter) == provided.Key);
             if (parameter.ValueKind == JsonValueKind.Undefined)
             {
-                faults.Add($"takes no query parameter '{given.Key}'");
+                faults.Add($"takes no query parameter '{provided.Key}'");
             }
             else if (
                 parameter.TryGetProperty("enum", out var allowed)
-                && !allowed.EnumerateArray().Any(value => value.GetString() == given.Value)
+                && !allowed.EnumerateArray().Any(value => value.GetString() == provided.Value)
             )
             {
-                faults.Add($"{given.Key} is '{given.Value}', which is none of {allowed}");
+                faults.Add($"{provided.Key} is '{provided.Value}', which is none of {allowed}");
             }
         }
 
@@ -77,13 +77,13 @@ public sealed class ForgejoDescription(JsonElement root)
             );
         }
 
-        if (!operation.Description.GetProperty("responses").TryGetProperty($"{answer.Status}", out var response))
+        if (!operation.Description.GetProperty("responses").TryGetProperty($"{actual.Status}", out var response))
         {
-            faults.Add($"never answers {answer.Status}");
+            faults.Add($"never answers {actual.Status}");
         }
         else if (_schemas.Resolve(response).TryGetProperty("schema", out var schema))
         {
-            Check(schema, JsonNode.Parse(answer.Body)!, "response", faults);
+            Check(schema, JsonNode.Parse(actual.Body)!, "response", faults);
         }
 
         return faults;
@@ -91,7 +91,7 @@ public sealed class ForgejoDescription(JsonElement root)
 
     private static string? In(JsonElement parameter) => parameter.GetProperty("in").GetString();
 
-    private static string? NameOf(JsonElement parameter) => parameter.GetProperty("name").GetString();
+    private static string? GetName(JsonElement parameter) => parameter.GetProperty("name").GetString();
 
     /// <summary>
     /// Validates a value without its null fields. Go servers write null for unset fields, but Swagger 2.0 cannot declare a field as

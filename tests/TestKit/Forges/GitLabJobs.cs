@@ -31,13 +31,13 @@ public sealed class GitLabJobs
     }
 
     /// <summary>Returns the pipeline that gates the merge, or the pipeline of an earlier commit if the given commit has none.</summary>
-    public GitLabTestPipeline? HeadOf(int number, string commit) =>
-        PipelinesOf(number)
+    public GitLabTestPipeline? FindHeadPipeline(int number, string commit) =>
+        ListPipelines(number)
             .OrderByDescending(pipeline => pipeline.Commit == commit || pipeline.SourceCommit == commit)
             .ThenByDescending(pipeline => pipeline == _forcedHead)
             .FirstOrDefault();
 
-    internal IEnumerable<GitLabTestPipeline> PipelinesOf(int number) =>
+    internal IEnumerable<GitLabTestPipeline> ListPipelines(int number) =>
         _pipelines
             .Where(pipeline =>
                 pipeline.Ref == GitLabStandIn.SourceBranch
@@ -49,7 +49,7 @@ public sealed class GitLabJobs
     internal IEnumerable<GitLabJob> Latest(string commit, string name) =>
         _all.Where(job => job.Commit == commit && job.Name == name).GroupBy(job => job.Pipeline).Select(jobs => jobs.Last());
 
-    internal StandInAnswer Post(long project, string commit, string user, JsonObject body)
+    internal StandInResponse Post(long project, string commit, string user, JsonObject body)
     {
         if (Contended > 0)
         {
@@ -65,18 +65,18 @@ public sealed class GitLabJobs
             return Refuse(400, "ref is missing, or description is too long (maximum is 255 characters)");
         }
 
-        var asked = body["pipeline_id"]?.GetValue<long>();
+        var requestedId = body["pipeline_id"]?.GetValue<long>();
         if (ProtectedBranches.Contains(reference))
         {
             return Refuse(403, "403 Forbidden");
         }
 
         var pipeline = _pipelines.FindLast(known =>
-            (known.Project, known.Commit, known.Ref) == (project, commit, reference) && (asked ?? known.Id) == known.Id
+            (known.Project, known.Commit, known.Ref) == (project, commit, reference) && (requestedId ?? known.Id) == known.Id
         );
         if (pipeline is null)
         {
-            if (asked is not null)
+            if (requestedId is not null)
             {
                 return Refuse(404, "404 Pipeline for pipeline_id, sha and ref Not Found");
             }
@@ -109,7 +109,7 @@ public sealed class GitLabJobs
         return new(201, job.ToJson().ToJsonString(), []);
     }
 
-    private static StandInAnswer Refuse(int status, string message) =>
+    private static StandInResponse Refuse(int status, string message) =>
         new(status, new JsonObject { ["message"] = message }.ToJsonString(), []);
 }
 

@@ -42,7 +42,7 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
 
     public GitLabJobs Jobs { get; } = new();
 
-    public IReadOnlyList<(string Commit, string State)> StatusesMade => [.. Jobs.All.Select(job => (job.Commit, job.State))];
+    public IReadOnlyList<(string Commit, string State)> CreatedStatuses => [.. Jobs.All.Select(job => (job.Commit, job.State))];
 
     /// <summary>The maximum number of rows on a page.</summary>
     public int MaxRows { get; set; } = 100;
@@ -107,7 +107,7 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
         return note;
     }
 
-    protected override StandInAnswer Answer(HttpRequest request, JsonObject body)
+    protected override StandInResponse Respond(HttpRequest request, JsonObject body)
     {
         if (!request.Path.StartsWithSegments("/lab/api/v4", out var path))
         {
@@ -120,7 +120,7 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
             : Refuse(401, "401 Unauthorized");
     }
 
-    private StandInAnswer Route(HttpRequest request, string[] path, JsonObject body)
+    private StandInResponse Route(HttpRequest request, string[] path, JsonObject body)
     {
         switch (request.Method, path)
         {
@@ -163,7 +163,7 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
         }
     }
 
-    private StandInAnswer OfRequest(HttpRequest request, int number, JsonObject found, string[] rest, JsonObject body)
+    private StandInResponse OfRequest(HttpRequest request, int number, JsonObject found, string[] rest, JsonObject body)
     {
         if (body["body"] is { } text && QuickAction().Match($"{text}") is { Success: true } action)
         {
@@ -174,10 +174,10 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
         {
             case ("GET", []):
                 var single = found.DeepClone();
-                single["head_pipeline"] = Jobs.HeadOf(number, $"{found["sha"]}")?.ToJson();
+                single["head_pipeline"] = Jobs.FindHeadPipeline(number, $"{found["sha"]}")?.ToJson();
                 return Json(200, single);
             case ("GET", ["pipelines"]):
-                return Json(200, new JsonArray([.. Jobs.PipelinesOf(number).Select(pipeline => pipeline.ToJson())]));
+                return Json(200, new JsonArray([.. Jobs.ListPipelines(number).Select(pipeline => pipeline.ToJson())]));
             case ("GET", ["notes"]):
                 var notes = _notes.Where(entry => entry.Request == number).Select(entry => entry.Note);
                 return Page(request, [.. request.Query["sort"] == "asc" ? notes : notes.Reverse()]);
@@ -208,16 +208,16 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
     /// Paginates with only a Link header, as GitLab does for more than 10,000 rows. The links use the server's internal host name, which
     /// clients cannot reach.
     /// </summary>
-    private StandInAnswer Page(HttpRequest request, List<JsonObject> all)
+    private StandInResponse Page(HttpRequest request, List<JsonObject> all)
     {
         var rows = Math.Min(MaxRows, Number(request.Query["per_page"].ToString()));
         var page = int.TryParse(request.Query["page"], out var at) ? at : 1;
-        var answer = Json(200, new JsonArray([.. all.Skip((page - 1) * rows).Take(rows).Select(row => row.DeepClone())]));
+        var response = Json(200, new JsonArray([.. all.Skip((page - 1) * rows).Take(rows).Select(row => row.DeepClone())]));
         var others = string.Join('&', request.Query.Where(entry => entry.Key != "page").Select(entry => $"{entry.Key}={entry.Value}"));
         const string self = "http://gitlab.internal/api/v4/x";
         return page * rows >= all.Count
-            ? answer
-            : answer with
+            ? response
+            : response with
             {
                 Headers = new() { ["Link"] = $"<{self}?{others}&page=1>; rel=\"first\", <{self}?{others}&page={page + 1}>; rel=\"next\"" },
             };

@@ -61,7 +61,7 @@ public sealed class GiteaServer : IForgeStandIn
         _process = Start("web");
     }
 
-    public static bool IsThere => File.Exists(Program);
+    public static bool IsInstalled => File.Exists(Program);
 
     public string Kind => "gitea";
 
@@ -80,10 +80,10 @@ public sealed class GiteaServer : IForgeStandIn
     /// <summary>The repository URL with the credentials of a user who has read-only access.</summary>
     public string RemoteOfMallory => $"http://mallory:{Password}@{_root.Authority}/{Repository}.git";
 
-    public IReadOnlyList<(string Commit, string State)> StatusesMade =>
+    public IReadOnlyList<(string Commit, string State)> CreatedStatuses =>
         [
             .. _heads.SelectMany(head =>
-                Ask(HttpMethod.Get, $"repos/{Repository}/statuses/{head}?sort=oldest")!
+                SendRequest(HttpMethod.Get, $"repos/{Repository}/statuses/{head}?sort=oldest")!
                     .AsArray()
                     .Select(status => (head, status!["status"]!.GetValue<string>()))
             ),
@@ -124,17 +124,17 @@ public sealed class GiteaServer : IForgeStandIn
         if (Try(HttpMethod.Get, $"repos/{Repository}/pulls/{number}").Status == HttpStatusCode.NotFound)
         {
             // Gitea processes pushes asynchronously. Until then, it treats the repository as empty and rejects pull requests with a 404.
-            Until(() => !Ask(HttpMethod.Get, $"repos/{Repository}")!["empty"]!.GetValue<bool>());
+            Until(() => !SendRequest(HttpMethod.Get, $"repos/{Repository}")!["empty"]!.GetValue<bool>());
             UntilBranchExists(Owner, target);
             UntilBranchExists(Owner, $"proposal-{number}");
             if (fork)
             {
-                Ask(HttpMethod.Post, $"repos/{Repository}/forks", new { }, author);
+                SendRequest(HttpMethod.Post, $"repos/{Repository}/forks", new { }, author);
                 UntilBranchExists(author, $"proposal-{number}");
             }
 
             var from = fork ? $"{author}:proposal-{number}" : $"proposal-{number}";
-            var pull = Ask(
+            var pull = SendRequest(
                 HttpMethod.Post,
                 $"repos/{Repository}/pulls",
                 new
@@ -149,11 +149,11 @@ public sealed class GiteaServer : IForgeStandIn
         }
 
         // Gitea updates pull requests asynchronously after a push.
-        Until(() => Ask(HttpMethod.Get, $"repos/{Repository}/pulls/{number}")!["head"]!["sha"]!.GetValue<string>() == head);
+        Until(() => SendRequest(HttpMethod.Get, $"repos/{Repository}/pulls/{number}")!["head"]!["sha"]!.GetValue<string>() == head);
     }
 
     public void Merge(int number, string commit) =>
-        Ask(HttpMethod.Post, $"repos/{Repository}/pulls/{number}/merge", new { Do = "manually-merged", MergeCommitID = commit });
+        SendRequest(HttpMethod.Post, $"repos/{Repository}/pulls/{number}/merge", new { Do = "manually-merged", MergeCommitID = commit });
 
     /// <summary>Lets Gitea merge the pull request with a method such as <c>rebase</c>.</summary>
     public void MergeBy(int number, string method) =>
@@ -170,13 +170,13 @@ public sealed class GiteaServer : IForgeStandIn
     public string CommentWritten(int number) => Assert.Single(Comments(number))["updated_at"]!.GetValue<string>();
 
     public void Comment(int number, string author, string body) =>
-        Ask(HttpMethod.Post, $"repos/{Repository}/issues/{number}/comments", new { body }, author);
+        SendRequest(HttpMethod.Post, $"repos/{Repository}/issues/{number}/comments", new { body }, author);
 
     public void SetClosed(int number, bool closed) =>
-        Ask(HttpMethod.Patch, $"repos/{Repository}/pulls/{number}", new { state = closed ? "closed" : "open" });
+        SendRequest(HttpMethod.Patch, $"repos/{Repository}/pulls/{number}", new { state = closed ? "closed" : "open" });
 
     public void SetLocked(int number, bool locked) =>
-        Ask(locked ? HttpMethod.Put : HttpMethod.Delete, $"repos/{Repository}/issues/{number}/lock", locked ? new { } : null);
+        SendRequest(locked ? HttpMethod.Put : HttpMethod.Delete, $"repos/{Repository}/issues/{number}/lock", locked ? new { } : null);
 
     public async ValueTask DisposeAsync()
     {
@@ -202,7 +202,7 @@ public sealed class GiteaServer : IForgeStandIn
     private async Task FillAsync(CancellationToken cancellationToken)
     {
         using (
-            var made = Start(
+            var created = Start(
                 "admin",
                 "user",
                 "create",
@@ -214,13 +214,13 @@ public sealed class GiteaServer : IForgeStandIn
             )
         )
         {
-            await made.WaitForExitAsync(cancellationToken);
-            Assert.True(made.ExitCode == 0, Log);
+            await created.WaitForExitAsync(cancellationToken);
+            Assert.True(created.ExitCode == 0, Log);
         }
 
         foreach (var login in (string[])["alice", "mallory", Login])
         {
-            Ask(
+            SendRequest(
                 HttpMethod.Post,
                 "admin/users",
                 new
@@ -233,8 +233,8 @@ public sealed class GiteaServer : IForgeStandIn
             );
         }
 
-        Ask(HttpMethod.Post, "user/repos", new { name = "clusters", default_branch = "main" });
-        Ask(
+        SendRequest(HttpMethod.Post, "user/repos", new { name = "clusters", default_branch = "main" });
+        SendRequest(
             HttpMethod.Patch,
             $"repos/{Repository}",
             new
@@ -246,11 +246,11 @@ public sealed class GiteaServer : IForgeStandIn
         );
         foreach (var login in (string[])["alice", Login])
         {
-            Ask(HttpMethod.Put, $"repos/{Repository}/collaborators/{login}", new { permission = "write" });
+            SendRequest(HttpMethod.Put, $"repos/{Repository}/collaborators/{login}", new { permission = "write" });
         }
 
         var scopes = (string[])["read:user", "write:issue", "write:repository"];
-        AcceptedToken = Ask(HttpMethod.Post, $"users/{Login}/tokens", new { name = "operator", scopes }, Login)![
+        AcceptedToken = SendRequest(HttpMethod.Post, $"users/{Login}/tokens", new { name = "operator", scopes }, Login)![
             "sha1"
         ]!.GetValue<string>();
     }
@@ -296,7 +296,7 @@ public sealed class GiteaServer : IForgeStandIn
             .GetAwaiter()
             .GetResult();
 
-    private JsonNode? Ask(HttpMethod method, string path, object? body = null, string? author = null)
+    private JsonNode? SendRequest(HttpMethod method, string path, object? body = null, string? author = null)
     {
         var (status, text) = Try(method, path, body, author);
         Assert.True((int)status < 300, $"{method} {path}: {(int)status} {text}\n{Log}");

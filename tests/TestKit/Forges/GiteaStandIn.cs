@@ -26,7 +26,7 @@ public sealed class GiteaStandIn : JsonServer, IForgeStandIn
 
     public string AcceptedToken => "5ca1ab1ecanarytokenthatmustneverbeseen02";
 
-    public IReadOnlyList<(string Commit, string State)> StatusesMade => [.. _statuses];
+    public IReadOnlyList<(string Commit, string State)> CreatedStatuses => [.. _statuses];
 
     /// <summary>The maximum number of rows on a page, even if the client requests more.</summary>
     public int MaxRows { get; set; } = 50;
@@ -98,7 +98,7 @@ public sealed class GiteaStandIn : JsonServer, IForgeStandIn
         return comment;
     }
 
-    protected override StandInAnswer Answer(HttpRequest request, JsonObject body)
+    protected override StandInResponse Respond(HttpRequest request, JsonObject body)
     {
         if (!request.Path.StartsWithSegments("/git/api/v1", out var path))
         {
@@ -111,16 +111,16 @@ public sealed class GiteaStandIn : JsonServer, IForgeStandIn
             return Refuse(401, "invalid username, password or token");
         }
 
-        var answer = Route(request, path.Value!.Trim('/').Split('/'), body);
-        foreach (var fault in ForgejoDescription.Value?.Faults(request, path.Value!, body, answer) ?? [])
+        var response = Route(request, path.Value!.Trim('/').Split('/'), body);
+        foreach (var error in ForgejoDescription.Value?.Faults(request, path.Value!, body, response) ?? [])
         {
-            Faults.Enqueue($"{request.Method} {path}: {fault}");
+            Faults.Enqueue($"{request.Method} {path}: {error}");
         }
 
-        return answer;
+        return response;
     }
 
-    private StandInAnswer Route(HttpRequest request, string[] path, JsonObject body)
+    private StandInResponse Route(HttpRequest request, string[] path, JsonObject body)
     {
         switch (request.Method, path)
         {
@@ -164,12 +164,12 @@ public sealed class GiteaStandIn : JsonServer, IForgeStandIn
         }
     }
 
-    private StandInAnswer Page(HttpRequest request, List<JsonObject> all)
+    private StandInResponse Page(HttpRequest request, List<JsonObject> all)
     {
         var rows = Math.Min(MaxRows, Number(request.Query["limit"].ToString()));
         var page = Number(request.Query["page"].ToString());
-        var shown = new JsonArray([.. all.Skip((page - 1) * rows).Take(rows).Select(row => row.DeepClone())]);
-        return Json(200, shown) with { Headers = new() { ["X-Total-Count"] = $"{all.Count}" } };
+        var pageRows = new JsonArray([.. all.Skip((page - 1) * rows).Take(rows).Select(row => row.DeepClone())]);
+        return Json(200, pageRows) with { Headers = new() { ["X-Total-Count"] = $"{all.Count}" } };
     }
 
     private static JsonObject Branch(string name, string commit, int repository) =>
@@ -182,7 +182,7 @@ public sealed class GiteaStandIn : JsonServer, IForgeStandIn
             ["repo"] = new JsonObject { ["id"] = repository },
         };
 
-    private static StandInAnswer NotFound() => Refuse(404, "The target couldn't be found.");
+    private static StandInResponse NotFound() => Refuse(404, "The target couldn't be found.");
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 }

@@ -23,7 +23,7 @@ public interface IForgeStandIn : IAsyncDisposable
     ConcurrentQueue<string> Faults { get; }
 
     /// <summary>All commit statuses in order of creation. Each state uses the provider's own name for it.</summary>
-    IReadOnlyList<(string Commit, string State)> StatusesMade { get; }
+    IReadOnlyList<(string Commit, string State)> CreatedStatuses { get; }
 
     /// <summary>Returns the ref to which a test pushes the commits of a pull request.</summary>
     string HeadRef(int number);

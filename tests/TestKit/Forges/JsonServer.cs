@@ -46,7 +46,7 @@ public abstract class JsonServer : IAsyncDisposable
     /// <summary>
     /// A hook that runs before each request is handled. If the hook returns a response, the server sends that response instead.
     /// </summary>
-    public Func<HttpRequest, StandInAnswer?> Before { get; set; } = _ => null;
+    public Func<HttpRequest, StandInResponse?> Before { get; set; } = _ => null;
 
     protected Uri Root => new(_app.Urls.Single() + "/");
 
@@ -56,51 +56,51 @@ public abstract class JsonServer : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    protected static StandInAnswer Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
+    protected static StandInResponse Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
 
-    protected static StandInAnswer Refuse(int status, string message) => Json(status, new JsonObject { ["message"] = message });
+    protected static StandInResponse Refuse(int status, string message) => Json(status, new JsonObject { ["message"] = message });
 
     protected Task ListenAsync() => _app.StartAsync();
 
     /// <summary>Handles a request. Calls to this method are serialized.</summary>
-    protected abstract StandInAnswer Answer(HttpRequest request, JsonObject body);
+    protected abstract StandInResponse Respond(HttpRequest request, JsonObject body);
 
     private async Task HandleAsync(HttpContext context)
     {
         using var reader = new StreamReader(context.Request.Body);
         var body = await reader.ReadToEndAsync();
-        StandInAnswer answer;
+        StandInResponse response;
         try
         {
-            answer = Before(context.Request) ?? AnswerInTurn(context.Request, body);
+            response = Before(context.Request) ?? RespondSerially(context.Request, body);
         }
 #pragma warning disable CA1031 // Any exception must fail the test that sent the request.
-        catch (Exception fault)
+        catch (Exception exception)
 #pragma warning restore CA1031
         {
-            Faults.Enqueue($"{context.Request.Method} {context.Request.Path}: {fault}");
-            answer = Refuse(500, "a fault of the stand-in");
+            Faults.Enqueue($"{context.Request.Method} {context.Request.Path}: {exception}");
+            response = Refuse(500, "a fault of the stand-in");
         }
 
-        Requests.Enqueue($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString} {answer.Status}");
-        context.Response.StatusCode = answer.Status;
-        foreach (var (name, value) in answer.Headers)
+        Requests.Enqueue($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString} {response.Status}");
+        context.Response.StatusCode = response.Status;
+        foreach (var (name, value) in response.Headers)
         {
             context.Response.Headers[name] = value;
         }
 
-        if (answer.Body.Length > 0)
+        if (response.Body.Length > 0)
         {
             context.Response.ContentType = "application/json; charset=utf-8";
-            await context.Response.WriteAsync(answer.Body, context.RequestAborted);
+            await context.Response.WriteAsync(response.Body, context.RequestAborted);
         }
     }
 
-    private StandInAnswer AnswerInTurn(HttpRequest request, string body)
+    private StandInResponse RespondSerially(HttpRequest request, string body)
     {
         lock (_lock)
         {
-            return Answer(request, body.Length > 0 ? (JsonObject)JsonNode.Parse(body)! : []);
+            return Respond(request, body.Length > 0 ? (JsonObject)JsonNode.Parse(body)! : []);
         }
     }
 }

@@ -108,16 +108,16 @@ public sealed class SshServer : IAsyncDisposable
         return new(sshd, folder, port);
     }
 
-    public string UrlOf(string path) => $"ssh://git@127.0.0.1:{Port}{path}";
+    public string GetUrl(string path) => $"ssh://git@127.0.0.1:{Port}{path}";
 
     /// <summary>Generates a key pair without a passphrase and writes it to FILE and FILE.pub.</summary>
     public static async Task KeyAsync(string file, CancellationToken cancellationToken)
     {
-        using var made = Process.Start(
+        using var keygen = Process.Start(
             new ProcessStartInfo(Binaries.RequireTool("ssh/ssh-keygen"), ["-q", "-t", "ed25519", "-N", "", "-f", file])
         )!;
-        await made.WaitForExitAsync(cancellationToken);
-        Assert.Equal(0, made.ExitCode);
+        await keygen.WaitForExitAsync(cancellationToken);
+        Assert.Equal(0, keygen.ExitCode);
     }
 
     public async ValueTask DisposeAsync()

@@ -63,11 +63,11 @@ public sealed class TestRepository : IDisposable
         start.Environment["GIT_CONFIG_NOSYSTEM"] = "1";
         start.Environment["GIT_CONFIG_GLOBAL"] = "/dev/null";
         start.Environment["GIT_TERMINAL_PROMPT"] = "0";
-        foreach (var who in (string[])["AUTHOR", "COMMITTER"])
+        foreach (var role in (string[])["AUTHOR", "COMMITTER"])
         {
-            start.Environment[$"GIT_{who}_NAME"] = "Someone";
-            start.Environment[$"GIT_{who}_EMAIL"] = "someone@example.org";
-            start.Environment[$"GIT_{who}_DATE"] = $"{_clock++} +0000";
+            start.Environment[$"GIT_{role}_NAME"] = "Someone";
+            start.Environment[$"GIT_{role}_EMAIL"] = "someone@example.org";
+            start.Environment[$"GIT_{role}_DATE"] = $"{_clock++} +0000";
         }
 
         using var git = Process.Start(start)!;

@@ -63,12 +63,12 @@ public sealed class GitHubCheckRuns(OpenApiDescription description, ConcurrentQu
 
     private JsonObject Show(CheckRunOfApp run)
     {
-        var shown = (JsonObject)JsonNode.Parse(description.Example("check-run").GetRawText())!;
-        (shown["id"], shown["head_sha"], shown["name"], shown["external_id"]) = (run.Id, run.Commit, run.Name, run.ExternalId);
-        (shown["status"], shown["conclusion"], shown["app"]!["slug"]) = (run.Status, run.Conclusion, run.App);
-        (shown["output"]!["title"], shown["output"]!["summary"]) = (run.Title, run.Summary);
-        shown["output"]!["annotations_count"] = run.Lines.Count;
-        return shown;
+        var json = (JsonObject)JsonNode.Parse(description.Example("check-run").GetRawText())!;
+        (json["id"], json["head_sha"], json["name"], json["external_id"]) = (run.Id, run.Commit, run.Name, run.ExternalId);
+        (json["status"], json["conclusion"], json["app"]!["slug"]) = (run.Status, run.Conclusion, run.App);
+        (json["output"]!["title"], json["output"]!["summary"]) = (run.Title, run.Summary);
+        json["output"]!["annotations_count"] = run.Lines.Count;
+        return json;
     }
 }
 

@@ -10,5 +10,5 @@ namespace GitOpsOperator.TestKit.GitHub;
 public sealed class GitHubFactAttribute : FactAttribute
 {
     public GitHubFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
-        : base(file, line) => Skip = PublishedDescription.IsThere ? null : PublishedDescription.Skipped;
+        : base(file, line) => Skip = PublishedDescription.Exists ? null : PublishedDescription.Skipped;
 }

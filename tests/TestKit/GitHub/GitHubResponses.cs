@@ -8,15 +8,15 @@ namespace GitOpsOperator.TestKit.GitHub;
 /// <summary>Builds HTTP responses with GitHub's pagination links and ETags.</summary>
 internal static class GitHubResponses
 {
-    public static StandInAnswer NotFound { get; } =
+    public static StandInResponse NotFound { get; } =
         new(404, """{"message":"Not Found","documentation_url":"https://docs.github.com/rest","status":"404"}""", []);
 
-    public static StandInAnswer Page(Uri api, HttpRequest request, List<JsonObject> all)
+    public static StandInResponse Page(Uri api, HttpRequest request, List<JsonObject> all)
     {
-        var size = int.TryParse(request.Query["per_page"], out var given) ? given : 30;
+        var size = int.TryParse(request.Query["per_page"], out var specified) ? specified : 30;
         var page = int.TryParse(request.Query["page"], out var at) ? at : 1;
         var last = Math.Max(1, (all.Count + size - 1) / size);
-        var answer = Json(200, new JsonArray([.. all.Skip((page - 1) * size).Take(size).Select(item => item.DeepClone())]));
+        var response = Json(200, new JsonArray([.. all.Skip((page - 1) * size).Take(size).Select(item => item.DeepClone())]));
         var links = new List<string>();
         if (page < last)
         {
@@ -28,24 +28,24 @@ internal static class GitHubResponses
             links.Add($"<{api}repositories/1/x?per_page={size}&page={last}>; rel=\"last\"");
         }
 
-        return links.Count == 0 ? answer : answer with { Headers = new() { ["Link"] = string.Join(", ", links) } };
+        return links.Count == 0 ? response : response with { Headers = new() { ["Link"] = string.Join(", ", links) } };
     }
 
-    public static StandInAnswer Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
+    public static StandInResponse Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
 
-    public static StandInAnswer Tagged(HttpRequest request, StandInAnswer answer)
+    public static StandInResponse Tagged(HttpRequest request, StandInResponse response)
     {
-        if (request.Method != "GET" || answer.Status != 200)
+        if (request.Method != "GET" || response.Status != 200)
         {
-            return answer;
+            return response;
         }
 
-        var tag = $"W/\"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(answer.Body)))[..32]}\"";
+        var tag = $"W/\"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(response.Body)))[..32]}\"";
         return request.Headers.IfNoneMatch == tag
             ? new(304, "", new() { ["ETag"] = tag })
-            : answer with
+            : response with
             {
-                Headers = new(answer.Headers) { ["ETag"] = tag },
+                Headers = new(response.Headers) { ["ETag"] = tag },
             };
     }
 }

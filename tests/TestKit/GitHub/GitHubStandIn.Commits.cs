@@ -12,7 +12,7 @@ public sealed partial class GitHubStandIn
 
     public GitHubCheckRuns Checks { get; }
 
-    private StandInAnswer? AnswerOfCommit(Operation operation, HttpRequest request, JsonObject body)
+    private StandInResponse? RouteCommitRequest(Operation operation, HttpRequest request, JsonObject body)
     {
         switch ($"{request.Method} {operation.Path}")
         {
@@ -24,7 +24,10 @@ public sealed partial class GitHubStandIn
                     return Json(403, new JsonObject { ["message"] = "Resource not accessible by integration" });
                 }
 
-                RefuseBoth(Statuses.Any(said => said.Commit == $"{body["head_sha"]}" && said.Context == $"{body["name"]}"), body);
+                RefuseBoth(
+                    Statuses.Any(reported => reported.Commit == $"{body["head_sha"]}" && reported.Context == $"{body["name"]}"),
+                    body
+                );
                 return Json(201, Checks.Create(++_ids, "gitops", body));
             case "PATCH /repos/{owner}/{repo}/check-runs/{check_run_id}":
                 return Checks.Update(operation.PathValues["check_run_id"], body) is { } run ? Json(200, run) : NotFound;
@@ -49,9 +52,9 @@ public sealed partial class GitHubStandIn
     /// Records an error if a commit has a status and a check run with the same name. Branch protection would require both to pass, but only
     /// one of them is updated.
     /// </summary>
-    private void RefuseBoth(bool isThere, JsonObject body)
+    private void RefuseBoth(bool exists, JsonObject body)
     {
-        if (isThere)
+        if (exists)
         {
             Faults.Enqueue($"a commit has a status and a check run of one name: {body.ToJsonString()}");
         }
@@ -62,13 +65,16 @@ public sealed partial class GitHubStandIn
     {
         var combined = (JsonObject)JsonNode.Parse(_description.Example("combined-commit-status").GetRawText())!;
         var form = combined["statuses"]![0]!;
-        var newest = Statuses.Where(status => status.Commit == commit).GroupBy(status => status.Context).Select(said => said.Last());
+        var newest = Statuses
+            .Where(status => status.Commit == commit)
+            .GroupBy(status => status.Context)
+            .Select(reported => reported.Last());
         combined["sha"] = commit;
         combined["statuses"] = new JsonArray([
-            .. newest.Select(said =>
+            .. newest.Select(reported =>
             {
                 var status = form.DeepClone();
-                (status["state"], status["context"], status["description"]) = (said.State, said.Context, said.Description);
+                (status["state"], status["context"], status["description"]) = (reported.State, reported.Context, reported.Description);
                 return status;
             }),
         ]);

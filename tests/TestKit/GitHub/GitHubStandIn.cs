@@ -45,7 +45,7 @@ public sealed partial class GitHubStandIn : IForgeStandIn
 
     public string AcceptedToken => Token;
 
-    public IReadOnlyList<(string Commit, string State)> StatusesMade => [.. Statuses.Select(status => (status.Commit, status.State))];
+    public IReadOnlyList<(string Commit, string State)> CreatedStatuses => [.. Statuses.Select(status => (status.Commit, status.State))];
 
     /// <summary>The violations of the OpenAPI description.</summary>
     public ConcurrentQueue<string> Faults { get; } = [];
@@ -75,10 +75,10 @@ public sealed partial class GitHubStandIn : IForgeStandIn
     /// A hook that runs before each request is handled. If the hook returns a response, the server sends that response instead. The hook
     /// runs outside the lock, so it can modify the server's state.
     /// </summary>
-    public Func<HttpRequest, StandInAnswer?> Before { get; set; } = _ => null;
+    public Func<HttpRequest, StandInResponse?> Before { get; set; } = _ => null;
 
     /// <summary>Selects requests that take effect but return 502, as if a proxy had timed out.</summary>
-    public Func<HttpRequest, bool> LosesAnswer { get; set; } = _ => false;
+    public Func<HttpRequest, bool> LosesResponse { get; set; } = _ => false;
 
     public static async Task<GitHubStandIn> StartAsync()
     {
@@ -146,41 +146,41 @@ public sealed partial class GitHubStandIn : IForgeStandIn
     {
         using var reader = new StreamReader(context.Request.Body);
         var body = await reader.ReadToEndAsync();
-        StandInAnswer answer;
+        StandInResponse response;
         try
         {
-            answer = Before(context.Request) ?? Answer(context.Request, body);
-            if (LosesAnswer(context.Request))
+            response = Before(context.Request) ?? Respond(context.Request, body);
+            if (LosesResponse(context.Request))
             {
-                answer = new(502, "<html>Bad Gateway</html>", []);
+                response = new(502, "<html>Bad Gateway</html>", []);
             }
         }
 #pragma warning disable CA1031 // Any exception must fail the test that sent the request.
-        catch (Exception fault)
+        catch (Exception exception)
 #pragma warning restore CA1031
         {
-            answer = Fault($"{context.Request.Method} {context.Request.Path}: {fault}", 500);
+            response = ReportError($"{context.Request.Method} {context.Request.Path}: {exception}", 500);
         }
 
-        Requests.Enqueue($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString} {answer.Status}");
-        context.Response.StatusCode = answer.Status;
-        foreach (var (name, value) in answer.Headers)
+        Requests.Enqueue($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString} {response.Status}");
+        context.Response.StatusCode = response.Status;
+        foreach (var (name, value) in response.Headers)
         {
             context.Response.Headers[name] = value;
         }
 
-        if (answer.Body.Length > 0)
+        if (response.Body.Length > 0)
         {
             context.Response.ContentType = "application/json; charset=utf-8";
-            await context.Response.WriteAsync(answer.Body, context.RequestAborted);
+            await context.Response.WriteAsync(response.Body, context.RequestAborted);
         }
     }
 
-    private StandInAnswer Answer(HttpRequest request, string body)
+    private StandInResponse Respond(HttpRequest request, string body)
     {
         if (_description.Find(request.Method, request.Path) is not { } operation)
         {
-            return Fault($"{request.Method} {request.Path} is not described", 404);
+            return ReportError($"{request.Method} {request.Path} is not described", 404);
         }
 
         if (!IsAuthorized(request))
@@ -190,24 +190,24 @@ public sealed partial class GitHubStandIn : IForgeStandIn
 
         if (request.Headers.UserAgent.Count == 0)
         {
-            return Fault("GitHub refuses requests without User-Agent", 403);
+            return ReportError("GitHub refuses requests without User-Agent", 403);
         }
 
         if (_description.RequestFaults(operation, request.Query, body) is { Count: > 0 } faults)
         {
-            return Fault(string.Join("; ", faults), 422);
+            return ReportError(string.Join("; ", faults), 422);
         }
 
         lock (_lock)
         {
-            var answer = Route(operation, request, body.Length > 0 ? (JsonObject)JsonNode.Parse(body)! : []);
-            return answer is null
-                ? Fault($"{request.Method} {operation.Path} is not part of this stand-in", 404)
-                : Checked(operation, Tagged(request, answer));
+            var response = Route(operation, request, body.Length > 0 ? (JsonObject)JsonNode.Parse(body)! : []);
+            return response is null
+                ? ReportError($"{request.Method} {operation.Path} is not part of this stand-in", 404)
+                : Checked(operation, Tagged(request, response));
         }
     }
 
-    private StandInAnswer? Route(Operation operation, HttpRequest request, JsonObject body)
+    private StandInResponse? Route(Operation operation, HttpRequest request, JsonObject body)
     {
         var number = int.Parse(
             operation.PathValues.GetValueOrDefault("pull_number") ?? operation.PathValues.GetValueOrDefault("issue_number") ?? "0",
@@ -280,7 +280,7 @@ public sealed partial class GitHubStandIn : IForgeStandIn
                 Written.Enqueue((Number(edited), edited["body"]!.GetValue<string>()));
                 return Json(200, edited);
             default:
-                return AnswerOfCommit(operation, request, body);
+                return RouteCommitRequest(operation, request, body);
         }
     }
 
@@ -314,21 +314,21 @@ public sealed partial class GitHubStandIn : IForgeStandIn
             && stated["exp"]!.GetValue<long>() - stated["iat"]!.GetValue<long>() <= 600;
     }
 
-    private StandInAnswer Checked(Operation operation, StandInAnswer answer)
+    private StandInResponse Checked(Operation operation, StandInResponse response)
     {
-        foreach (var fault in answer.Status == 304 ? [] : _description.ResponseFaults(operation, answer.Status, answer.Body))
+        foreach (var error in response.Status == 304 ? [] : _description.ResponseFaults(operation, response.Status, response.Body))
         {
-            Faults.Enqueue($"the stand-in's own answer: {fault}");
+            Faults.Enqueue($"the stand-in's own answer: {error}");
         }
 
-        return answer;
+        return response;
     }
 
-    private StandInAnswer Fault(string what, int status)
+    private StandInResponse ReportError(string description, int status)
     {
-        Faults.Enqueue(what);
-        return new(status, new JsonObject { ["message"] = what }.ToJsonString(), []);
+        Faults.Enqueue(description);
+        return new(status, new JsonObject { ["message"] = description }.ToJsonString(), []);
     }
 }
 
-public sealed record StandInAnswer(int Status, string Body, Dictionary<string, string> Headers);
+public sealed record StandInResponse(int Status, string Body, Dictionary<string, string> Headers);

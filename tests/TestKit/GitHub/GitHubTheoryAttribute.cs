@@ -7,5 +7,5 @@ namespace GitOpsOperator.TestKit.GitHub;
 public sealed class GitHubTheoryAttribute : TheoryAttribute
 {
     public GitHubTheoryAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
-        : base(file, line) => Skip = PublishedDescription.IsThere ? null : PublishedDescription.Skipped;
+        : base(file, line) => Skip = PublishedDescription.Exists ? null : PublishedDescription.Skipped;
 }

@@ -21,18 +21,18 @@ public sealed class OpenApiDescription(JsonElement root)
         var parameters = operation.Description.TryGetProperty("parameters", out var described)
             ? described.EnumerateArray().Select(_schemas.Resolve).ToArray()
             : [];
-        foreach (var given in query)
+        foreach (var provided in query)
         {
             var parameter = parameters.FirstOrDefault(parameter =>
-                parameter.GetProperty("in").GetString() == "query" && parameter.GetProperty("name").GetString() == given.Key
+                parameter.GetProperty("in").GetString() == "query" && parameter.GetProperty("name").GetString() == provided.Key
             );
             if (parameter.ValueKind == JsonValueKind.Undefined)
             {
-                faults.Add($"{operation.Path} takes no query parameter '{given.Key}'");
+                faults.Add($"{operation.Path} takes no query parameter '{provided.Key}'");
             }
             else
             {
-                CheckText(parameter, given.Value.ToString(), faults);
+                CheckText(parameter, provided.Value.ToString(), faults);
             }
         }
 
@@ -120,18 +120,18 @@ public sealed record Operation(string Path, JsonElement Description, IReadOnlyDi
     /// <summary>Returns the operation that matches a request, or null if no operation matches.</summary>
     public static Operation? Find(JsonElement root, string method, string path)
     {
-        var given = path.Trim('/').Split('/');
+        var provided = path.Trim('/').Split('/');
         var templates = root.GetProperty("paths")
             .EnumerateObject()
             .Select(entry => (Entry: entry, Parts: entry.Name.Trim('/').Split('/')))
-            .OrderByDescending(entry => entry.Parts.Length == given.Length);
+            .OrderByDescending(entry => entry.Parts.Length == provided.Length);
         foreach (var (entry, template) in templates)
         {
             // Only a trailing {ref} parameter can contain slashes. Templates with an exact segment count take precedence.
             var segments =
-                template[^1] == "{ref}" && given.Length > template.Length
-                    ? [.. given[..(template.Length - 1)], string.Join('/', given[(template.Length - 1)..])]
-                    : given;
+                template[^1] == "{ref}" && provided.Length > template.Length
+                    ? [.. provided[..(template.Length - 1)], string.Join('/', provided[(template.Length - 1)..])]
+                    : provided;
             if (
                 template.Length == segments.Length
                 && template.Zip(segments).All(pair => pair.First == pair.Second || pair.First.StartsWith('{'))

@@ -16,7 +16,7 @@ public static class PublishedDescription
         Path is { } path ? new OpenApiDescription(JsonDocument.Parse(File.ReadAllBytes(path)).RootElement) : null
     );
 
-    public static bool IsThere => Path is not null;
+    public static bool Exists => Path is not null;
 
     public static OpenApiDescription Value => Loaded.Value ?? throw new InvalidOperationException(Skipped);
 

@@ -24,15 +24,15 @@ public sealed class ImageRoot : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var (code, said) = await RunAsync([Checkout.File("scripts", "image-root.sh"), _root.FullName], CancellationToken.None);
+        var (code, output) = await RunAsync([Checkout.File("scripts", "image-root.sh"), _root.FullName], CancellationToken.None);
         if (code != 0)
         {
-            _missing = said;
+            _missing = output;
             return;
         }
 
-        (code, said) = await RunAsync("/usr/bin/git", ["--version"], _root.FullName, User, CancellationToken.None);
-        _missing = code == 0 ? null : $"this machine does not start a program in another root: {said}";
+        (code, output) = await RunAsync("/usr/bin/git", ["--version"], _root.FullName, User, CancellationToken.None);
+        _missing = code == 0 ? null : $"this machine does not start a program in another root: {output}";
     }
 
     /// <summary>Runs a program in the image's root file system.</summary>

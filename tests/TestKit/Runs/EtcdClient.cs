@@ -60,8 +60,8 @@ internal sealed class EtcdClient(SandboxRun sandbox, string version)
         await UntilServedAsync(cluster, cancellationToken);
         var endpoint = Environment.ClientService.Replace("orders-client", $"{cluster}-client", StringComparison.Ordinal);
         string[] get = ["get", PutHistory.KeyPrefix, "--prefix", "-w", "json", "--command-timeout", "20s"];
-        using var answer = JsonDocument.Parse(await Environment.ExecuteAsync(Command(endpoint, get), cancellationToken));
-        return answer.RootElement.TryGetProperty("kvs", out var entries)
+        using var response = JsonDocument.Parse(await Environment.ExecuteAsync(Command(endpoint, get), cancellationToken));
+        return response.RootElement.TryGetProperty("kvs", out var entries)
             ? entries.EnumerateArray().ToDictionary(entry => Text(entry, "key"), entry => Text(entry, "value"))
             : new Dictionary<string, string>();
 

@@ -25,7 +25,7 @@ internal sealed class EtcdRecordingAudit(SandboxRun sandbox)
     /// <summary>Asserts that the operator carried out the plans that it showed.</summary>
     public async Task AssertPlansKeptAsync(CancellationToken cancellationToken)
     {
-        var plans = EtcdPlans.Judge(await ReadPassesAsync(cancellationToken), _disturbedAt);
+        var plans = EtcdPlans.Evaluate(await ReadPassesAsync(cancellationToken), _disturbedAt);
         TestContext.Current.TestOutputHelper?.WriteLine($"plans that were carried out as they were shown: {plans.Kept}");
         Assert.True(plans.Broken.Count == 0, string.Join('\n', plans.Broken));
     }

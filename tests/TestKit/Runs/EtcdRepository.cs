@@ -26,7 +26,7 @@ internal sealed class EtcdRepository(DesiredStateClone clone, string initialVers
     {
         _versions.Add(version);
         await File.WriteAllTextAsync(
-            PathOf(ClusterFile),
+            GetPath(ClusterFile),
             $"""
             apiVersion: gitops-operator.dev/v1alpha1
             kind: EtcdCluster
@@ -47,7 +47,7 @@ internal sealed class EtcdRepository(DesiredStateClone clone, string initialVers
     /// <summary>Commits a file next to the cluster's manifest.</summary>
     public async Task<string> CommitFileAsync(string file, string yaml, CancellationToken cancellationToken)
     {
-        await File.WriteAllTextAsync(PathOf(file), yaml, cancellationToken);
+        await File.WriteAllTextAsync(GetPath(file), yaml, cancellationToken);
         return await clone.PushAsync(file, cancellationToken);
     }
 
@@ -56,9 +56,9 @@ internal sealed class EtcdRepository(DesiredStateClone clone, string initialVers
     /// </summary>
     public async Task<string> WithdrawAsync(CancellationToken cancellationToken)
     {
-        File.Delete(PathOf(ClusterFile));
+        File.Delete(GetPath(ClusterFile));
         await File.WriteAllTextAsync(
-            PathOf("other.yaml"),
+            GetPath("other.yaml"),
             "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n",
             cancellationToken
         );
@@ -78,5 +78,5 @@ internal sealed class EtcdRepository(DesiredStateClone clone, string initialVers
     public Task<string> MergeAsync(int number, CancellationToken cancellationToken) =>
         clone.MergeAsync($"pull-{number}", cancellationToken);
 
-    private string PathOf(string file) => Path.Combine(clone.Folder, "clusters", file);
+    private string GetPath(string file) => Path.Combine(clone.Folder, "clusters", file);
 }

@@ -8,9 +8,9 @@ namespace GitOpsOperator.TestKit.Runs;
 /// <summary>Injects faults into members, nodes and the operator.</summary>
 internal static class EtcdRunFaults
 {
-    /// <param name="fault">A fault of <c>gitops-sandbox fault</c>.</param>
-    public static Task FaultAsync(this EtcdRun run, string fault, string member, CancellationToken cancellationToken) =>
-        Disturb(run).FaultAsync(fault, $"{member}-0", cancellationToken);
+    /// <param name="injectedFault">A fault of <c>gitops-sandbox fault</c>.</param>
+    public static Task FaultAsync(this EtcdRun run, string injectedFault, string member, CancellationToken cancellationToken) =>
+        Disturb(run).InjectFaultAsync(injectedFault, $"{member}-0", cancellationToken);
 
     public static Task KillAsync(this EtcdRun run, string member, CancellationToken cancellationToken) =>
         run.FaultAsync("kill", member, cancellationToken);
@@ -24,10 +24,10 @@ internal static class EtcdRunFaults
         Disturb(run).PartitionAsync($"{member}-0", from, cancellationToken);
 
     public static Task LoseNodeAsync(this EtcdRun run, string node, CancellationToken cancellationToken) =>
-        Disturb(run).FaultAsync("node-down", node, cancellationToken);
+        Disturb(run).InjectFaultAsync("node-down", node, cancellationToken);
 
     public static Task ReturnNodeAsync(this EtcdRun run, string node, CancellationToken cancellationToken) =>
-        Disturb(run).FaultAsync("node-up", node, cancellationToken);
+        Disturb(run).InjectFaultAsync("node-up", node, cancellationToken);
 
     /// <summary>Delays every later pod start on a node.</summary>
     public static Task SlowStartAsync(this EtcdRun run, string node, int seconds, CancellationToken cancellationToken) =>
@@ -39,7 +39,7 @@ internal static class EtcdRunFaults
         await run.Environment.PartitionAsync(await FindOperatorPodAsync(run, cancellationToken), from, cancellationToken);
 
     public static async Task HealOperatorAsync(this EtcdRun run, CancellationToken cancellationToken) =>
-        await run.Environment.FaultAsync("heal", await FindOperatorPodAsync(run, cancellationToken), cancellationToken);
+        await run.Environment.InjectFaultAsync("heal", await FindOperatorPodAsync(run, cancellationToken), cancellationToken);
 
     /// <inheritdoc cref="SandboxEnvironment.HoldAsync"/>
     public static Task<HeldWrite> HoldAsync(this EtcdRun run, HoldPoint point, string resource, CancellationToken cancellationToken)

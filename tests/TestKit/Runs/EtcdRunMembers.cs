@@ -57,7 +57,7 @@ internal static class EtcdRunMembers
     {
         const string Get =
             """exec 3<>"/dev/tcp/$1-0.orders-peers.default.svc/2381" && printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3 && cat <&3""";
-        var answers = await Task.WhenAll(
+        var responses = await Task.WhenAll(
             members.Select(async member =>
                 (
                     Member: member,
@@ -65,7 +65,9 @@ internal static class EtcdRunMembers
                 )
             )
         );
-        return answers.Where(answer => answer.Result.ExitCode == 0).ToDictionary(answer => answer.Member, answer => answer.Result.Output);
+        return responses
+            .Where(response => response.Result.ExitCode == 0)
+            .ToDictionary(response => response.Member, response => response.Result.Output);
     }
 
     /// <summary>Waits until a member has applied everything that was committed before this call.</summary>
@@ -100,12 +102,12 @@ internal static class EtcdRunMembers
     /// </summary>
     public static async Task<StatusFile> ShrinkAwayFromLeaderAsync(this EtcdRun run, int from, int to, CancellationToken cancellationToken)
     {
-        var moves = run.TimesOf("move leadership").Count;
+        var moves = run.FindLogTimes("move leadership").Count;
         while (true)
         {
             await run.MoveLeaderToLastAsync(cancellationToken);
             var status = await run.ResizeAsync(to, cancellationToken);
-            if (run.TimesOf("move leadership").Count > moves)
+            if (run.FindLogTimes("move leadership").Count > moves)
             {
                 return status;
             }

@@ -17,7 +17,7 @@ internal static class EtcdRunOperator
     ) => run.Environment.RunAsync(run.Sandbox.OperatorCommand(arguments), cancellationToken);
 
     /// <summary>Runs a command that needs only a kubeconfig.</summary>
-    public static Task<string> AskOperatorAsync(this EtcdRun run, IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
+    public static Task<string> QueryOperatorAsync(this EtcdRun run, IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         run.InsideAsync(
             [SandboxRun.OperatorProgram, .. arguments, "--kubeconfig", Path.Combine(run.Sandbox.EnvironmentFolder, "kubeconfig-operator")],
             cancellationToken
@@ -27,8 +27,8 @@ internal static class EtcdRunOperator
     public static Task<string> InsideAsync(this EtcdRun run, IReadOnlyList<string> command, CancellationToken cancellationToken) =>
         run.Environment.ExecuteAsync(command, cancellationToken);
 
-    /// <inheritdoc cref="OperatorLog.TimesOf"/>
-    public static IReadOnlyList<long> TimesOf(this EtcdRun run, string words) => run.Sandbox.Log.TimesOf(words);
+    /// <inheritdoc cref="OperatorLog.FindTimes"/>
+    public static IReadOnlyList<long> FindLogTimes(this EtcdRun run, string words) => run.Sandbox.Log.FindTimes(words);
 
     /// <summary>Waits for a new log line that ends with <paramref name="words"/>.</summary>
     public static Task UntilHeardAsync(this EtcdRun run, string words, CancellationToken cancellationToken) =>

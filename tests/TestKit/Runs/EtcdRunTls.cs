@@ -102,7 +102,11 @@ internal static class EtcdRunTls
     }
 
     /// <summary>Tries to list keys without a client certificate and without verifying the server's certificate.</summary>
-    public static Task<ProgramRun.Result> AskWithoutCertificateAsync(this EtcdRun run, string endpoint, CancellationToken cancellationToken)
+    public static Task<ProgramRun.Result> QueryWithoutCertificateAsync(
+        this EtcdRun run,
+        string endpoint,
+        CancellationToken cancellationToken
+    )
     {
         string[] options = ["--insecure-skip-tls-verify", "--insecure-transport=false", "--command-timeout=3s"];
         return run.Environment.RunAsync(
@@ -123,7 +127,7 @@ internal static class EtcdRunTls
             .Select(key => Encoding.UTF8.GetString(Convert.FromBase64String(key)).Split('\n')[1])
             .ToArray();
         Assert.NotEmpty(keys);
-        var places = new Dictionary<string, string>
+        var locations = new Dictionary<string, string>
         {
             ["events"] = await run.KubectlAsync(["get", "events", "-o", "yaml"], cancellationToken),
             ["objects"] = await run.KubectlAsync(["get", "statefulsets,pods,configmaps,etcdclusters", "-o", "yaml"], cancellationToken),
@@ -131,14 +135,19 @@ internal static class EtcdRunTls
         };
         foreach (var file in (string[])["operator.log", "sandbox.log", "recording.jsonl"])
         {
-            places[file] = await File.ReadAllTextAsync(Path.Combine(run.Sandbox.EnvironmentFolder, file), cancellationToken);
+            locations[file] = await File.ReadAllTextAsync(Path.Combine(run.Sandbox.EnvironmentFolder, file), cancellationToken);
         }
 
-        return [.. places.Where(place => keys.Any(key => place.Value.Contains(key, StringComparison.Ordinal))).Select(place => place.Key)];
+        return
+        [
+            .. locations
+                .Where(location => keys.Any(key => location.Value.Contains(key, StringComparison.Ordinal)))
+                .Select(location => location.Key),
+        ];
     }
 
     /// <summary>Waits until a member has presented a certificate to the operator.</summary>
-    public static Task UntilShownAsync(this EtcdRun run, string serial, CancellationToken cancellationToken) =>
+    public static Task UntilPresentedAsync(this EtcdRun run, string serial, CancellationToken cancellationToken) =>
         run.Watchdog.PollAsync(
             $"a member to present certificate {serial}",
             token => File.ReadAllTextAsync(run.Sandbox.Recording, token),

@@ -15,7 +15,7 @@ internal static class EtcdRunWriter
 
     /// <summary>Waits until etcd has acknowledged <paramref name="count"/> writes in total.</summary>
     public static Task WritesAsync(this EtcdRun run, int count, CancellationToken cancellationToken) =>
-        Eventually.AnswersAsync(
+        Eventually.ReturnsAsync(
             async () => (await run.HistoryAsync(cancellationToken)).Acknowledged,
             acknowledged => acknowledged >= count,
             acknowledged => $"only {acknowledged} of {count} writes were acknowledged\n{run.Sandbox.Log.Tail}",
@@ -36,7 +36,7 @@ internal static class EtcdRunWriter
         await run.Audit.AssertModelAgreesAsync(cancellationToken);
         var lines = string.Join('\n', verdict.Lines);
         Assert.True(verdict.Holds, lines);
-        Assert.True(verdict.Registers.Answered > 0, "no shared key was read or written");
+        Assert.True(verdict.Registers.Completed > 0, "no shared key was read or written");
         TestContext.Current.TestOutputHelper?.WriteLine(lines);
         return new(histories.Puts, await run.StoredAsync(cancellationToken));
     }

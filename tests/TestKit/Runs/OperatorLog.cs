@@ -36,7 +36,7 @@ internal sealed partial class OperatorLog
     }
 
     /// <summary>Returns the Unix times, in milliseconds, of the lines that contain <paramref name="text"/>.</summary>
-    public IReadOnlyList<long> TimesOf(string text) =>
+    public IReadOnlyList<long> FindTimes(string text) =>
         [.. _entries.Where(entry => entry.Line.Contains(text, StringComparison.Ordinal)).Select(entry => entry.At)];
 
     /// <summary>Waits for a matching line that is printed after this call.</summary>

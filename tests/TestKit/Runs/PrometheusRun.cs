@@ -78,11 +78,11 @@ internal sealed class PrometheusRun : IAsyncDisposable
     public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         _sandbox.KubectlAsync(arguments, cancellationToken);
 
-    /// <inheritdoc cref="SandboxEnvironment.FaultAsync"/>
-    public Task FaultAsync(string fault, string pod, CancellationToken cancellationToken)
+    /// <inheritdoc cref="SandboxEnvironment.InjectFaultAsync"/>
+    public Task FaultAsync(string injectedFault, string pod, CancellationToken cancellationToken)
     {
         _sandbox.MayHaveDrift = true;
-        return Environment.FaultAsync(fault, pod, cancellationToken);
+        return Environment.InjectFaultAsync(injectedFault, pod, cancellationToken);
     }
 
     /// <summary>Runs a command inside the sandbox's network.</summary>
@@ -149,14 +149,14 @@ internal sealed class PrometheusRun : IAsyncDisposable
         );
 
     /// <summary>Queries the HTTP API of a replica and returns the <c>data</c> field of the response.</summary>
-    public async Task<JsonElement> AskAsync(string pod, string path, CancellationToken cancellationToken)
+    public async Task<JsonElement> QueryAsync(string pod, string path, CancellationToken cancellationToken)
     {
         var address = await KubectlAsync(["get", "pod", pod, "-o", "jsonpath={.status.podIP}"], cancellationToken);
-        var answer = await Environment.ExecuteAsync(
+        var response = await Environment.ExecuteAsync(
             ["curl", "-sS", "--max-time", "10", $"http://{address.Trim()}:9090{path}"],
             cancellationToken
         );
-        using var document = JsonDocument.Parse(answer);
+        using var document = JsonDocument.Parse(response);
         return document.RootElement.GetProperty("data").Clone();
     }
 
@@ -181,7 +181,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
     /// <summary>Returns the scrape URLs of a job's targets that a replica reports as up.</summary>
     public async Task<IReadOnlyList<string>> UpAsync(string pod, string job, CancellationToken cancellationToken) =>
         [
-            .. (await AskAsync(pod, "/api/v1/targets?state=active", cancellationToken))
+            .. (await QueryAsync(pod, "/api/v1/targets?state=active", cancellationToken))
                 .GetProperty("activeTargets")
                 .EnumerateArray()
                 .Where(target => target.GetProperty("scrapePool").GetString() == job && target.GetProperty("health").GetString() == "up")
@@ -201,16 +201,16 @@ internal sealed class PrometheusRun : IAsyncDisposable
     /// </summary>
     public async Task<IReadOnlyList<string>> TargetsAsync(string address, string job, CancellationToken cancellationToken)
     {
-        var answer = await Environment.ExecuteAsync(
+        var response = await Environment.ExecuteAsync(
             ["sh", "-c", $"curl -s --max-time 2 'http://{address}:9090/api/v1/targets?state=active' || true"],
             cancellationToken
         );
-        if (!answer.StartsWith('{'))
+        if (!response.StartsWith('{'))
         {
             return [];
         }
 
-        using var document = JsonDocument.Parse(answer);
+        using var document = JsonDocument.Parse(response);
         return
         [
             .. document

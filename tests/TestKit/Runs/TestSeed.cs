@@ -14,7 +14,8 @@ public static class TestSeed
     public static int Choose()
     {
         var seed =
-            Environment.GetEnvironmentVariable("TEST_SEED") is { Length: > 0 } given ? int.Parse(given, CultureInfo.InvariantCulture)
+            Environment.GetEnvironmentVariable("TEST_SEED") is { Length: > 0 } specified
+                ? int.Parse(specified, CultureInfo.InvariantCulture)
             : Tier.IsLongOrStorm ? Random.Shared.Next(1, 1 << 24)
             : OfMakeTest;
         TestContext.Current.TestOutputHelper?.WriteLine($"TEST_SEED={seed}");

@@ -15,5 +15,5 @@ internal sealed record Column(string Name, Func<JsonObject, DateTimeOffset, stri
         new(name, (node, _) => number(node).ToString(CultureInfo.InvariantCulture), wide);
 
     public static Column Text(string name, Func<JsonObject, string?> text, bool wide = false) =>
-        new(name, (node, _) => text(node) is { Length: > 0 } said ? said : "<none>", wide);
+        new(name, (node, _) => text(node) is { Length: > 0 } value ? value : "<none>", wide);
 }

@@ -63,7 +63,7 @@ internal static class PodCells
     {
         var statuses = pod.Items("status", "containerStatuses").ToList();
         var reason =
-            statuses.Select(status => status.Text("state", "waiting", "reason") ?? Ended(status)).FirstOrDefault(said => said is not null)
+            statuses.Select(status => status.Text("state", "waiting", "reason") ?? Ended(status)).FirstOrDefault(text => text is not null)
             ?? otherwise;
         var runs = statuses.Exists(status => status.Flag("ready") && status.At("state", "running") is not null);
         var ready = pod.Items("status", "conditions")

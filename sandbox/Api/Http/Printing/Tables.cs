@@ -9,19 +9,19 @@ internal enum RowObject
 {
     Metadata,
     None,
-    Whole,
+    Complete,
 }
 
 /// <summary>Renders lists as Table objects, in which the server defines the columns that kubectl prints.</summary>
 internal sealed class Tables(RowObject rowObject, TimeProvider time)
 {
     /// <exception cref="ApiException">400 if the value is not recognized.</exception>
-    public static RowObject RowObjectOf(string? includeObject) =>
+    public static RowObject ParseRowObject(string? includeObject) =>
         includeObject switch
         {
             null or "" or "Metadata" => RowObject.Metadata,
             "None" => RowObject.None,
-            "Object" => RowObject.Whole,
+            "Object" => RowObject.Complete,
             _ => throw ApiException.BadRequest($"unrecognized includeObject value: \"{includeObject}\""),
         };
 
@@ -58,7 +58,7 @@ internal sealed class Tables(RowObject rowObject, TimeProvider time)
         if (rowObject is not RowObject.None)
         {
             row["object"] =
-                rowObject is RowObject.Whole
+                rowObject is RowObject.Complete
                     ? node
                     : new JsonObject
                     {

@@ -15,10 +15,10 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
     private readonly RecoveredConfigs _recovered = new(document, confirmed);
 
     /// <summary>The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, or null if there is none.</summary>
-    public Candidate? Base => List(Enum.GetValues<ResourceForm>()).FirstOrDefault(IsBase);
+    public Candidate? Base => ListResources(Enum.GetValues<ResourceForm>()).FirstOrDefault(IsBase);
 
     /// <summary>Returns the name under which the ledger lists an AlertmanagerConfig.</summary>
-    public static string NameOf(ConfigRendering config) => $"{AlertmanagerConfigKind.KindName} {config.Config.Name}";
+    public static string GetName(ConfigRendering config) => $"{AlertmanagerConfigKind.KindName} {config.Config.Name}";
 
     /// <summary>Adds every AlertmanagerConfig that the Alertmanager can select, and renders the selected ones.</summary>
     public async Task SelectAsync(
@@ -31,17 +31,17 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
         var selector = ConfigSelection.CreateSelector(document);
         var sources = new CandidateSources(document, cluster)
         {
-            InGit = document.Configs,
-            Broken = document.BrokenConfigs,
+            GitManifests = document.Configs,
+            InvalidKeys = document.BrokenConfigs,
             Unread = document.Unread,
             ListLoaded = () => _recovered.Paths,
             FindKind = key => key.Domain == AlertmanagerConfigKind.DomainName ? AlertmanagerConfigKind.KindName : null,
         };
 
         // The base is never merged, but an invalid base counts as selected so that its error is reported.
-        AddAll(
+        AddCandidates(
             sources,
-            sources.Collect(),
+            sources.CollectCandidates(),
             [selector],
             (candidate, namespaceLabels) =>
                 IsBase(candidate)
@@ -53,9 +53,9 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
             var config = await rendering.RenderAsync((AlertmanagerConfigDocument)resource.Document!, cancellationToken);
             _current[resource.Name] = config;
             RecordReferences(resource.Name, FindMissingReference(config, contents));
-            if (config is { Route: null, Fault: { } fault } && GetForm(resource.Name) == ResourceForm.Current)
+            if (config is { Route: null, Error: { } error } && GetForm(resource.Name) == ResourceForm.Current)
             {
-                Reject(resource.Name, fault);
+                Reject(resource.Name, error);
             }
         }
     }
@@ -85,7 +85,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
 
     private static MissingReference? FindMissingReference(ConfigRendering config, ReferencedContents contents)
     {
-        if (contents.RefusalOf(config.Needed) is { } refusal)
+        if (contents.FindReadError(config.References) is { } refusal)
         {
             return new(refusal, IsMissing: false);
         }
@@ -93,7 +93,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
         return config.Missing.Count == 0 ? null : new($"cannot find {string.Join(", ", config.Missing.Distinct())}", IsMissing: true);
     }
 
-    private IEnumerable<Candidate> ListConfigs(params ResourceForm[] forms) => List(forms).Where(resource => !IsBase(resource));
+    private IEnumerable<Candidate> ListConfigs(params ResourceForm[] forms) => ListResources(forms).Where(resource => !IsBase(resource));
 
     private bool IsBase(Candidate resource) => $"{resource.Key.Namespace}/{resource.Key.Name}" == document.BaseConfig;
 }

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// <param name="cluster">The selectable resources in the Kubernetes cluster, or null to select only from Git.</param>
 internal sealed class ConfigurationAssembly(
     AmtoolCheck amtool,
-    IReferencedObjects referenced,
+    IReferencedObjects referencedObjects,
     TimeProvider time,
     ISelectableObjects? cluster = null
 )
@@ -47,14 +47,17 @@ internal sealed class ConfigurationAssembly(
             return rendered;
         }
 
-        var oldest = OldestRelease(document, live);
-        if (rendered.Files is not null && oldest != document.Version)
+        var oldestVersion = FindOldestVersion(document, live);
+        if (rendered.Files is not null && oldestVersion != document.Version)
         {
-            var older = (await RenderAsync(document, oldest, live, formerBase: null, cancellationToken)).Files;
-            rendered = rendered with { ForWhatRuns = rendered.Files.Equals(older) ? null : older };
+            var olderFiles = (await RenderAsync(document, oldestVersion, live, formerBase: null, cancellationToken)).Files;
+            rendered = rendered with { ForRunningPods = rendered.Files.Equals(olderFiles) ? null : olderFiles };
         }
 
-        if (!IsBaseSuspect(rendered, live) || await FallbackAsync(document, live, cancellationToken) is not { Files: { } files } fallback)
+        if (
+            !IsBaseSuspect(rendered, live)
+            || await RenderFallbackAsync(document, live, cancellationToken) is not { Files: { } files } fallback
+        )
         {
             return rendered;
         }
@@ -72,9 +75,9 @@ internal sealed class ConfigurationAssembly(
             };
     }
 
-    private static AlertmanagerVersion OldestRelease(AlertmanagerDocument document, AlertmanagerLive live) =>
+    private static AlertmanagerVersion FindOldestVersion(AlertmanagerDocument document, AlertmanagerLive live) =>
         live
-            .Replicas.Select(member => AlertmanagerVersion.TryParse(member.Server?.Version, out var version) ? version : document.Version)
+            .Replicas.Select(replica => AlertmanagerVersion.TryParse(replica.Server?.Version, out var version) ? version : document.Version)
             .Append(document.Version)
             .Min();
 
@@ -88,7 +91,7 @@ internal sealed class ConfigurationAssembly(
     /// Merges the AlertmanagerConfigs in Git into the last known good base configuration. Returns null if that base configuration is
     /// unavailable.
     /// </summary>
-    private async Task<RenderedConfiguration?> FallbackAsync(
+    private async Task<RenderedConfiguration?> RenderFallbackAsync(
         AlertmanagerDocument document,
         AlertmanagerLive live,
         CancellationToken cancellationToken
@@ -99,9 +102,9 @@ internal sealed class ConfigurationAssembly(
             return null;
         }
 
-        var selecting = Selectors.CopyFromGit(spec, document.Spec, ["alertmanagerConfig"], ["alertmanagerConfigMatcherStrategy"]);
-        var former = document with { Spec = selecting };
-        return await RenderAsync(former, OldestRelease(former, live), live, @base, cancellationToken);
+        var fallbackSpec = Selectors.CopyFromGit(spec, document.Spec, ["alertmanagerConfig"], ["alertmanagerConfigMatcherStrategy"]);
+        var fallbackDocument = document with { Spec = fallbackSpec };
+        return await RenderAsync(fallbackDocument, FindOldestVersion(fallbackDocument, live), live, @base, cancellationToken);
     }
 
     /// <param name="version">The Alertmanager version that will load the configuration.</param>
@@ -116,7 +119,7 @@ internal sealed class ConfigurationAssembly(
         CancellationToken cancellationToken
     )
     {
-        var contents = new ReferencedContents(referenced);
+        var contents = new ReferencedContents(referencedObjects);
         var rendering = new DocumentRendering(document, version, contents);
         var ledger = new AlertmanagerLedger(document, live?.Confirmed, _incomplete);
         await ledger.SelectAsync(cluster, rendering, contents, cancellationToken);
@@ -125,24 +128,24 @@ internal sealed class ConfigurationAssembly(
         {
             var @base = await MountedTemplates.AddToAsync(formerBase ?? await RenderBaseAsync(), document, contents, cancellationToken);
             var files = await new ValidatedMerge(document, ledger, @base, live, ValidateAsync).CreateFilesAsync();
-            ledger.Warn(ListWarnings(@base, ledger.ListMerged(@base)));
+            ledger.AddWarnings(ListWarnings(@base, ledger.ListMerged(@base)));
             return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.Missing, Validation = validation };
         }
-        catch (InvalidDataException unusable)
+        catch (InvalidDataException exception)
         {
-            return new(null, unusable.Message, ledger.Selection, ledger.Notes);
+            return new(null, exception.Message, ledger.Selection, ledger.Notes);
         }
 
         async Task<BaseConfiguration> RenderBaseAsync() =>
             await ServingFileValidator.FindErrorAsync(document, objects => contents.RequireAsync(objects, cancellationToken))
-                is { } unserved
-                ? throw new InvalidDataException(unserved)
+                is { } servingError
+                ? throw new InvalidDataException(servingError)
                 : await rendering.RenderBaseAsync(ledger.Base, cancellationToken);
 
         // The last text that the merge validates is the text that it returns.
         async Task<string?> ValidateAsync(string text)
         {
-            validation = await amtool.ConfigurationAsync(version, text, cancellationToken);
+            validation = await amtool.ValidateAsync(version, text, cancellationToken);
             if (validation is ToolResult.Invalid { Error: var error } && await IsToolOutdatedAsync(version, live, cancellationToken))
             {
                 validation = new ToolResult.NotChecked(
@@ -160,15 +163,15 @@ internal sealed class ConfigurationAssembly(
         AlertmanagerLive? live,
         CancellationToken cancellationToken
     ) =>
-        amtool.Reader(version) < version
-        && live?.Confirmed is { } running
-        && await amtool.ConfigurationAsync(version, running.Text, cancellationToken) is ToolResult.Invalid;
+        amtool.FindToolVersion(version) < version
+        && live?.Confirmed is { } runningFiles
+        && await amtool.ValidateAsync(version, runningFiles.Text, cancellationToken) is ToolResult.Invalid;
 
     private static List<string> ListWarnings(BaseConfiguration @base, IReadOnlyList<ConfigRendering> merged)
     {
         List<string> warnings =
         [
-            .. merged.SelectMany(config => config.Notes, (config, note) => $"{AlertmanagerLedger.NameOf(config)}: {note}"),
+            .. merged.SelectMany(config => config.Notes, (config, note) => $"{AlertmanagerLedger.GetName(config)}: {note}"),
             .. @base.Notes.Select(note => $"spec.alertmanagerConfiguration: {note}"),
             .. @base.Warnings.Select(note => $"base configuration: {note}"),
         ];

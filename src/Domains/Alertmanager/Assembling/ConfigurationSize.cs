@@ -14,29 +14,29 @@ internal sealed class ConfigurationSize
     /// </summary>
     public const int MaxBytes = 1000 << 10;
 
-    private readonly MergedConfiguration _merging;
+    private readonly MergedConfiguration _merger;
     private readonly IReadOnlyDictionary<string, string> _baseFiles;
     private readonly IReadOnlyList<ConfigRendering> _merged;
-    private readonly Dictionary<string, int> _users;
+    private readonly Dictionary<string, int> _referenceCounts;
 
     /// <param name="baseFiles">The files of the base configuration, which are always included.</param>
     public ConfigurationSize(
-        MergedConfiguration merging,
+        MergedConfiguration merger,
         IReadOnlyDictionary<string, string> baseFiles,
         IReadOnlyList<ConfigRendering> merged
     )
     {
-        _merging = merging;
+        _merger = merger;
         _baseFiles = baseFiles;
         _merged = merged;
-        _users = merged.SelectMany(config => config.Files.Keys).CountBy(file => file).ToDictionary(StringComparer.Ordinal);
+        _referenceCounts = merged.SelectMany(config => config.Files.Keys).CountBy(file => file).ToDictionary(StringComparer.Ordinal);
     }
 
     /// <summary>
     /// Returns the number of bytes by which a configuration exceeds the size limit. The result is zero or negative if the configuration
     /// fits.
     /// </summary>
-    public static long ExcessOf(ConfigurationFiles files) => files.All.Sum(file => BytesOf(file.Value)) - MaxBytes;
+    public static long ComputeExcessBytes(ConfigurationFiles files) => files.All.Sum(file => CountBytes(file.Value)) - MaxBytes;
 
     /// <summary>
     /// Chooses the AlertmanagerConfigs to revert or skip so that the configuration fits into its Secret (see
@@ -51,22 +51,22 @@ internal sealed class ConfigurationSize
         var contributions = _merged
             .Select(config => new Contribution(
                 config.Config.Name,
-                BytesOf(config),
-                findLastKnownGood(config) is { } was ? BytesOf(was) : 0
+                CountBytes(config),
+                findLastKnownGood(config) is { } lastKnownGood ? CountBytes(lastKnownGood) : 0
             ))
             .ToList();
-        return [.. SecretSpaceAllocation.ChooseToHoldBack(contributions, excess).Select(chosen => (configs[chosen.Name], chosen.HasGrown))];
+        return [.. SecretSpaceAllocation.ChooseToHoldBack(contributions, excess).Select(choice => (configs[choice.Name], choice.HasGrown))];
     }
 
     /// <summary>
     /// Returns the size of an AlertmanagerConfig's text plus the size of its referenced files. The size of a shared file is divided among
     /// the resources that use the file.
     /// </summary>
-    private long BytesOf(ConfigRendering config) =>
-        BytesOf(ConfigWriter.Write(_merging.Merge([], [config])))
+    private long CountBytes(ConfigRendering config) =>
+        CountBytes(ConfigWriter.Write(_merger.Merge([], [config])))
         + config
             .Files.Where(file => !_baseFiles.ContainsKey(file.Key))
-            .Sum(file => BytesOf(file.Value) / Math.Max(1, _users.GetValueOrDefault(file.Key)));
+            .Sum(file => CountBytes(file.Value) / Math.Max(1, _referenceCounts.GetValueOrDefault(file.Key)));
 
-    private static long BytesOf(string text) => Encoding.UTF8.GetByteCount(text);
+    private static long CountBytes(string text) => Encoding.UTF8.GetByteCount(text);
 }

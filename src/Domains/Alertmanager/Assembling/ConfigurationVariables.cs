@@ -14,9 +14,10 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
     /// <exception cref="InvalidDataException">The configuration uses a variable whose value cannot be read.</exception>
     public async Task<BaseConfiguration> ExpandAsync(BaseConfiguration @base, CancellationToken cancellationToken)
     {
-        var (expansion, needed, missing) = await PrepareAsync([@base.Root], allowSecrets: true, cancellationToken);
+        var (expansion, references, missing) = await PrepareExpansionAsync([@base.Root], allowSecrets: true, cancellationToken);
         var root = expansion.Expand(@base.Root);
-        var error = contents.RefusalOf(needed) ?? (missing.Length > 0 ? $"cannot find {string.Join(", ", missing)}" : expansion.SizeError);
+        var error =
+            contents.FindReadError(references) ?? (missing.Length > 0 ? $"cannot find {string.Join(", ", missing)}" : expansion.SizeError);
         if (error is not null)
         {
             throw new InvalidDataException($"cannot expand the variables in the base configuration: {error}");
@@ -29,7 +30,7 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
             Warnings =
             [
                 .. expansion.Unexpanded.Select(name =>
-                    ReloaderVariables.Describe(name, _variables.FindProblem(name, "the Alertmanager manifest", allowSecrets: true)!)
+                    ReloaderVariables.DescribeProblem(name, _variables.FindProblem(name, "the Alertmanager manifest", allowSecrets: true)!)
                 ),
             ],
         };
@@ -43,21 +44,21 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
         }
 
         ConfigMapping[] sections = [config.Route ?? [], .. config.Receivers, .. config.Intervals, .. config.Inhibitions];
-        var (expansion, needed, missing) = await PrepareAsync(sections, allowSecrets: false, cancellationToken);
+        var (expansion, references, missing) = await PrepareExpansionAsync(sections, allowSecrets: false, cancellationToken);
         var expanded = config with
         {
             Route = config.Route is null ? null : expansion.Expand(config.Route),
             Receivers = [.. config.Receivers.Select(expansion.Expand)],
             Intervals = [.. config.Intervals.Select(expansion.Expand)],
             Inhibitions = [.. config.Inhibitions.Select(expansion.Expand)],
-            Needed = config.Needed.Union(needed).ToHashSet(),
+            References = config.References.Union(references).ToHashSet(),
             Missing = [.. config.Missing, .. missing],
         };
         return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expanded;
     }
 
     /// <summary>Reads the Secrets and ConfigMaps of the variables that the sections use.</summary>
-    private async Task<(VariableExpansion Expansion, ReferencedObject[] Needed, string[] Missing)> PrepareAsync(
+    private async Task<(VariableExpansion Expansion, ReferencedObject[] Needed, string[] Missing)> PrepareExpansionAsync(
         ConfigMapping[] sections,
         bool allowSecrets,
         CancellationToken cancellationToken
@@ -65,15 +66,15 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
     {
         var search = new VariableExpansion(_variables, _ => null, allowSecrets);
         search.Expand(new ConfigSequence(sections));
-        var objects = await contents.ReadAsync(search.Sources.Select(Locate), cancellationToken);
+        var objects = await contents.ReadAsync(search.Sources.Select(ToReference), cancellationToken);
         return (
-            new(_variables, Read, allowSecrets),
+            new(_variables, ReadValue, allowSecrets),
             [.. objects.Keys],
-            [.. search.Sources.Where(source => Read(source) is null).Select(source => $"{Locate(source)}, key {source.Key}")]
+            [.. search.Sources.Where(source => ReadValue(source) is null).Select(source => $"{ToReference(source)}, key {source.Key}")]
         );
 
-        string? Read(VariableSource source) => objects[Locate(source)]?.GetValueOrDefault(source.Key);
+        string? ReadValue(VariableSource source) => objects[ToReference(source)]?.GetValueOrDefault(source.Key);
     }
 
-    private ReferencedObject Locate(VariableSource source) => new(source.IsSecret, document.Key.Namespace, source.Name);
+    private ReferencedObject ToReference(VariableSource source) => new(source.IsSecret, document.Key.Namespace, source.Name);
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// <param name="version">The Alertmanager version that will load the configuration.</param>
 internal sealed class DocumentRendering(AlertmanagerDocument document, AlertmanagerVersion version, ReferencedContents contents)
 {
-    private static readonly ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> Nothing = ImmutableDictionary<
+    private static readonly ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> NoObjects = ImmutableDictionary<
         ReferencedObject,
         IReadOnlyDictionary<string, string>?
     >.Empty;
@@ -22,58 +22,58 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
 
     private async Task<ConfigRendering> RenderUnexpandedAsync(AlertmanagerConfigDocument config, CancellationToken cancellationToken)
     {
-        var bare = ConfigRendering.Render(config, version, Nothing, new());
-        return bare.Needed.Count == 0
-            ? bare
-            : ConfigRendering.Render(config, version, await contents.ReadAsync(bare.Needed, cancellationToken), contents.Files);
+        var unresolved = ConfigRendering.Render(config, version, NoObjects, new());
+        return unresolved.References.Count == 0
+            ? unresolved
+            : ConfigRendering.Render(config, version, await contents.ReadAsync(unresolved.References, cancellationToken), contents.Files);
     }
 
     /// <summary>Renders the base configuration into which AlertmanagerConfigs are merged.</summary>
-    /// <param name="referenced">The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, if it exists.</param>
+    /// <param name="baseResource">The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, if it exists.</param>
     /// <exception cref="InvalidDataException">The base configuration is missing or invalid.</exception>
-    public async Task<BaseConfiguration> RenderBaseAsync(Candidate? referenced, CancellationToken cancellationToken)
+    public async Task<BaseConfiguration> RenderBaseAsync(Candidate? baseResource, CancellationToken cancellationToken)
     {
         var @base = document.Spec["alertmanagerConfiguration"].IsBlank
             ? await ReadBaseFromSecretAsync(cancellationToken)
-            : await ReadBaseFromConfigAsync(referenced, cancellationToken);
+            : await ReadBaseFromConfigAsync(baseResource, cancellationToken);
         return await _variables.ExpandAsync(@base, cancellationToken);
     }
 
     private async Task<BaseConfiguration> ReadBaseFromSecretAsync(CancellationToken cancellationToken)
     {
-        var named = document.Spec["configSecret"].NonEmptyText;
+        var secretName = document.Spec["configSecret"].NonEmptyText;
         var secret = new ReferencedObject(IsSecret: true, document.Key.Namespace, document.BaseSecret);
         return BaseConfiguration.FromSecret(
             (await contents.RequireAsync([secret], cancellationToken))[secret],
             $"{secret.Namespace}/{secret.Name}",
-            isNamed: named is not null
+            isNamed: secretName is not null
         );
     }
 
-    private async Task<BaseConfiguration> ReadBaseFromConfigAsync(Candidate? referenced, CancellationToken cancellationToken)
+    private async Task<BaseConfiguration> ReadBaseFromConfigAsync(Candidate? baseResource, CancellationToken cancellationToken)
     {
-        var given = document.Spec["alertmanagerConfiguration"];
-        var name = $"{document.Key.Namespace}/{given["name"].Text}";
-        if (referenced?.Document is not AlertmanagerConfigDocument config)
+        var baseSpec = document.Spec["alertmanagerConfiguration"];
+        var name = $"{document.Key.Namespace}/{baseSpec["name"].Text}";
+        if (baseResource?.Document is not AlertmanagerConfigDocument config)
         {
-            var problem = referenced is null ? "not found" : $"({referenced.Place}) is invalid: {referenced.Error}";
+            var problem = baseResource is null ? "not found" : $"({baseResource.Location}) is invalid: {baseResource.Error}";
             throw new InvalidDataException($"spec.alertmanagerConfiguration: AlertmanagerConfig {name} {problem}");
         }
 
-        var asked = new ReferencedEntries(Nothing, document.Key.Namespace, new());
-        BaseConfiguration.FromConfig(ConfigRendering.Render(config, version, Nothing, new()), given, version, asked);
+        var requestedEntries = new ReferencedEntries(NoObjects, document.Key.Namespace, new());
+        BaseConfiguration.FromConfig(ConfigRendering.Render(config, version, NoObjects, new()), baseSpec, version, requestedEntries);
         var entries = new ReferencedEntries(
-            await contents.RequireAsync(asked.Needed, cancellationToken),
+            await contents.RequireAsync(requestedEntries.References, cancellationToken),
             document.Key.Namespace,
             contents.Files
         );
         var rendered = await RenderUnexpandedAsync(config, cancellationToken);
-        if (contents.RefusalOf(rendered.Needed) is { } refusal)
+        if (contents.FindReadError(rendered.References) is { } refusal)
         {
             throw new InvalidDataException($"spec.alertmanagerConfiguration: {refusal}");
         }
 
-        var @base = BaseConfiguration.FromConfig(rendered, given, version, entries);
+        var @base = BaseConfiguration.FromConfig(rendered, baseSpec, version, entries);
         string[] missing = [.. rendered.Missing, .. entries.Missing];
         return missing.Length == 0
             ? @base

@@ -10,9 +10,9 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 internal static class LastKnownGoodBase
 {
     /// <summary>Returns the base configuration, or null if the list of merged AlertmanagerConfigs was not recorded.</summary>
-    public static BaseConfiguration? Read(ConfigurationFiles atWork)
+    public static BaseConfiguration? Read(ConfigurationFiles activeFiles)
     {
-        if (atWork.Sources is not { } sources || ConfigParser.Parse(atWork.Text) is not ConfigMapping root)
+        if (activeFiles.Sources is not { } sources || ConfigParser.Parse(activeFiles.Text) is not ConfigMapping root)
         {
             return null;
         }
@@ -20,32 +20,37 @@ internal static class LastKnownGoodBase
         if (sources.IsEmpty)
         {
             // Skip the first line, which contains the digest of the other files.
-            return new(root, atWork.Text[(atWork.Text.IndexOf('\n', StringComparison.Ordinal) + 1)..], atWork.Others);
+            return new(root, activeFiles.Text[(activeFiles.Text.IndexOf('\n', StringComparison.Ordinal) + 1)..], activeFiles.Others);
         }
 
         var route = root["route"] as ConfigMapping ?? [];
         var @base = root.With(
             "route",
-            Keep(route, "routes", routes => routes.Where(one => !ResourceDigests.ReceiversIn(one).Any(IsMerged)))
+            FilterList(route, "routes", routes => routes.Where(child => !ResourceDigests.ListReceivers(child).Any(IsMerged)))
         );
-        @base = Keep(@base, "receivers", receivers => receivers.Where(one => !IsMerged(one["name"])));
-        @base = Keep(@base, "mute_time_intervals", intervals => intervals.Where(one => !IsMerged(one["name"])));
-        @base = Keep(@base, "inhibit_rules", rules => rules.SkipLast(sources.Values.Sum(source => source.Inhibitions)));
+        @base = FilterList(@base, "receivers", receivers => receivers.Where(receiver => !IsMerged(receiver["name"])));
+        @base = FilterList(@base, "mute_time_intervals", intervals => intervals.Where(interval => !IsMerged(interval["name"])));
+        @base = FilterList(@base, "inhibit_rules", rules => rules.SkipLast(sources.Values.Sum(source => source.Inhibitions)));
         var text = ConfigWriter.Write(@base);
 
         // If the configuration never mentions a file by name, assign the file to the base configuration. The base configuration may load
         // templates through a glob pattern.
-        var files = atWork.Others.Where(file => Names(text, file.Key) || !Names(atWork.Text, file.Key));
+        var files = activeFiles.Others.Where(file => ReferencesFile(text, file.Key) || !ReferencesFile(activeFiles.Text, file.Key));
         return new(@base, text, files.ToImmutableDictionary());
 
-        bool IsMerged(ConfigNode? name) => sources.ContainsKey(ResourceDigests.OwnerOf(name));
+        bool IsMerged(ConfigNode? name) => sources.ContainsKey(ResourceDigests.GetOwner(name));
     }
 
-    private static ConfigMapping Keep(ConfigMapping owner, string key, Func<IEnumerable<ConfigMapping>, IEnumerable<ConfigMapping>> choose)
+    private static ConfigMapping FilterList(
+        ConfigMapping owner,
+        string key,
+        Func<IEnumerable<ConfigMapping>, IEnumerable<ConfigMapping>> filter
+    )
     {
-        var kept = new ConfigSequence(choose((owner[key] as ConfigSequence ?? []).OfType<ConfigMapping>()));
-        return kept.Count == 0 ? owner.Without(key) : owner.With(key, kept);
+        var items = new ConfigSequence(filter((owner[key] as ConfigSequence ?? []).OfType<ConfigMapping>()));
+        return items.Count == 0 ? owner.Without(key) : owner.With(key, items);
     }
 
-    private static bool Names(string text, string file) => text.Contains($"{ConfigurationFiles.Folder}/{file}", StringComparison.Ordinal);
+    private static bool ReferencesFile(string text, string file) =>
+        text.Contains($"{ConfigurationFiles.Folder}/{file}", StringComparison.Ordinal);
 }

@@ -28,12 +28,17 @@ internal static class MountedTemplates
             .ToList();
         var templates = new List<MountedTemplate>();
         var notes = new List<string>();
-        foreach (var (source, folder, items) in ListMounts(document).Where(mount => patterns.Exists(one => one.Reaches(mount.Folder))))
+        foreach (
+            var (source, folder, items) in ListMounts(document)
+                .Where(mount => patterns.Exists(pattern => pattern.CanMatchBelow(mount.Folder)))
+        )
         {
             var entries = (await contents.ReadAsync([source], cancellationToken))[source];
             if (entries is null)
             {
-                notes.Add($"cannot detect edits of the templates in {source}: {contents.RefusalOf([source]) ?? "the object is missing"}");
+                notes.Add(
+                    $"cannot detect edits of the templates in {source}: {contents.FindReadError([source]) ?? "the object is missing"}"
+                );
                 continue;
             }
 
@@ -60,7 +65,10 @@ internal static class MountedTemplates
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public static string? FindError(RenderedConfiguration rendered, AlertmanagerLive? live)
     {
-        ConfigurationFiles[] variants = [.. new[] { rendered.Files, rendered.ForWhatRuns, rendered.Fallback }.OfType<ConfigurationFiles>()];
+        ConfigurationFiles[] variants =
+        [
+            .. new[] { rendered.Files, rendered.ForRunningPods, rendered.Fallback }.OfType<ConfigurationFiles>(),
+        ];
         var errors = (live?.Replicas ?? [])
             .Select(replica => variants.Any(files => files.Digest == replica.Refusal?.Digest) ? replica.Refusal!.Error : null)
             .Concat((live?.Replicas ?? []).Where(replica => !replica.Running).Select(replica => replica.StartError))
@@ -68,17 +76,17 @@ internal static class MountedTemplates
             .ToList();
         foreach (var template in variants.FirstOrDefault()?.Templates ?? [])
         {
-            if (GoTemplateSyntax.FindError(template.Text) is { } syntax)
+            if (GoTemplateSyntax.FindError(template.Text) is { } syntaxError)
             {
                 // The message can quote the template, so it is omitted for a Secret.
-                return $"invalid {template}, line {syntax.Line + 1}: {(template.Source.IsSecret ? "syntax error" : syntax.Message)}";
+                return $"invalid {template}, line {syntaxError.Line + 1}: {(template.Source.IsSecret ? "syntax error" : syntaxError.Message)}";
             }
 
             // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.
             var prefix = $"template: {template.FileName}:";
             if (
                 !variants[0].Others.ContainsKey(template.FileName)
-                && errors.Find(one => one.Contains(prefix, StringComparison.Ordinal)) is { } error
+                && errors.Find(message => message.Contains(prefix, StringComparison.Ordinal)) is { } error
             )
             {
                 return $"invalid {template}: a replica rejected the template: {error}";
@@ -91,10 +99,11 @@ internal static class MountedTemplates
     /// <summary>Lists the mounted ConfigMaps and Secrets. The kubelet never updates a <c>subPath</c> mount, so those are omitted.</summary>
     private static IEnumerable<(ReferencedObject Source, string Folder, SpecNode Items)> ListMounts(AlertmanagerDocument document)
     {
-        var (spec, space) = (document.Spec, document.Key.Namespace);
-        var secrets = spec["secrets"].Texts.Select(name => (new ReferencedObject(true, space, name), $"/etc/alertmanager/secrets/{name}"));
-        var maps = spec["configMaps"]
-            .Texts.Select(name => (new ReferencedObject(false, space, name), $"/etc/alertmanager/configmaps/{name}"));
+        var (spec, namespaceName) = (document.Spec, document.Key.Namespace);
+        var secrets = spec["secrets"]
+            .Texts.Select(name => (new ReferencedObject(true, namespaceName, name), $"/etc/alertmanager/secrets/{name}"));
+        var configMaps = spec["configMaps"]
+            .Texts.Select(name => (new ReferencedObject(false, namespaceName, name), $"/etc/alertmanager/configmaps/{name}"));
         var volumes =
             from mount in spec["volumeMounts"].Items
             where mount["subPath"].NonEmptyText is null && mount["subPathExpr"].NonEmptyText is null
@@ -104,8 +113,8 @@ internal static class MountedTemplates
             let reference = source[isSecret ? "secret" : "configMap"]
             let name = reference["secretName"].Text ?? reference["name"].Text
             where name is not null
-            select (new ReferencedObject(isSecret, space, name), mount["mountPath"].Text ?? "", reference["items"]);
-        return secrets.Concat(maps).Distinct().Select(mount => (mount.Item1, mount.Item2, default(SpecNode))).Concat(volumes);
+            select (new ReferencedObject(isSecret, namespaceName, name), mount["mountPath"].Text ?? "", reference["items"]);
+        return secrets.Concat(configMaps).Distinct().Select(mount => (mount.Item1, mount.Item2, default(SpecNode))).Concat(volumes);
     }
 
     private static IEnumerable<string> ListPaths(SpecNode items, string key) =>

@@ -15,7 +15,7 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
         field ??= Receivers
             .Select(receivers => receivers.Key)
             .Union(confirmed?.Sources?.Keys ?? [])
-            .Where(name => name != SuspectResources.Own && name != document.BaseConfig)
+            .Where(name => name != SuspectResources.ManifestKey && name != document.BaseConfig)
             .ToDictionary(ParseName, name => confirmed!.Sources?.GetValueOrDefault(name)?.Path);
 
     private ConfigMapping Root => field ??= (confirmed is null ? null : ConfigParser.Parse(confirmed.Text) as ConfigMapping) ?? [];
@@ -25,26 +25,27 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
     private ILookup<string, ConfigMapping> Intervals => field ??= GroupByOwner("mute_time_intervals");
 
     private ILookup<string, ConfigMapping> Routes =>
-        field ??= Items(Root["route"] as ConfigMapping ?? [], "routes")
-            .SelectMany(ResourceDigests.ReceiversIn, (route, receiver) => (Owner: ResourceDigests.OwnerOf(receiver), Route: route))
+        field ??= GetItems(Root["route"] as ConfigMapping ?? [], "routes")
+            .SelectMany(ResourceDigests.ListReceivers, (route, receiver) => (Owner: ResourceDigests.GetOwner(receiver), Route: route))
             .ToLookup(entry => entry.Owner, entry => entry.Route);
 
     /// <param name="keys">The AlertmanagerConfigs to recover, which must be in <see cref="Paths"/>.</param>
     /// <param name="current">The other AlertmanagerConfigs that are merged into the base configuration.</param>
     public ImmutableArray<ConfigRendering> Read(IEnumerable<ClusterKey> keys, BaseConfiguration @base, IEnumerable<ConfigRendering> current)
     {
-        var merging = MergedConfiguration.Create(document);
+        var merger = MergedConfiguration.Create(document);
         HashSet<ConfigMapping>? unclaimed = null;
         return [.. keys.Select(CreateManifest).Select(config => Read(config, FindInhibitions(config.Name) ?? ClaimInhibitions(config)))];
 
         // Older releases did not record the owners of inhibition rules. Assign the rules that no other resource accounts for.
         ImmutableArray<ConfigMapping> ClaimInhibitions(AlertmanagerConfigDocument config)
         {
-            unclaimed ??= [.. Items(Root, "inhibit_rules").ExceptBy(ListOtherInhibitions(), ConfigWriter.Write)];
-            return [.. unclaimed.Where(rule => merging.MayBeOf(config, rule)).ToList().Where(unclaimed.Remove)];
+            unclaimed ??= [.. GetItems(Root, "inhibit_rules").ExceptBy(ListOtherInhibitions(), ConfigWriter.Write)];
+            return [.. unclaimed.Where(rule => merger.MayOwnInhibition(config, rule)).ToList().Where(unclaimed.Remove)];
         }
 
-        IEnumerable<string> ListOtherInhibitions() => Items(merging.Merge(@base.Root, current), "inhibit_rules").Select(ConfigWriter.Write);
+        IEnumerable<string> ListOtherInhibitions() =>
+            GetItems(merger.Merge(@base.Root, current), "inhibit_rules").Select(ConfigWriter.Write);
     }
 
     private ConfigRendering Read(AlertmanagerConfigDocument config, ImmutableArray<ConfigMapping> inhibitions)
@@ -71,17 +72,17 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
     /// </summary>
     private ImmutableArray<ConfigMapping>? FindInhibitions(string name)
     {
-        if (confirmed!.Sources is not { } sources || !sources.TryGetValue(name, out var own))
+        if (confirmed!.Sources is not { } sources || !sources.TryGetValue(name, out var configSource))
         {
             return null;
         }
 
-        var after = sources.Where(source => string.CompareOrdinal(source.Key, name) > 0).Sum(source => source.Value.Inhibitions);
-        return [.. Items(Root, "inhibit_rules").SkipLast(after).TakeLast(own.Inhibitions)];
+        var laterRuleCount = sources.Where(source => string.CompareOrdinal(source.Key, name) > 0).Sum(source => source.Value.Inhibitions);
+        return [.. GetItems(Root, "inhibit_rules").SkipLast(laterRuleCount).TakeLast(configSource.Inhibitions)];
     }
 
     private ILookup<string, ConfigMapping> GroupByOwner(string section) =>
-        Items(Root, section).ToLookup(part => ResourceDigests.OwnerOf(part["name"]));
+        GetItems(Root, section).ToLookup(item => ResourceDigests.GetOwner(item["name"]));
 
     private static ClusterKey ParseName(string name) => new(AlertmanagerConfigKind.DomainName, name.Split('/')[0], name.Split('/')[1]);
 
@@ -96,6 +97,6 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
             default
         );
 
-    private static IEnumerable<ConfigMapping> Items(ConfigMapping of, string key) =>
-        of[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
+    private static IEnumerable<ConfigMapping> GetItems(ConfigMapping parent, string key) =>
+        parent[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
 }

@@ -9,35 +9,35 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// Reads and caches the Secrets and ConfigMaps that one configuration references. If the API server denies access to an object, the object
 /// is not treated as missing, because it may still exist.
 /// </summary>
-internal sealed class ReferencedContents(IReferencedObjects referenced)
+internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
 {
-    private readonly Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> _read = [];
-    private readonly Dictionary<ReferencedObject, string> _refusals = [];
+    private readonly Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> _cache = [];
+    private readonly Dictionary<ReferencedObject, string> _readErrors = [];
 
     /// <summary>The names of the files that store referenced values.</summary>
     public SharedFiles Files { get; } = new();
 
     /// <summary>
     /// Reads the given Secrets and ConfigMaps. The result is null for an object that is missing or could not be read.
-    /// <see cref="RefusalOf"/> distinguishes the two cases.
+    /// <see cref="FindReadError"/> distinguishes the two cases.
     /// </summary>
     public async Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>> ReadAsync(
         IEnumerable<ReferencedObject> objects,
         CancellationToken cancellationToken
     )
     {
-        var found = new Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>();
-        foreach (var item in objects)
+        var contents = new Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>();
+        foreach (var reference in objects)
         {
-            if (!_read.TryGetValue(item, out var entries))
+            if (!_cache.TryGetValue(reference, out var entries))
             {
-                _read[item] = entries = await ReadAsync(item, cancellationToken);
+                _cache[reference] = entries = await ReadAsync(reference, cancellationToken);
             }
 
-            found[item] = entries;
+            contents[reference] = entries;
         }
 
-        return found;
+        return contents;
     }
 
     /// <summary>Reads objects on which the entire configuration depends.</summary>
@@ -47,26 +47,26 @@ internal sealed class ReferencedContents(IReferencedObjects referenced)
         CancellationToken cancellationToken
     )
     {
-        var found = await ReadAsync(objects, cancellationToken);
-        return RefusalOf(found.Keys) is { } refusal ? throw new InvalidDataException(refusal) : found;
+        var contents = await ReadAsync(objects, cancellationToken);
+        return FindReadError(contents.Keys) is { } refusal ? throw new InvalidDataException(refusal) : contents;
     }
 
     /// <summary>Returns the first read error among the given objects, or null if no read failed.</summary>
-    public string? RefusalOf(IEnumerable<ReferencedObject> objects) =>
-        objects.Select(item => _refusals.GetValueOrDefault(item)).FirstOrDefault(refusal => refusal is not null);
+    public string? FindReadError(IEnumerable<ReferencedObject> objects) =>
+        objects.Select(reference => _readErrors.GetValueOrDefault(reference)).FirstOrDefault(refusal => refusal is not null);
 
-    private async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject item, CancellationToken cancellationToken)
+    private async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
         try
         {
-            return await referenced.ReadAsync(item, cancellationToken);
+            return await referencedObjects.ReadAsync(reference, cancellationToken);
         }
-        catch (KubernetesCallException refused)
+        catch (KubernetesCallException exception)
         {
-            _refusals[item] =
-                refused.StatusCode == HttpStatusCode.Forbidden
-                    ? $"{DeniedRead.Describe(item, "gitops-operator-alertmanager")} ({refused.Message})"
-                    : refused.Message;
+            _readErrors[reference] =
+                exception.StatusCode == HttpStatusCode.Forbidden
+                    ? $"{DeniedRead.Describe(reference, "gitops-operator-alertmanager")} ({exception.Message})"
+                    : exception.Message;
             return null;
         }
     }

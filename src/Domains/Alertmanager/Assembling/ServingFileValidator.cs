@@ -12,30 +12,36 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// </summary>
 internal static class ServingFileValidator
 {
-    /// <param name="read">A function that returns the data of each object, or null for an object that is missing or unreadable.</param>
+    /// <param name="readObjects">A function that returns the data of each object, or null for an object that is missing or unreadable.</param>
     public static async Task<string?> FindErrorAsync(
         AlertmanagerDocument document,
-        Func<IEnumerable<ReferencedObject>, Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>>> read
+        Func<IEnumerable<ReferencedObject>, Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>>> readObjects
     )
     {
-        var space = document.Key.Namespace;
+        var namespaceName = document.Key.Namespace;
         List<PodFile> files =
         [
-            .. new[] { AlertmanagerServer.Web(document.Spec), ClusterTls.Render(document.Spec, document.Version) }.OfType<PodFile>(),
+            .. new[]
+            {
+                AlertmanagerServer.RenderWebConfig(document.Spec),
+                ClusterTls.Render(document.Spec, document.Version),
+            }.OfType<PodFile>(),
         ];
-        var held = await read(files.SelectMany(file => file.Entries).Select(named => ObjectOf(named.Entry)).Distinct());
-        string[] faults =
+        var contents = await readObjects(
+            files.SelectMany(file => file.Entries).Select(reference => ToReference(reference.Entry)).Distinct()
+        );
+        string[] errors =
         [
             .. files
                 .SelectMany(file => file.Entries)
-                .Where(named => Find(named.Entry) is null)
-                .Select(named => $"{named.Section}.{named.Field}: {named.Entry.In(space)} is missing"),
-            .. files.Select(file => file.FindError(space, Find)).OfType<string>(),
+                .Where(reference => FindValue(reference.Entry) is null)
+                .Select(reference => $"{reference.Section}.{reference.Field}: {reference.Entry.Describe(namespaceName)} is missing"),
+            .. files.Select(file => file.FindError(namespaceName, FindValue)).OfType<string>(),
         ];
-        return faults.Length == 0 ? null : string.Join("; ", faults);
+        return errors.Length == 0 ? null : string.Join("; ", errors);
 
-        ReferencedObject ObjectOf(MountedEntry entry) => new(entry.IsSecret, space, entry.Name);
+        ReferencedObject ToReference(MountedEntry entry) => new(entry.IsSecret, namespaceName, entry.Name);
 
-        string? Find(MountedEntry entry) => held.GetValueOrDefault(ObjectOf(entry))?.GetValueOrDefault(entry.Key);
+        string? FindValue(MountedEntry entry) => contents.GetValueOrDefault(ToReference(entry))?.GetValueOrDefault(entry.Key);
     }
 }

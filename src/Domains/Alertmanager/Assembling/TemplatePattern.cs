@@ -6,19 +6,19 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// <summary>An entry of <c>templates</c>. Alertmanager resolves a relative pattern against the folder of the configuration file.</summary>
 internal sealed partial class TemplatePattern(string text)
 {
-    private readonly List<string> _segments = Split(text.StartsWith('/') ? text : $"{ConfigurationFiles.Folder}/{text}");
+    private readonly List<string> _segments = SplitPath(text.StartsWith('/') ? text : $"{ConfigurationFiles.Folder}/{text}");
 
-    public bool Matches(string file) => Split(file) is var path && _segments.Count == path.Count && StartsWith(path);
+    public bool Matches(string file) => SplitPath(file) is var path && _segments.Count == path.Count && StartsWith(path);
 
     /// <summary>Returns true if the pattern can match a file below the folder.</summary>
-    public bool Reaches(string folder) => Split(folder) is var path && _segments.Count > path.Count && StartsWith(path);
+    public bool CanMatchBelow(string folder) => SplitPath(folder) is var path && _segments.Count > path.Count && StartsWith(path);
 
     private bool StartsWith(List<string> path) => _segments.Zip(path, MatchesSegment).All(isMatch => isMatch);
 
     /// <summary>Matches one path segment by the rules of Go's <c>filepath.Match</c>. A malformed pattern matches nothing.</summary>
     private static bool MatchesSegment(string pattern, string name)
     {
-        var expression = GlobToken()
+        var expression = GlobTokenRegex()
             .Replace(
                 pattern,
                 token =>
@@ -34,13 +34,13 @@ internal sealed partial class TemplatePattern(string text)
         {
             return Regex.IsMatch(name, $@"\A{expression}\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
         }
-        catch (Exception malformed) when (malformed is ArgumentException or NotSupportedException)
+        catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
         {
             return false;
         }
     }
 
-    private static List<string> Split(string path)
+    private static List<string> SplitPath(string path)
     {
         var segments = new List<string>();
         foreach (var segment in path.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(segment => segment != "."))
@@ -59,5 +59,5 @@ internal sealed partial class TemplatePattern(string text)
     }
 
     [GeneratedRegex(@"\[[^\]]+\]|\\?.", RegexOptions.CultureInvariant)]
-    private static partial Regex GlobToken();
+    private static partial Regex GlobTokenRegex();
 }

@@ -38,7 +38,7 @@ internal sealed class ValidatedMerge(
             }
 
             var files = CreateFiles(merged);
-            if (ConfigurationSize.ExcessOf(files) is > 0 and var excess)
+            if (ConfigurationSize.ComputeExcessBytes(files) is > 0 and var excess)
             {
                 RejectLargest(merged, excess);
             }
@@ -57,19 +57,22 @@ internal sealed class ValidatedMerge(
         {
             if (await ValidateAsync([config]) is { } error)
             {
-                var loaded = ledger.FindLastKnownGood(config, @base);
-                invalid.Add((config, error, loaded is not null, loaded is null ? null : await ValidateAsync([loaded])));
+                var lastKnownGood = ledger.FindLastKnownGood(config, @base);
+                invalid.Add(
+                    (config, error, lastKnownGood is not null, lastKnownGood is null ? null : await ValidateAsync([lastKnownGood]))
+                );
             }
         }
 
         // A last known good form that amtool accepts in the last known good configuration can fail only because the base has changed.
-        var lost = invalid.FindAll(entry => entry.LastKnownGoodError is not null);
-        if (lost.Count > 0 && await validate(live!.Confirmed!.Text) is null)
+        var brokenByBase = invalid.FindAll(entry => entry.LastKnownGoodError is not null);
+        if (brokenByBase.Count > 0 && await validate(live!.Confirmed!.Text) is null)
         {
-            throw BlameBase(lost[0].Config, $"amtool validation failed: {lost[0].LastKnownGoodError}");
+            throw CreateBaseError(brokenByBase[0].Config, $"amtool validation failed: {brokenByBase[0].LastKnownGoodError}");
         }
 
-        var areAllLost = invalid.Count == merged.Count && lost.Count > 0 && lost.Count == invalid.Count(entry => entry.WasLoaded);
+        var areAllLost =
+            invalid.Count == merged.Count && brokenByBase.Count > 0 && brokenByBase.Count == invalid.Count(entry => entry.WasLoaded);
         if (invalid.Count == 0 || areAllLost)
         {
             throw new InvalidDataException(
@@ -77,25 +80,25 @@ internal sealed class ValidatedMerge(
             );
         }
 
-        invalid.ForEach(entry => ledger.Reject(AlertmanagerLedger.NameOf(entry.Config), $"amtool validation failed: {entry.Error}"));
+        invalid.ForEach(entry => ledger.Reject(AlertmanagerLedger.GetName(entry.Config), $"amtool validation failed: {entry.Error}"));
     }
 
     /// <summary>Rejects the resources that have grown the most. If none has grown, the base configuration is too large.</summary>
     private void RejectLargest(IReadOnlyList<ConfigRendering> merged, long excess)
     {
         var size = new ConfigurationSize(MergedConfiguration.Create(document), @base.Files, merged);
-        var chosen = size.ChooseToHoldBack(config => ledger.FindLastKnownGood(config, @base), excess);
-        if (chosen.Count == 0)
+        var heldBackConfigs = size.ChooseToHoldBack(config => ledger.FindLastKnownGood(config, @base), excess);
+        if (heldBackConfigs.Count == 0)
         {
             throw new InvalidDataException(
                 $"the base configuration and its files exceed {SizeLimit}. Reduce the size of the configuration or the files"
             );
         }
 
-        foreach (var (config, hasGrown) in chosen)
+        foreach (var (config, hasGrown) in heldBackConfigs)
         {
             var error = $"adding this resource would push the configuration and its files over {SizeLimit}";
-            ledger.Reject(AlertmanagerLedger.NameOf(config), hasGrown ? error : throw BlameBase(config, error));
+            ledger.Reject(AlertmanagerLedger.GetName(config), hasGrown ? error : throw CreateBaseError(config, error));
         }
     }
 
@@ -109,33 +112,34 @@ internal sealed class ValidatedMerge(
 
         var digests = ResourceDigests.GetDigests(files);
         var isAnyRejected = false;
-        foreach (var config in merged.Where(config => ledger.GetForm(AlertmanagerLedger.NameOf(config)) == ResourceForm.Current))
+        foreach (var config in merged.Where(config => ledger.GetForm(AlertmanagerLedger.GetName(config)) == ResourceForm.Current))
         {
             if (
-                digests.TryGetValue(config.Config.Name, out var digest) && live.GetPostponementReason(config.Config.Name, digest) is { } why
+                digests.TryGetValue(config.Config.Name, out var digest)
+                && live.GetPostponementReason(config.Config.Name, digest) is { } reason
             )
             {
-                isAnyRejected |= ledger.Reject(AlertmanagerLedger.NameOf(config), why);
+                isAnyRejected |= ledger.Reject(AlertmanagerLedger.GetName(config), reason);
             }
         }
 
         return isAnyRejected;
     }
 
-    private InvalidDataException BlameBase(ConfigRendering config, string error)
+    private InvalidDataException CreateBaseError(ConfigRendering config, string error)
     {
         var source = document.BaseConfig is null
             ? $"Secret {document.Key.Namespace}/{document.BaseSecret}"
             : "spec.alertmanagerConfiguration";
         var cause = @base.Missing ?? $"the base configuration in {source} has changed";
-        return new($"{cause}, which would remove {AlertmanagerLedger.NameOf(config)} from the configuration: {error}");
+        return new($"{cause}, which would remove {AlertmanagerLedger.GetName(config)} from the configuration: {error}");
     }
 
-    private Task<string?> ValidateAsync(IReadOnlyCollection<ConfigRendering> merged) => validate(@base.TextWith(document, merged));
+    private Task<string?> ValidateAsync(IReadOnlyCollection<ConfigRendering> merged) => validate(@base.RenderMergedText(document, merged));
 
     private ConfigurationFiles CreateFiles(IReadOnlyList<ConfigRendering> merged) =>
         ConfigurationFiles.Create(
-            @base.TextWith(document, merged),
+            @base.RenderMergedText(document, merged),
             @base.Files.Concat(merged.SelectMany(config => config.Files)).DistinctBy(file => file.Key),
             @base.Templates
         ) with

@@ -11,16 +11,16 @@ namespace GitOpsOperator.Domains.Alertmanager.Checking;
 /// </summary>
 public sealed class AmtoolCheck : IDisposable
 {
-    private const int MaxRemembered = 2_000;
+    private const int MaxCachedResults = 2_000;
 
     /// <summary>
     /// The limits for one amtool run. Validating thousands of receivers takes about a second. The memory limit is less than half of the
     /// operator container's memory.
     /// </summary>
-    private static readonly ReadingCost Limits = new(TimeSpan.FromSeconds(20), 192 << 20);
+    private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 192 << 20);
 
-    private readonly ConcurrentDictionary<(AlertmanagerVersion, string), ToolResult> _known = [];
-    private readonly SemaphoreSlim _few = new(2);
+    private readonly ConcurrentDictionary<(AlertmanagerVersion, string), ToolResult> _cache = [];
+    private readonly SemaphoreSlim _concurrencyLimit = new(2);
     private readonly string _folder;
     private readonly AlertmanagerVersion[] _versions;
 
@@ -30,63 +30,69 @@ public sealed class AmtoolCheck : IDisposable
     public AmtoolCheck(string folder)
     {
         _folder = folder;
-        _versions = ConfigurationTool.VersionsIn<AlertmanagerVersion>(
+        _versions = ConfigurationTool.ListVersions<AlertmanagerVersion>(
             folder,
             "amtool",
             name => AlertmanagerVersion.TryParse(name, out var version) ? version : null
         );
     }
 
-    public void Dispose() => _few.Dispose();
+    public void Dispose() => _concurrencyLimit.Dispose();
 
     /// <summary>Returns the amtool version to use for an Alertmanager version, or null if amtool is not installed.</summary>
-    public AlertmanagerVersion? Reader(AlertmanagerVersion version) =>
+    public AlertmanagerVersion? FindToolVersion(AlertmanagerVersion version) =>
         _versions.Length == 0 ? null : _versions.Where(candidate => candidate >= version).DefaultIfEmpty(_versions[^1]).First();
 
     /// <returns>The result, with secrets masked. It does not cover template files.</returns>
-    public async Task<ToolResult> ConfigurationAsync(AlertmanagerVersion version, string text, CancellationToken cancellationToken)
+    public async Task<ToolResult> ValidateAsync(AlertmanagerVersion version, string text, CancellationToken cancellationToken)
     {
-        if (Reader(version) is not { } reader)
+        if (FindToolVersion(version) is not { } toolVersion)
         {
             return new ToolResult.NotChecked("amtool is not installed");
         }
 
-        var key = (version, ConfigurationFiles.DigestOf(text));
-        if (_known.TryGetValue(key, out var known))
+        var key = (version, ConfigurationFiles.ComputeDigest(text));
+        if (_cache.TryGetValue(key, out var cachedResult))
         {
-            return known;
+            return cachedResult;
         }
 
-        if (CheckableText.Create(text) is not { } checkable)
+        if (CheckableText.Create(text) is not { } checkableText)
         {
             return new ToolResult.NotChecked("the operator cannot parse it to remove the template files");
         }
 
-        await _few.WaitAsync(cancellationToken);
+        await _concurrencyLimit.WaitAsync(cancellationToken);
         try
         {
-            var program = Path.Combine(_folder, reader.ToString(), "amtool");
-            var (isDone, output) = await ConfigurationTool.ReadAsync(program, [checkable], ["check-config"], Limits, cancellationToken);
+            var program = Path.Combine(_folder, toolVersion.ToString(), "amtool");
+            var (isDone, output) = await ConfigurationTool.ValidateAsync(
+                program,
+                [checkableText],
+                ["check-config"],
+                Limits,
+                cancellationToken
+            );
             var error = output?.Replace("amtool: error: failed to validate 1 file(s)", "", StringComparison.Ordinal).Trim();
-            var age = (reader.Major, reader.Minor).CompareTo((version.Major, version.Minor));
+            var versionOrder = (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
             var result = ToolResult
-                .Interpret($"amtool {reader}", age, isDone, error)
-                .Mask(message => SensitiveConfigValues.MaskIn(message, text));
+                .Interpret($"amtool {toolVersion}", versionOrder, isDone, error)
+                .MaskSecrets(message => SensitiveConfigValues.MaskIn(message, text));
             if (!isDone)
             {
                 return result;
             }
 
-            if (_known.Count >= MaxRemembered)
+            if (_cache.Count >= MaxCachedResults)
             {
-                _known.Clear();
+                _cache.Clear();
             }
 
-            return _known[key] = result;
+            return _cache[key] = result;
         }
         finally
         {
-            _few.Release();
+            _concurrencyLimit.Release();
         }
     }
 }

@@ -22,16 +22,16 @@ internal static class BaseSecretValidator
     private static IEnumerable<YamlMapping> ReadSecrets(SourceFile file)
     {
         var text = file.Content.Length > Limits.FileBytes ? "" : Encoding.UTF8.GetString(file.Content.Span);
-        foreach (var part in DocumentSplitter.Split(text))
+        foreach (var document in DocumentSplitter.Split(text))
         {
-            if (!part.Text.Contains(ConfigurationFiles.ConfigurationKey, StringComparison.Ordinal))
+            if (!document.Text.Contains(ConfigurationFiles.ConfigurationKey, StringComparison.Ordinal))
             {
                 continue;
             }
 
-            var manifest = YamlDocument.Read(file.Path, part, Limits, _ => false);
-            file.Rendering?.Complete(manifest);
-            if (manifest is { IsWhole: true, Root: YamlMapping root } && root["kind"] is YamlScalar { Text: "Secret" })
+            var manifest = YamlDocument.Read(file.Path, document, Limits, _ => false);
+            file.Rendering?.ApplyTo(manifest);
+            if (manifest is { IsComplete: true, Root: YamlMapping root } && root["kind"] is YamlScalar { Text: "Secret" })
             {
                 yield return root;
             }
@@ -53,7 +53,9 @@ internal static class BaseSecretValidator
         }
 
         // The operator reports a base configuration that it cannot parse when it reads the Secret from the cluster.
-        if (YamlDocument.Read(text.Location.Path, new(text.Text, 1), Limits, _ => false) is not { IsWhole: true, Root: YamlMapping root })
+        if (
+            YamlDocument.Read(text.Location.Path, new(text.Text, 1), Limits, _ => false) is not { IsComplete: true, Root: YamlMapping root }
+        )
         {
             return [];
         }
@@ -66,7 +68,7 @@ internal static class BaseSecretValidator
 
         return CheckConfiguration(root, server)
             .Select(finding => finding with { Location = text.LocateLine(finding.Location.Line - 1), Field = $"{field}.{finding.Field}" })
-            .Concat(templates.Take(server.Key, Limits.FindingsPerDocument));
+            .Concat(templates.ListFindings(server.Key, Limits.FindingsPerDocument));
     }
 
     private static IEnumerable<Finding> CheckConfiguration(YamlMapping root, AlertmanagerDocument server)
@@ -79,11 +81,11 @@ internal static class BaseSecretValidator
         {
             if (variables.FindProblem(reference.Text, $"Alertmanager {server.Key.Namespace}/{server.Key.Name}", true) is { } problem)
             {
-                findings.Add(ReloaderVariables.Warn(reference, problem));
+                findings.Add(ReloaderVariables.CreateWarning(reference, problem));
             }
         }
 
-        return findings.Take(server.Key, Limits.FindingsPerDocument);
+        return findings.ListFindings(server.Key, Limits.FindingsPerDocument);
     }
 
     /// <summary>Returns true if a pattern in <c>templates</c> matches a key of the Secret. Relative patterns start at its folder.</summary>
@@ -102,7 +104,7 @@ internal static class BaseSecretValidator
             {
                 if (value is YamlScalar scalar && (section == "data" ? Decode(scalar) : scalar) is { } decoded)
                 {
-                    yield return (key.Text, FindingList.Below(section, key.Text), decoded);
+                    yield return (key.Text, FindingList.JoinPath(section, key.Text), decoded);
                 }
             }
         }

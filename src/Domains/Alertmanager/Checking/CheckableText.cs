@@ -20,7 +20,7 @@ internal static class CheckableText
     /// <returns>The configuration without templates, or null if the text cannot be parsed.</returns>
     public static string? Create(string text)
     {
-        if (Read(text) is not { } root)
+        if (TryParse(text) is not { } root)
         {
             return null;
         }
@@ -32,13 +32,13 @@ internal static class CheckableText
 
         // Replacing the template list with an empty list preserves the line numbers in amtool's errors. If the replacement breaks a YAML
         // alias, serialize the whole configuration again.
-        var emptied = Empty(text);
-        return Read(emptied) is { } rest && rest[Templates] is null or ConfigSequence { Count: 0 }
-            ? emptied
+        var clearedText = ClearTemplates(text);
+        return TryParse(clearedText) is { } clearedRoot && clearedRoot[Templates] is null or ConfigSequence { Count: 0 }
+            ? clearedText
             : ConfigWriter.Write(root.Without(Templates));
     }
 
-    private static ConfigMapping? Read(string text)
+    private static ConfigMapping? TryParse(string text)
     {
         try
         {
@@ -51,7 +51,7 @@ internal static class CheckableText
     }
 
     /// <summary>Replaces the value of <c>templates</c> with an empty list that occupies the same number of lines.</summary>
-    private static string Empty(string text)
+    private static string ClearTemplates(string text)
     {
         var events = new YamlEvents(text);
         var level = 0;

@@ -28,5 +28,5 @@ internal sealed class NotificationCheck : IDocumentCheck
         return Task.FromResult(new DocumentCheckResult([.. findings], null));
     }
 
-    private static bool IsInvalidTemplate(Finding finding) => finding.Rule == AlertmanagerRules.TemplateSyntax.Id;
+    private static bool IsInvalidTemplate(Finding finding) => finding.Rule == AlertmanagerValidationRules.TemplateSyntax.Id;
 }

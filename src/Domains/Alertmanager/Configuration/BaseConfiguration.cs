@@ -54,14 +54,14 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         && root["global"] is null
         && root["route"] is ConfigMapping route
         && route["receiver"] is ConfigScalar { Text: NullReceiverName }
-        && Names(route["routes"], "receiver").All(IsMerged)
-        && Names(root["receivers"], "name").Where(name => name != NullReceiverName).All(IsMerged);
+        && ListNames(route["routes"], "receiver").All(IsMerged)
+        && ListNames(root["receivers"], "name").Where(name => name != NullReceiverName).All(IsMerged);
 
     /// <summary>Returns the configuration with AlertmanagerConfigs merged into it.</summary>
-    public string TextWith(AlertmanagerDocument document, IReadOnlyCollection<ConfigRendering> merged) =>
+    public string RenderMergedText(AlertmanagerDocument document, IReadOnlyCollection<ConfigRendering> merged) =>
         merged.Count == 0 ? Text : ConfigWriter.Write(MergedConfiguration.Create(document).Merge(Root, merged));
 
-    private static IEnumerable<string> Names(ConfigNode? list, string key) =>
+    private static IEnumerable<string> ListNames(ConfigNode? list, string key) =>
         (list as ConfigSequence ?? []).OfType<ConfigMapping>().Select(item => (item[key] as ConfigScalar)?.Text ?? "");
 
     /// <summary>Returns true if a receiver name comes from an AlertmanagerConfig. Such names start with <c>NAMESPACE/NAME/</c>.</summary>
@@ -95,9 +95,9 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         {
             return FromText(text, entries!.Where(entry => entry.Key != ConfigurationFiles.ConfigurationKey).ToImmutableDictionary());
         }
-        catch (InvalidDataException unreadable)
+        catch (InvalidDataException exception)
         {
-            throw new InvalidDataException($"{ConfigurationFiles.ConfigurationKey} in Secret {secret} {unreadable.Message}");
+            throw new InvalidDataException($"{ConfigurationFiles.ConfigurationKey} in Secret {secret} {exception.Message}");
         }
     }
 
@@ -105,34 +105,34 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>
     public static BaseConfiguration FromConfig(
         ConfigRendering config,
-        SpecNode given,
+        SpecNode baseSpec,
         AlertmanagerVersion version,
         ReferencedEntries entries
     )
     {
-        if (config.Fault is { } fault)
+        if (config.Error is { } error)
         {
-            throw new InvalidDataException($"spec.alertmanagerConfiguration: {fault}");
+            throw new InvalidDataException($"spec.alertmanagerConfiguration: {error}");
         }
 
         var root = new ConfigMapping();
         var global = new ReceiverRendering(entries, version);
-        if (given["global"].Exists)
+        if (baseSpec["global"].Exists)
         {
-            root.Add("global", GlobalSection.Render(given["global"], global));
+            root.Add("global", GlobalSection.Render(baseSpec["global"], global));
         }
 
         root.Add("route", config.Route ?? new ConfigMapping());
         root.Add("receivers", new ConfigSequence(config.Receivers));
-        Add("mute_time_intervals", config.Intervals);
-        Add("inhibit_rules", config.Inhibitions);
-        Add("templates", given["templates"].Items.Select(template => (ConfigNode)entries.FileOf(template)));
+        AddSection("mute_time_intervals", config.Intervals);
+        AddSection("inhibit_rules", config.Inhibitions);
+        AddSection("templates", baseSpec["templates"].Items.Select(template => (ConfigNode)entries.AddFile(template)));
         return new(root, ConfigWriter.Write(root), config.Files.Concat(entries.Files).DistinctBy(file => file.Key).ToImmutableDictionary())
         {
             Notes = [.. config.Notes, .. global.Notes],
         };
 
-        void Add(string key, IEnumerable<ConfigNode> items)
+        void AddSection(string key, IEnumerable<ConfigNode> items)
         {
             var sequence = new ConfigSequence(items);
             if (sequence.Count > 0)

@@ -22,8 +22,8 @@ internal static class ClusterTls
     /// <summary>Renders the file, or returns null if <c>spec.clusterTLS</c> is not set.</summary>
     public static PodFile? Render(SpecNode spec, AlertmanagerVersion version)
     {
-        var given = spec["clusterTLS"];
-        if (given.IsBlank)
+        var tls = spec["clusterTLS"];
+        if (tls.IsBlank)
         {
             return null;
         }
@@ -31,13 +31,13 @@ internal static class ClusterTls
         var entries = new NamedEntries(Folder);
         var text = new ConfigMapping
         {
-            { "tls_server_config", ServerTls.Render(given["server"], "clusterTLS.server", entries, "server_tls/") },
-            { "tls_client_config", Client(given["client"], version, entries) },
+            { "tls_server_config", ServerTls.Render(tls["server"], "clusterTLS.server", entries, "server_tls/") },
+            { "tls_client_config", RenderClient(tls["client"], version, entries) },
         };
         return new("gitops-operator.dev/cluster-tls-config", Folder, "cluster-tls-config.yaml", ConfigWriter.Write(text), entries.All);
     }
 
-    private static ConfigMapping Client(SpecNode tls, AlertmanagerVersion version, NamedEntries entries)
+    private static ConfigMapping RenderClient(SpecNode tls, AlertmanagerVersion version, NamedEntries entries)
     {
         var rendered = new ConfigMapping();
         AddFile("cert_file", "cert", MountedEntry.Certificate);
@@ -47,7 +47,7 @@ internal static class ClusterTls
         rendered.Copy("insecure_skip_verify", tls["insecureSkipVerify"]);
         foreach (var (key, field) in ((string, string)[])[("min_version", "minVersion"), ("max_version", "maxVersion")])
         {
-            if (VersionGates.FirstOf("TlsConfig", field) is not { } first || version >= first)
+            if (VersionGates.FindMinVersion("TlsConfig", field) is not { } minVersion || version >= minVersion)
             {
                 rendered.CopyNonEmpty(key, tls[field]);
             }
@@ -57,7 +57,7 @@ internal static class ClusterTls
 
         void AddFile(string key, string field, string role)
         {
-            if (entries.PathOf(tls, "clusterTLS.client", field, role, "client_tls/") is { } path)
+            if (entries.RegisterFile(tls, "clusterTLS.client", field, role, "client_tls/") is { } path)
             {
                 rendered.Add(key, path);
             }

@@ -22,7 +22,7 @@ internal sealed partial record ConfigRendering(
     ImmutableArray<ConfigMapping> Intervals,
     ImmutableArray<ConfigMapping> Inhibitions,
     IReadOnlyDictionary<string, string> Files,
-    IReadOnlySet<ReferencedObject> Needed,
+    IReadOnlySet<ReferencedObject> References,
     IReadOnlyList<string> Missing,
     IReadOnlyList<string> Notes
 )
@@ -31,47 +31,51 @@ internal sealed partial record ConfigRendering(
     /// The error to report if the Alertmanager version supports no integration of the top-level receiver. Null if there is no such error.
     /// If this property is set and <c>Route</c> is null, the child routes also have no usable receiver.
     /// </summary>
-    public string? Fault { get; private init; }
+    public string? Error { get; private init; }
 
     public static ConfigRendering Render(
         AlertmanagerConfigDocument config,
         AlertmanagerVersion version,
-        IReadOnlyDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> known,
+        IReadOnlyDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> contents,
         SharedFiles files
     )
     {
-        var entries = new ReferencedEntries(known, config.Key.Namespace, files);
-        var parts = new ReceiverRendering(entries, version);
+        var entries = new ReferencedEntries(contents, config.Key.Namespace, files);
+        var renderer = new ReceiverRendering(entries, version);
         var spec = config.Spec;
         var receivers = spec["route"].Exists
-            ? spec["receivers"].Items.Select(receiver => (Given: receiver, Rendered: Receiver(config, parts, receiver))).ToArray()
+            ? spec["receivers"]
+                .Items.Select(receiver => (Specified: receiver, Rendered: RenderReceiver(config, renderer, receiver)))
+                .ToArray()
             : [];
-        var silent = receivers
-            .Where(receiver => receiver.Given.SortedFields.Any(field => field.Value.Count > 0) && HasNoIntegrations(receiver.Rendered))
-            .Select(receiver => receiver.Given["name"].Text)
+        var unsupported = receivers
+            .Where(receiver => receiver.Specified.SortedFields.Any(field => field.Value.Count > 0) && HasNoIntegrations(receiver.Rendered))
+            .Select(receiver => receiver.Specified["name"].Text)
             .OfType<string>()
             .ToHashSet(StringComparer.Ordinal);
-        var route = spec["route"].Exists ? RouteOf(config, parts, spec["route"], silent) : null;
+        var route = spec["route"].Exists ? RenderRoute(config, renderer, spec["route"], unsupported) : null;
         return new(
             config,
             route,
             [.. receivers.Select(receiver => receiver.Rendered)],
             route is null
                 ? []
-                : [.. spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items).Select(item => Interval(config, item))],
-            [.. spec["inhibitRules"].Items.Select(Inhibition)],
+                : [.. spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items).Select(item => RenderInterval(config, item))],
+            [.. spec["inhibitRules"].Items.Select(RenderInhibition)],
             entries.Files,
-            entries.Needed,
+            entries.References,
             entries.Missing,
             [
-                .. parts.Notes,
-                .. silent.Select(name => $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"),
+                .. renderer.Notes,
+                .. unsupported.Select(name =>
+                    $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"
+                ),
             ]
         )
         {
-            Fault =
-                spec["route"]["receiver"].Text is { } first && silent.Contains(first)
-                    ? $"receiver {first} cannot send notifications: Alertmanager {version} does not support any of its integrations"
+            Error =
+                spec["route"]["receiver"].Text is { } rootReceiver && unsupported.Contains(rootReceiver)
+                    ? $"receiver {rootReceiver} cannot send notifications: Alertmanager {version} does not support any of its integrations"
                     : null,
         };
     }
@@ -83,13 +87,13 @@ internal sealed partial record ConfigRendering(
     /// Formats a matcher in Alertmanager's syntax. Label names with special characters are quoted. Quoted label names require Alertmanager
     /// 0.27 or later.
     /// </summary>
-    public static string Matcher(string name, string operation, string value) =>
-        $"{(Label().IsMatch(name) ? name : Quoted(name))}{operation}{Quoted(value)}";
+    public static string FormatMatcher(string name, string operation, string value) =>
+        $"{(LabelRegex().IsMatch(name) ? name : Quote(name))}{operation}{Quote(value)}";
 
-    private static ConfigMapping Receiver(AlertmanagerConfigDocument config, ReceiverRendering parts, SpecNode receiver)
+    private static ConfigMapping RenderReceiver(AlertmanagerConfigDocument config, ReceiverRendering renderer, SpecNode receiver)
     {
-        var rendered = new ConfigMapping { { "name", Named(config, receiver["name"].Text) } };
-        foreach (var (key, value) in parts.Render(receiver, "Receiver").Without("name"))
+        var rendered = new ConfigMapping { { "name", QualifyName(config, receiver["name"].Text) } };
+        foreach (var (key, value) in renderer.Render(receiver, "Receiver").Without("name"))
         {
             rendered.Add(key, value);
         }
@@ -97,28 +101,31 @@ internal sealed partial record ConfigRendering(
         return rendered;
     }
 
-    /// <param name="silent">
+    /// <param name="unsupported">
     /// The receivers without a supported integration. Alerts for such a receiver are sent to the parent route's receiver instead.
     /// </param>
     /// <returns>The rendered route. Null if neither this route nor any child route has a usable receiver.</returns>
-    private static ConfigMapping? RouteOf(
+    private static ConfigMapping? RenderRoute(
         AlertmanagerConfigDocument config,
-        ReceiverRendering parts,
+        ReceiverRendering renderer,
         SpecNode route,
-        HashSet<string> silent
+        HashSet<string> unsupported
     )
     {
-        var isSilent = silent.Contains(route["receiver"].Text ?? "");
-        var routes = route["routes"].Items.Select(child => RouteOf(config, parts, child, silent)).OfType<ConfigMapping>().ToArray();
-        if (isSilent && routes.Length == 0)
+        var isUnsupported = unsupported.Contains(route["receiver"].Text ?? "");
+        var routes = route["routes"]
+            .Items.Select(child => RenderRoute(config, renderer, child, unsupported))
+            .OfType<ConfigMapping>()
+            .ToArray();
+        if (isUnsupported && routes.Length == 0)
         {
             return null;
         }
 
         var rendered = new ConfigMapping();
-        if (!isSilent && route["receiver"].NonEmptyText is { } receiver)
+        if (!isUnsupported && route["receiver"].NonEmptyText is { } receiver)
         {
-            rendered.Add("receiver", Named(config, receiver));
+            rendered.Add("receiver", QualifyName(config, receiver));
         }
 
         AddTexts(rendered, "group_by", route["groupBy"].Texts);
@@ -133,16 +140,16 @@ internal sealed partial record ConfigRendering(
             }
         }
 
-        AddTexts(rendered, "matchers", route["matchers"].Items.Select(Matcher));
+        AddTexts(rendered, "matchers", route["matchers"].Items.Select(FormatMatcher));
         if (route["continue"].Boolean == true)
         {
             rendered.Add("continue", true);
         }
 
-        AddTexts(rendered, "mute_time_intervals", route["muteTimeIntervals"].Texts.Select(name => Named(config, name)));
-        if (route["activeTimeIntervals"].Count > 0 && parts.IsKnown("Route", "activeTimeIntervals"))
+        AddTexts(rendered, "mute_time_intervals", route["muteTimeIntervals"].Texts.Select(name => QualifyName(config, name)));
+        if (route["activeTimeIntervals"].Count > 0 && renderer.CheckFieldSupport("Route", "activeTimeIntervals"))
         {
-            AddTexts(rendered, "active_time_intervals", route["activeTimeIntervals"].Texts.Select(name => Named(config, name)));
+            AddTexts(rendered, "active_time_intervals", route["activeTimeIntervals"].Texts.Select(name => QualifyName(config, name)));
         }
 
         if (routes.Length > 0)
@@ -153,23 +160,23 @@ internal sealed partial record ConfigRendering(
         return rendered;
     }
 
-    private static ConfigMapping Inhibition(SpecNode rule)
+    private static ConfigMapping RenderInhibition(SpecNode rule)
     {
         var rendered = new ConfigMapping();
-        AddTexts(rendered, "source_matchers", rule["sourceMatch"].Items.Select(Matcher));
-        AddTexts(rendered, "target_matchers", rule["targetMatch"].Items.Select(Matcher));
+        AddTexts(rendered, "source_matchers", rule["sourceMatch"].Items.Select(FormatMatcher));
+        AddTexts(rendered, "target_matchers", rule["targetMatch"].Items.Select(FormatMatcher));
         AddTexts(rendered, "equal", rule["equal"].Texts);
         return rendered;
     }
 
-    private static ConfigMapping Interval(AlertmanagerConfigDocument config, SpecNode interval) =>
+    private static ConfigMapping RenderInterval(AlertmanagerConfigDocument config, SpecNode interval) =>
         new()
         {
-            { "name", Named(config, interval["name"].Text) },
-            { "time_intervals", new ConfigSequence(interval["timeIntervals"].Items.Select(Times)) },
+            { "name", QualifyName(config, interval["name"].Text) },
+            { "time_intervals", new ConfigSequence(interval["timeIntervals"].Items.Select(RenderTimes)) },
         };
 
-    private static ConfigMapping Times(SpecNode interval)
+    private static ConfigMapping RenderTimes(SpecNode interval)
     {
         var rendered = new ConfigMapping();
         if (interval["times"].Count > 0)
@@ -191,36 +198,36 @@ internal sealed partial record ConfigRendering(
         AddTexts(rendered, "weekdays", interval["weekdays"].Texts.Select(day => day.ToLowerInvariant()));
         AddTexts(rendered, "months", interval["months"].Texts.Select(month => month.ToLowerInvariant()));
 #pragma warning restore CA1308
-        AddTexts(rendered, "days_of_month", interval["daysOfMonth"].Items.Select(Days));
+        AddTexts(rendered, "days_of_month", interval["daysOfMonth"].Items.Select(FormatDayRange));
         AddTexts(rendered, "years", interval["years"].Texts);
         return rendered;
     }
 
-    private static string Days(SpecNode range)
+    private static string FormatDayRange(SpecNode range)
     {
         var start = range["start"].WholeNumber ?? 1;
         return string.Create(CultureInfo.InvariantCulture, $"{start}:{range["end"].WholeNumber ?? start}");
     }
 
-    private static void AddTexts(ConfigMapping onto, string key, IEnumerable<string> texts)
+    private static void AddTexts(ConfigMapping target, string key, IEnumerable<string> texts)
     {
         var sequence = ConfigSequence.FromTexts(texts);
         if (sequence.Count > 0)
         {
-            onto.Add(key, sequence);
+            target.Add(key, sequence);
         }
     }
 
-    private static string Matcher(SpecNode matcher) =>
-        Matcher(
+    private static string FormatMatcher(SpecNode matcher) =>
+        FormatMatcher(
             matcher["name"].Text ?? "",
             matcher["matchType"].NonEmptyText ?? (matcher["regex"].Boolean == true ? "=~" : "="),
             matcher["value"].Text ?? ""
         );
 
-    private static string Named(AlertmanagerConfigDocument config, string? name) => $"{config.Name}/{name}";
+    private static string QualifyName(AlertmanagerConfigDocument config, string? name) => $"{config.Name}/{name}";
 
-    private static string Quoted(string text)
+    private static string Quote(string text)
     {
         var escaped = text.Replace("\\", "\\\\", StringComparison.Ordinal)
             .Replace("\n", "\\n", StringComparison.Ordinal)
@@ -229,5 +236,5 @@ internal sealed partial record ConfigRendering(
     }
 
     [GeneratedRegex(@"\A[a-zA-Z_:][a-zA-Z0-9_:]*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Label();
+    private static partial Regex LabelRegex();
 }

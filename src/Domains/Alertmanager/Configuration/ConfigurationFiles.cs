@@ -41,27 +41,27 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
     /// </summary>
     public SpecNode? Spec { get; init; }
 
-    public override string Digest { get; } = DigestOf(Text);
+    public override string Digest { get; } = ComputeDigest(Text);
 
     /// <summary>
     /// The value of the <c>alertmanager_config_hash</c> metric after Alertmanager loads this text. The value is 48 bits of the text's MD5
     /// hash, read as a number (see config/coordinator.go in Alertmanager).
     /// </summary>
-    public long LoadedHash { get; } = HashOf(Encoding.UTF8.GetBytes(Text));
+    public long LoadedHash { get; } = ComputeLoadedHash(Encoding.UTF8.GetBytes(Text));
 
     /// <summary>The templates that the pods load from users' ConfigMaps and Secrets. They are not stored with the configuration.</summary>
     internal ImmutableArray<MountedTemplate> Templates { get; private init; } = [];
 
-    public static ConfigurationFiles Create(string configuration, IEnumerable<KeyValuePair<string, string>> others) =>
-        Create(configuration, others, []);
+    public static ConfigurationFiles Create(string configuration, IEnumerable<KeyValuePair<string, string>> otherFiles) =>
+        Create(configuration, otherFiles, []);
 
     internal static ConfigurationFiles Create(
         string configuration,
-        IEnumerable<KeyValuePair<string, string>> others,
+        IEnumerable<KeyValuePair<string, string>> otherFiles,
         ImmutableArray<MountedTemplate> templates
     )
     {
-        var files = others.ToImmutableSortedDictionary(StringComparer.Ordinal);
+        var files = otherFiles.ToImmutableSortedDictionary(StringComparer.Ordinal);
         var digest = ContentDigest.Compute([
             .. files.SelectMany(file => new[] { file.Key, file.Value }),
             .. templates.SelectMany(template => new[] { template.Path, template.Text }),
@@ -69,7 +69,7 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
         return new($"# files {digest}\n{configuration}", files) { Templates = templates };
     }
 
-    public static string DigestOf(string text) => ContentDigest.Compute([text]);
+    public static string ComputeDigest(string text) => ContentDigest.Compute([text]);
 
     /// <summary>Returns the names of the receivers.</summary>
     public ImmutableSortedSet<string> ListReceivers() =>
@@ -87,7 +87,7 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
     public override string ToString() => Digest;
 
     /// <summary>Computes the <see cref="LoadedHash"/> of a configuration file.</summary>
-    public static long HashOf(byte[] text)
+    public static long ComputeLoadedHash(byte[] text)
     {
 #pragma warning disable CA5351 // Alertmanager uses MD5 for this metric. The hash has no security purpose.
         var hash = MD5.HashData(text);

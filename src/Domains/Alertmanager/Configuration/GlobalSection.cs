@@ -9,10 +9,10 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal static class GlobalSection
 {
-    public static ConfigMapping Render(SpecNode global, ReceiverRendering parts)
+    public static ConfigMapping Render(SpecNode global, ReceiverRendering renderer)
     {
         var section = new ConfigMapping();
-        foreach (var (name, value) in parts.Render(global, "Global"))
+        foreach (var (name, value) in renderer.Render(global, "Global"))
         {
             if (name == "http_config" || value is not ConfigMapping service)
             {
@@ -27,7 +27,7 @@ internal static class GlobalSection
                 var isHost = field == "smart_host";
                 section.Add(
                     isHost ? $"{prefix}_smarthost" : $"{prefix}_{field}",
-                    isHost && setting is ConfigMapping host ? $"{Text(host, "host")}:{Text(host, "port")}" : setting
+                    isHost && setting is ConfigMapping host ? $"{GetText(host, "host")}:{GetText(host, "port")}" : setting
                 );
             }
         }
@@ -35,5 +35,5 @@ internal static class GlobalSection
         return section;
     }
 
-    private static string Text(ConfigMapping of, string key) => (of[key] as ConfigScalar)?.Text ?? "";
+    private static string GetText(ConfigMapping parent, string key) => (parent[key] as ConfigScalar)?.Text ?? "";
 }

@@ -19,11 +19,11 @@ public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
     /// <param name="arguments">An Alertmanager's command line.</param>
     public static GossipGroup FromArguments(IEnumerable<string> arguments)
     {
-        var all = arguments.ToList();
+        var argumentList = arguments.ToList();
         return new(
-            all.FindLast(argument => argument.StartsWith(LabelFlag, StringComparison.Ordinal))?[LabelFlag.Length..] ?? "",
-            all.Exists(argument => argument.StartsWith(ClusterTls.Flag, StringComparison.Ordinal)),
-            all.Contains(DisableGossipArgument)
+            argumentList.FindLast(argument => argument.StartsWith(LabelFlag, StringComparison.Ordinal))?[LabelFlag.Length..] ?? "",
+            argumentList.Exists(argument => argument.StartsWith(ClusterTls.Flag, StringComparison.Ordinal)),
+            argumentList.Contains(DisableGossipArgument)
         );
     }
 }

@@ -18,21 +18,21 @@ internal sealed class MergedConfiguration(AlertmanagerDocument server)
     /// <param name="base">The base configuration. Sections that the merge does not affect are preserved as written.</param>
     public ConfigMapping Merge(ConfigMapping @base, IEnumerable<ConfigRendering> configs)
     {
-        var ordered = configs.OrderBy(config => config.Config.Name, StringComparer.Ordinal).ToList();
-        if (ordered.Count == 0)
+        var sortedConfigs = configs.OrderBy(config => config.Config.Name, StringComparer.Ordinal).ToList();
+        if (sortedConfigs.Count == 0)
         {
             return @base;
         }
 
-        var routes = ordered.Where(config => config.Route is not null).Select(config => First(config.Config, config.Route!));
+        var routes = sortedConfigs.Where(config => config.Route is not null).Select(config => ScopeRoute(config.Config, config.Route!));
         var route = @base["route"] as ConfigMapping ?? [];
-        var merged = @base.With("route", route.With("routes", new ConfigSequence([.. routes, .. Items(route, "routes")])));
-        merged = Append(merged, "receivers", ordered.SelectMany(config => config.Receivers));
-        merged = Append(merged, "mute_time_intervals", ordered.SelectMany(config => config.Intervals));
+        var merged = @base.With("route", route.With("routes", new ConfigSequence([.. routes, .. GetItems(route, "routes")])));
+        merged = Append(merged, "receivers", sortedConfigs.SelectMany(config => config.Receivers));
+        merged = Append(merged, "mute_time_intervals", sortedConfigs.SelectMany(config => config.Intervals));
         return Append(
             merged,
             "inhibit_rules",
-            ordered.SelectMany(config => config.Inhibitions.Select(rule => Inhibition(config.Config, rule)))
+            sortedConfigs.SelectMany(config => config.Inhibitions.Select(rule => ScopeInhibition(config.Config, rule)))
         );
     }
 
@@ -40,29 +40,30 @@ internal sealed class MergedConfiguration(AlertmanagerDocument server)
     /// Returns true if an inhibition rule could come from the given AlertmanagerConfig. The rule must be restricted to that resource's
     /// namespace, unless the matcher strategy disables this restriction.
     /// </summary>
-    public bool MayBeOf(AlertmanagerConfigDocument config, ConfigMapping inhibition) => Inhibition(config, inhibition) == inhibition;
+    public bool MayOwnInhibition(AlertmanagerConfigDocument config, ConfigMapping inhibition) =>
+        ScopeInhibition(config, inhibition) == inhibition;
 
-    private ConfigMapping First(AlertmanagerConfigDocument config, ConfigMapping route) =>
+    private ConfigMapping ScopeRoute(AlertmanagerConfigDocument config, ConfigMapping route) =>
         (server.RestrictsToNamespace(config) ? WithNamespace(route, "matchers", config.Key.Namespace) : route).With("continue", true);
 
-    private ConfigMapping Inhibition(AlertmanagerConfigDocument config, ConfigMapping rule) =>
+    private ConfigMapping ScopeInhibition(AlertmanagerConfigDocument config, ConfigMapping rule) =>
         server.RestrictsToNamespace(config)
             ? WithNamespace(WithNamespace(rule, "source_matchers", config.Key.Namespace), "target_matchers", config.Key.Namespace)
             : rule;
 
     private static ConfigMapping WithNamespace(ConfigMapping owner, string key, string @namespace)
     {
-        var matcher = ConfigRendering.Matcher(NamespaceLabel, "=", @namespace);
-        return Items(owner, key).Any(item => item is ConfigScalar { Text: var text } && text == matcher)
+        var matcher = ConfigRendering.FormatMatcher(NamespaceLabel, "=", @namespace);
+        return GetItems(owner, key).Any(item => item is ConfigScalar { Text: var text } && text == matcher)
             ? owner
             : Append(owner, key, [matcher]);
     }
 
-    private static ConfigMapping Append(ConfigMapping onto, string key, IEnumerable<ConfigNode> items)
+    private static ConfigMapping Append(ConfigMapping target, string key, IEnumerable<ConfigNode> items)
     {
-        var all = new ConfigSequence([.. Items(onto, key), .. items]);
-        return all.Count == 0 ? onto : onto.With(key, all);
+        var combinedItems = new ConfigSequence([.. GetItems(target, key), .. items]);
+        return combinedItems.Count == 0 ? target : target.With(key, combinedItems);
     }
 
-    private static IEnumerable<ConfigNode> Items(ConfigMapping of, string key) => of[key] as ConfigSequence ?? [];
+    private static IEnumerable<ConfigNode> GetItems(ConfigMapping parent, string key) => parent[key] as ConfigSequence ?? [];
 }

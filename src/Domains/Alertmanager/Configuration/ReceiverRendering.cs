@@ -45,21 +45,21 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
     public IReadOnlyList<string> Notes => _notes;
 
     /// <param name="type">The name of the CRD type, as listed in <c>fields.txt</c>.</param>
-    public ConfigMapping Render(SpecNode part, string type)
+    public ConfigMapping Render(SpecNode spec, string type)
     {
         var rendered = new ConfigMapping();
         foreach (var field in AlertmanagerFieldTable.Table.GetFields(type))
         {
-            var value = part[field.Name];
+            var value = spec[field.Name];
             if (
                 value.Exists
                 && value.Text is not ""
-                && !(OverruledBy.TryGetValue(field.Name, out var stronger) && !part[stronger].IsBlank)
-                && IsKnown(type, field.Name)
-                && Value(value, field.Type, type, field.Name) is { } node
+                && !(OverruledBy.TryGetValue(field.Name, out var overridingField) && !spec[overridingField].IsBlank)
+                && CheckFieldSupport(type, field.Name)
+                && RenderValue(value, field.Type, type, field.Name) is { } node
             )
             {
-                rendered.Add(NameOf(type, field.Name), node);
+                rendered.Add(GetNativeName(type, field.Name), node);
             }
         }
 
@@ -70,35 +70,35 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
     /// Returns Alertmanager's name for a field. Names that are not in the table are converted to snake case, so <c>apiURL</c> becomes
     /// <c>api_url</c>.
     /// </summary>
-    public static string NameOf(string type, string field) =>
+    public static string GetNativeName(string type, string field) =>
         Names.TryGetValue($"{type}.{field}", out var name) || Names.TryGetValue(field, out name)
             ? name
 #pragma warning disable CA1308 // Alertmanager expects lowercase field names.
-            : WordStart().Replace(field, "_").ToLowerInvariant();
+            : WordStartRegex().Replace(field, "_").ToLowerInvariant();
 #pragma warning restore CA1308
 
     /// <summary>Returns true if the Alertmanager version supports a field. Otherwise, records a warning and returns false.</summary>
-    public bool IsKnown(string type, string field)
+    public bool CheckFieldSupport(string type, string field)
     {
-        if (VersionGates.FirstOf(type, field) is not { } first || version >= first)
+        if (VersionGates.FindMinVersion(type, field) is not { } minVersion || version >= minVersion)
         {
             return true;
         }
 
-        _notes.Add($"{field} is ignored, because it requires Alertmanager {first} or later (current version: {version})");
+        _notes.Add($"{field} is ignored, because it requires Alertmanager {minVersion} or later (current version: {version})");
         return false;
     }
 
-    private ConfigNode? Value(SpecNode value, FieldType type, string owner, string field) =>
+    private ConfigNode? RenderValue(SpecNode value, FieldType type, string owner, string field) =>
         type switch
         {
-            FieldType.Structure { Name: "KeySelector" } when owner == "TlsConfig" => entries.SecretFileOf(value),
+            FieldType.Structure { Name: "KeySelector" } when owner == "TlsConfig" => entries.AddSecretFile(value),
             // Secrets created from files often end with a newline, and Alertmanager rejects a URL that contains a newline.
-            FieldType.Structure { Name: "KeySelector" } when IsUrl(owner, field) => entries.Secret(value).Trim(),
-            FieldType.Structure { Name: "KeySelector" } => entries.Secret(value),
+            FieldType.Structure { Name: "KeySelector" } when IsUrl(owner, field) => entries.ResolveSecret(value).Trim(),
+            FieldType.Structure { Name: "KeySelector" } => entries.ResolveSecret(value),
             FieldType.Structure { Name: "SecretOrConfigMap" } when value.IsBlank => null,
-            FieldType.Structure { Name: "SecretOrConfigMap" } when owner == "TlsConfig" => entries.FileOf(value),
-            FieldType.Structure { Name: "SecretOrConfigMap" } => entries.SecretOrConfigMap(value),
+            FieldType.Structure { Name: "SecretOrConfigMap" } when owner == "TlsConfig" => entries.AddFile(value),
+            FieldType.Structure { Name: "SecretOrConfigMap" } => entries.ResolveSecretOrConfigMap(value),
             FieldType.Structure { Name: "Threading" } => new ConfigMapping
             {
                 { "enabled", true },
@@ -107,28 +107,28 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
 #pragma warning restore CA1308
             },
             FieldType.Structure structure => Render(value, structure.Name),
-            FieldType.ListOf { Item: FieldType.Structure { Name: "KeyValue" } } => ConfigMapping.FromTexts(
+            FieldType.ListType { Item: FieldType.Structure { Name: "KeyValue" } } => ConfigMapping.FromTexts(
                 value
                     .Items.Select(item => KeyValuePair.Create(item["key"].Text ?? "", item["value"].Text ?? ""))
                     .DistinctBy(entry => entry.Key)
             ),
-            FieldType.ListOf list => new ConfigSequence(
-                value.Items.Select(item => Value(item, list.Item, owner, field)).OfType<ConfigNode>()
+            FieldType.ListType list => new ConfigSequence(
+                value.Items.Select(item => RenderValue(item, list.Item, owner, field)).OfType<ConfigNode>()
             ),
-            FieldType.MapOf map => Map(value, map.Value, owner, field),
+            FieldType.MapType map => RenderMap(value, map.Value, owner, field),
             _ when value.Boolean is { } flag => flag,
             _ when value.WholeNumber is { } number => number,
             _ => value.ScalarText is { } text ? (ConfigNode)text : null,
         };
 
-    private static bool IsUrl(string type, string field) => NameOf(type, field).EndsWith("url", StringComparison.Ordinal);
+    private static bool IsUrl(string type, string field) => GetNativeName(type, field).EndsWith("url", StringComparison.Ordinal);
 
-    private ConfigMapping Map(SpecNode value, FieldType type, string owner, string field)
+    private ConfigMapping RenderMap(SpecNode value, FieldType type, string owner, string field)
     {
         var map = new ConfigMapping();
         foreach (var (key, item) in value.SortedFields)
         {
-            if (Value(item, type, owner, field) is { } node)
+            if (RenderValue(item, type, owner, field) is { } node)
             {
                 map.Add(key, node);
             }
@@ -138,5 +138,5 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
     }
 
     [GeneratedRegex("(?<=[a-z0-9])(?=[A-Z])", RegexOptions.CultureInvariant)]
-    private static partial Regex WordStart();
+    private static partial Regex WordStartRegex();
 }

@@ -23,7 +23,7 @@ public sealed record RenderedConfiguration(
     /// <summary>
     /// The configuration rendered for the oldest running Alertmanager version. Null if that version can load <see cref="Files"/>.
     /// </summary>
-    public ConfigurationFiles? ForWhatRuns { get; init; }
+    public ConfigurationFiles? ForRunningPods { get; init; }
 
     /// <summary>
     /// The selected AlertmanagerConfigs, merged into the last known good base configuration. Null while the current base configuration is

@@ -11,51 +11,59 @@ internal static class ResourceDigests
     {
         var root = ConfigParser.Parse(files.Text) as ConfigMapping ?? [];
         var route = root["route"] as ConfigMapping ?? [];
-        var texts = new SortedDictionary<string, List<string>>(StringComparer.Ordinal) { [SuspectResources.Own] = [] };
-        foreach (var part in Items(root, "receivers").Concat(Items(root, "mute_time_intervals")))
+        var texts = new SortedDictionary<string, List<string>>(StringComparer.Ordinal) { [SuspectResources.ManifestKey] = [] };
+        foreach (var section in GetItems(root, "receivers").Concat(GetItems(root, "mute_time_intervals")))
         {
-            Add(OwnerOf(part["name"]), part);
+            AddSection(GetOwner(section["name"]), section);
         }
 
-        foreach (var part in Items(route, "routes"))
+        foreach (var section in GetItems(route, "routes"))
         {
-            Add(ReceiversIn(part).Select(OwnerOf).FirstOrDefault(owner => owner != SuspectResources.Own, SuspectResources.Own), part);
+            AddSection(
+                ListReceivers(section)
+                    .Select(GetOwner)
+                    .FirstOrDefault(owner => owner != SuspectResources.ManifestKey, SuspectResources.ManifestKey),
+                section
+            );
         }
 
         // Inhibition rules have no names, so their position determines which resource they belong to. The rules of the base configuration
         // come first, followed by the rules of each AlertmanagerConfig in name order.
-        var inhibitions = new Queue<ConfigMapping>(Items(root, "inhibit_rules"));
+        var inhibitions = new Queue<ConfigMapping>(GetItems(root, "inhibit_rules"));
         var sources = files.Sources ?? ImmutableSortedDictionary<string, ConfigSource>.Empty;
         foreach (
             var (owner, count) in sources
                 .Select(source => (source.Key, source.Value.Inhibitions))
-                .Prepend((SuspectResources.Own, CountBaseInhibitions()))
+                .Prepend((SuspectResources.ManifestKey, CountBaseInhibitions()))
         )
         {
             for (var i = 0; i < count && inhibitions.Count > 0; i++)
             {
-                Add(owner, inhibitions.Dequeue());
+                AddSection(owner, inhibitions.Dequeue());
             }
         }
 
-        var rest = root.Without("receivers").Without("mute_time_intervals").Without("inhibit_rules").With("route", route.Without("routes"));
-        Add(SuspectResources.Own, rest);
+        var baseSections = root.Without("receivers")
+            .Without("mute_time_intervals")
+            .Without("inhibit_rules")
+            .With("route", route.Without("routes"));
+        AddSection(SuspectResources.ManifestKey, baseSections);
         return texts.ToImmutableSortedDictionary(
-            part => part.Key,
-            part => DigestOf(string.Concat(part.Value), files),
+            entry => entry.Key,
+            entry => ComputeDigest(string.Concat(entry.Value), files),
             StringComparer.Ordinal
         );
 
         int CountBaseInhibitions() => Math.Max(0, inhibitions.Count - sources.Values.Sum(source => source.Inhibitions));
 
-        void Add(string owner, ConfigMapping part)
+        void AddSection(string owner, ConfigMapping section)
         {
-            if (!texts.TryGetValue(owner, out var known))
+            if (!texts.TryGetValue(owner, out var ownerTexts))
             {
-                texts[owner] = known = [];
+                texts[owner] = ownerTexts = [];
             }
 
-            known.Add(ConfigWriter.Write(part));
+            ownerTexts.Add(ConfigWriter.Write(section));
         }
     }
 
@@ -63,19 +71,19 @@ internal static class ResourceDigests
     /// Returns the AlertmanagerConfig that owns a receiver or time interval. The owner is derived from the <c>NAMESPACE/NAME</c> prefix of
     /// the given name.
     /// </summary>
-    public static string OwnerOf(ConfigNode? name) =>
-        name is ConfigScalar { Text: var text } && text.Split('/') is [var space, var config, _, ..]
-            ? $"{space}/{config}"
-            : SuspectResources.Own;
+    public static string GetOwner(ConfigNode? name) =>
+        name is ConfigScalar { Text: var text } && text.Split('/') is [var namespaceName, var config, _, ..]
+            ? $"{namespaceName}/{config}"
+            : SuspectResources.ManifestKey;
 
-    public static IEnumerable<ConfigNode?> ReceiversIn(ConfigMapping route) =>
-        Items(route, "routes").SelectMany(ReceiversIn).Prepend(route["receiver"]);
+    public static IEnumerable<ConfigNode?> ListReceivers(ConfigMapping route) =>
+        GetItems(route, "routes").SelectMany(ListReceivers).Prepend(route["receiver"]);
 
-    private static IEnumerable<ConfigMapping> Items(ConfigMapping of, string key) =>
-        of[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
+    private static IEnumerable<ConfigMapping> GetItems(ConfigMapping parent, string key) =>
+        parent[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
 
     /// <summary>Computes the digest of a configuration section, including the contents of the files that it references.</summary>
-    private static string DigestOf(string text, ConfigurationFiles files) =>
+    private static string ComputeDigest(string text, ConfigurationFiles files) =>
         ContentDigest.Compute([
             text,
             .. files

@@ -12,43 +12,43 @@ internal static partial class SensitiveConfigValues
 {
     /// <summary>Masks a configuration's sensitive values wherever they appear in a message.</summary>
     /// <param name="configuration">The original text of the configuration.</param>
-    public static string MaskIn(string words, string configuration)
+    public static string MaskIn(string message, string configuration)
     {
         var secrets = new HashSet<string>(StringComparer.Ordinal);
         try
         {
             if (ConfigParser.Parse(configuration) is { } node)
             {
-                Collect(node, within: false, secrets);
+                CollectSecrets(node, isSensitive: false, secrets);
             }
         }
-        catch (InvalidDataException unreadable)
+        catch (InvalidDataException exception)
         {
-            return $"the configuration {unreadable.Message}";
+            return $"the configuration {exception.Message}";
         }
 
-        return SecretMask.Hide(words, secrets);
+        return SecretMask.Redact(message, secrets);
     }
 
-    private static void Collect(ConfigNode node, bool within, HashSet<string> secrets)
+    private static void CollectSecrets(ConfigNode node, bool isSensitive, HashSet<string> secrets)
     {
         switch (node)
         {
             case ConfigMapping mapping:
                 foreach (var (key, value) in mapping)
                 {
-                    Collect(value, within || Field().IsMatch(key), secrets);
+                    CollectSecrets(value, isSensitive || SensitiveFieldRegex().IsMatch(key), secrets);
                 }
 
                 break;
             case ConfigSequence sequence:
                 foreach (var item in sequence)
                 {
-                    Collect(item, within, secrets);
+                    CollectSecrets(item, isSensitive, secrets);
                 }
 
                 break;
-            case ConfigScalar scalar when within:
+            case ConfigScalar scalar when isSensitive:
                 secrets.Add(scalar.Text);
                 break;
         }
@@ -58,5 +58,5 @@ internal static partial class SensitiveConfigValues
         @"(?:\A|_)(?:url|key|token|token_id|secret|password|username|credentials|client_id|proxy_connect_header|http_headers)\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Field();
+    private static partial Regex SensitiveFieldRegex();
 }

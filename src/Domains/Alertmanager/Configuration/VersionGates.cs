@@ -74,6 +74,6 @@ internal static class VersionGates
     /// Returns the first Alertmanager version that supports a field. Returns null if every supported Alertmanager version has the field, or
     /// if the first version is unknown.
     /// </summary>
-    public static AlertmanagerVersion? FirstOf(string type, string field) =>
+    public static AlertmanagerVersion? FindMinVersion(string type, string field) =>
         FirstMinor.TryGetValue($"{type}.{field}", out var minor) ? new(0, minor, 0) : null;
 }

@@ -29,7 +29,7 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
     public async Task<HealthSample?> SampleAsync(ServerAddress address, ServerLive server, CancellationToken cancellationToken)
     {
         if (
-            await endpoints.MetricsAsync(address, [Requests, FailedRequests, FailedNotifications, LoadedAt], cancellationToken)
+            await endpoints.GetMetricsAsync(address, [Requests, FailedRequests, FailedNotifications, LoadedAt], cancellationToken)
             is not { } metrics
         )
         {
@@ -38,36 +38,40 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
 
         // The receiver_name label exists only with the feature flag receiver-name-in-metrics. Newer releases also split the failures by
         // a reason label.
-        var (requests, failures, lost) = (Split(Requests), Split(FailedRequests), Split(FailedNotifications));
+        var (requests, failures, undelivered) = (
+            SumByReceiver(Requests),
+            SumByReceiver(FailedRequests),
+            SumByReceiver(FailedNotifications)
+        );
         var deliveries =
-            from key in requests.Keys.Union(failures.Keys).Union(lost.Keys)
+            from key in requests.Keys.Union(failures.Keys).Union(undelivered.Keys)
             let problem = CreateProblem(key.Integration, key.Receiver)
             select new DeliveryCounters(
                 problem.Key,
                 problem,
                 requests.GetValueOrDefault(key),
                 failures.GetValueOrDefault(key),
-                lost.GetValueOrDefault(key)
+                undelivered.GetValueOrDefault(key)
             )
             {
                 IsShared = key.Receiver.Length == 0,
             };
         return new([new(HealthCheck.Notifications) { Deliveries = [.. deliveries] }], metrics[LoadedAt]);
 
-        Dictionary<(string Integration, string Receiver), double> Split(string name) =>
+        Dictionary<(string Integration, string Receiver), double> SumByReceiver(string name) =>
             metrics
                 .ListSeries(name)
                 .GroupBy(series => (series["integration"], series["receiver_name"]))
-                .ToDictionary(same => same.Key, same => same.Sum(series => series.Value));
+                .ToDictionary(group => group.Key, group => group.Sum(series => series.Value));
     }
 
     private static HealthProblem CreateProblem(string integration, string receiver)
     {
         const string Reason = "NotificationsFailing";
-        var through = $"integration {HealthText.Quote(integration)}";
+        var integrationText = $"integration {HealthText.Quote(integration)}";
         return receiver.Length == 0
-            ? new(integration, Reason, $"notifications through {through} fail")
-            : new($"{integration}/{receiver}", Reason, $"notifications to receiver {HealthText.Quote(receiver)} fail ({through})")
+            ? new(integration, Reason, $"notifications through {integrationText} fail")
+            : new($"{integration}/{receiver}", Reason, $"notifications to receiver {HealthText.Quote(receiver)} fail ({integrationText})")
             {
                 ParentKey = integration,
             };

@@ -11,33 +11,39 @@ internal sealed class AlertmanagerCodec : StateCodec<AlertmanagerLive>
     /// The time allowed for joining the peers. Gossip settles within ten seconds, and Alertmanager searches for peers every ten seconds
     /// (cluster/cluster.go).
     /// </summary>
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(30);
 
-    public override AlertmanagerLive Read(OwnObjects own, ServerNames names) =>
+    public override AlertmanagerLive ReadState(OwnObjects objects, ServerNames names) =>
         new()
         {
             Cluster = names.Cluster,
-            HasSavedSilences = ReadSilences(own.Secrets.GetValueOrDefault(((AlertmanagerNames)names).Silences)) is not null,
-            Confirmed = own.Confirmed is null ? null : ConfirmedConfiguration.Read(own.Confirmed),
-            Rejected = own.Confirmed is null ? null : ConfirmedConfiguration.Rejection(own.Confirmed),
-            KeptVersion = ConfirmedConfiguration.ReadKeptVersion(own.Confirmed),
+            HasSavedSilences = ReadSilences(objects.Secrets.GetValueOrDefault(((AlertmanagerNames)names).Silences)) is not null,
+            Confirmed = objects.ConfirmedSecret is null ? null : ConfirmedConfiguration.Read(objects.ConfirmedSecret),
+            Rejected = objects.ConfirmedSecret is null ? null : ConfirmedConfiguration.ReadRejection(objects.ConfirmedSecret),
+            KeptVersion = ConfirmedConfiguration.ReadKeptVersion(objects.ConfirmedSecret),
         };
 
-    public override ShardLive ReadShard(OwnObjects own, AlertmanagerLive live, ServersDesired desired, int index) =>
-        new(index) { ConfigurationDigest = FindConfiguration(own, live)?.GetAnnotation(AlertmanagerNames.DigestAnnotation) };
+    public override ShardLive ReadShard(OwnObjects objects, AlertmanagerLive live, ServersDesired desired, int index) =>
+        new(index) { ConfigurationDigest = FindConfiguration(objects, live)?.GetAnnotation(AlertmanagerNames.DigestAnnotation) };
 
     /// <summary>After a delay, the process is also assumed to have joined all its peers.</summary>
-    public override ServerLive Assume(AssumedServer server, OwnObjects own, AlertmanagerLive live, ShardLive shard, IEnumerable<V1Pod> pods)
+    public override ServerLive InferStatus(
+        AssumedServer server,
+        OwnObjects objects,
+        AlertmanagerLive live,
+        ShardLive shard,
+        IEnumerable<V1Pod> pods
+    )
     {
-        var text = FindConfiguration(own, live)?.Data?.AsReadOnly().GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
+        var text = FindConfiguration(objects, live)?.Data?.AsReadOnly().GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
         return new AlertmanagerProcess(
             server.Version,
-            server.HasLoaded && text is not null ? ConfigurationFiles.HashOf(text) : 0,
+            server.HasLoaded && text is not null ? ConfigurationFiles.ComputeLoadedHash(text) : 0,
             ReloadSucceeded: true,
             [.. pods.Select(pod => pod.Status?.PodIP).OfType<string>()]
         )
         {
-            HasSettled = server.ReadyFor >= Settle,
+            HasSettled = server.ReadyFor >= SettleTime,
         };
     }
 
@@ -45,11 +51,11 @@ internal sealed class AlertmanagerCodec : StateCodec<AlertmanagerLive>
     /// The operator watches only its own Secrets, so prometheus-operator's configuration Secret is not in the cache. Assume that the Secret
     /// exists if prometheus-operator's Service still exists.
     /// </summary>
-    public override Task<bool> HasUpstreamFilesAsync(ServersDesired desired, bool serviceIsOthers, CancellationToken cancellationToken) =>
-        Task.FromResult(serviceIsOthers);
+    public override Task<bool> HasUpstreamFilesAsync(ServersDesired desired, bool isServiceUpstream, CancellationToken cancellationToken) =>
+        Task.FromResult(isServiceUpstream);
 
     public static byte[]? ReadSilences(V1Secret? secret) => secret?.Data?.AsReadOnly().GetValueOrDefault(AlertmanagerNames.SilencesKey);
 
     private static V1Secret? FindConfiguration(OwnObjects own, AlertmanagerLive live) =>
-        own.Secrets.GetValueOrDefault(live.Names.Configuration(0));
+        own.Secrets.GetValueOrDefault(live.Names.GetSecretName(0));
 }

@@ -20,17 +20,17 @@ public sealed record AlertmanagerDesired(
     /// <inheritdoc/>
     public override FileLayout Layout { get; init; } = new(0, 0);
 
-    public override AlertmanagerNames Names => new(Cluster) { FilesApart = Layout.FilesApart };
+    public override AlertmanagerNames Names => new(Cluster) { UsesSeparateFileNames = Layout.UsesSeparateFileNames };
 
     /// <summary>
     /// Returns a copy of the desired state that uses the names of the existing objects. If the manifest specifies no version, the copy uses
     /// the last known good Alertmanager version. The StatefulSet's version is only a fallback, because that version may come from a commit
     /// that was later reverted.
     /// </summary>
-    public AlertmanagerDesired For(AlertmanagerLive live) =>
+    public AlertmanagerDesired WithLiveState(AlertmanagerLive live) =>
         this with
         {
-            Layout = Layout with { FilesApart = live.FilesApart },
+            Layout = Layout with { UsesSeparateFileNames = live.UsesSeparateFileNames },
             Document = Document with { Running = live.KeptVersion ?? live.Version },
         };
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Live;
 /// <summary>The observed state of one Alertmanager at a point in time. An Alertmanager is modeled as a single shard.</summary>
 public sealed record AlertmanagerLive : ServersLive
 {
-    public override AlertmanagerNames Names => new(Cluster) { FilesApart = FilesApart };
+    public override AlertmanagerNames Names => new(Cluster) { UsesSeparateFileNames = UsesSeparateFileNames };
 
     /// <inheritdoc cref="ServersLive.Confirmed"/>
     public new ConfigurationFiles? Confirmed
@@ -17,12 +17,12 @@ public sealed record AlertmanagerLive : ServersLive
     }
 
     /// <inheritdoc/>
-    public override string? PublishedDigest => Shard(0)?.ConfigurationDigest;
+    public override string? PublishedDigest => FindShard(0)?.ConfigurationDigest;
 
     /// <summary>The StatefulSet. Null if it does not exist.</summary>
-    public ShardSetLive? Set => Shard(0)?.Set;
+    public ShardSetLive? Set => FindShard(0)?.Set;
 
-    public ImmutableArray<ReplicaLive> Replicas => Shard(0)?.Replicas ?? [];
+    public ImmutableArray<ReplicaLive> Replicas => FindShard(0)?.Replicas ?? [];
 
     /// <summary>
     /// The Alertmanager version in the StatefulSet's pod template. If there is no StatefulSet, this is the version that a replica reports.
@@ -51,7 +51,7 @@ public sealed record AlertmanagerLive : ServersLive
 
     /// <inheritdoc/>
     public override IEnumerable<string> ListKnownTexts(int shard) =>
-        new[] { Confirmed, Rendered.Files, Rendered.ForWhatRuns, Rendered.Fallback }
+        new[] { Confirmed, Rendered.Files, Rendered.ForRunningPods, Rendered.Fallback }
             .OfType<ConfigurationFiles>()
             .Select(files => files.Text);
 }
@@ -82,14 +82,14 @@ public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool R
 
     /// <summary>Returns whether a replica is a peer. Its name also counts, because it may advertise a different address.</summary>
     public bool IsConnectedTo(ReplicaLive other) =>
-        (other.PodIp is { } address && Peers.Contains(address)) || (other.Process()?.Name is { } name && PeerNames.Contains(name));
+        (other.PodIp is { } address && Peers.Contains(address)) || (other.GetProcess()?.Name is { } name && PeerNames.Contains(name));
 }
 
 public static class AlertmanagerReplicas
 {
     /// <summary>Returns the status that the replica's Alertmanager reports, or null if it does not respond.</summary>
-    public static AlertmanagerProcess? Process(this ReplicaLive replica) => (AlertmanagerProcess?)replica.Server;
+    public static AlertmanagerProcess? GetProcess(this ReplicaLive replica) => (AlertmanagerProcess?)replica.Server;
 
     /// <summary>Returns the gossip settings that determine which other replicas this replica can communicate with.</summary>
-    public static GossipGroup Gossip(this ReplicaLive replica) => GossipGroup.FromArguments(replica.Arguments);
+    public static GossipGroup GetGossipGroup(this ReplicaLive replica) => GossipGroup.FromArguments(replica.Arguments);
 }

@@ -34,19 +34,19 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
     public override string GoverningService => SharedService;
 
     /// <summary>The name of the StatefulSet.</summary>
-    public string Set => AlertmanagerDocument.SetName(Cluster);
+    public string Set => AlertmanagerDocument.GetStatefulSetName(Cluster);
 
     /// <inheritdoc/>
-    public override string Shard(int index) => Set;
+    public override string GetShardName(int index) => Set;
 
     [JsonIgnore]
-    public override OtherOperator Upstream => UpstreamSets.Describe("v1", "Alertmanager", "alertmanagers");
+    public override OtherOperator Upstream => UpstreamSets.DescribeOperator("v1", "Alertmanager", "alertmanagers");
 
     /// <inheritdoc/>
-    public override string Configuration(int shard) => FilesApart ? $"{Set}-configuration" : $"{Set}-generated";
+    public override string GetSecretName(int shard) => UsesSeparateFileNames ? $"{Set}-configuration" : $"{Set}-generated";
 
     /// <inheritdoc/>
-    public override string Confirmed => $"{Set}-confirmed";
+    public override string ConfirmedSecret => $"{Set}-confirmed";
 
     /// <summary>The Secret that holds the silences while a takeover restarts the only replica. It is empty afterward.</summary>
     public string Silences => $"{Set}-silences";
@@ -55,7 +55,7 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
 
     public override string ClaimTemplate => Set + ClaimSuffix;
 
-    public string Pod(int ordinal) => Pod(0, ordinal);
+    public string GetPodName(int ordinal) => GetPodName(0, ordinal);
 
     /// <summary>Returns true if the name of a PVC could belong to an Alertmanager replica.</summary>
     public static bool MayBeClaim(V1ObjectMeta claim) => claim.Name.Contains("-alertmanager-", StringComparison.Ordinal);

@@ -30,7 +30,7 @@ public static class ConfirmedConfiguration
     private const int MaxBytes = (1 << 20) - (4 << 10);
 
     /// <param name="document">The Alertmanager manifest as serialized by <see cref="FollowedDocument"/>, or null to omit it.</param>
-    public static Dictionary<string, byte[]> Data(
+    public static Dictionary<string, byte[]> CreateSecretData(
         ConfigurationFiles? confirmed,
         RejectedFiles? rejected,
         byte[]? document = null,
@@ -43,13 +43,13 @@ public static class ConfirmedConfiguration
             data[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejected);
         }
 
-        Add(FollowedDocument.Entry, document);
-        Add(SourcesKey, confirmed?.Sources is { } sources ? JsonSerializer.SerializeToUtf8Bytes(sources) : null);
-        Add(SuspectResources.Entry, suspects?.Write());
-        Add(SpecKey, confirmed?.Spec is { Exists: true } spec ? Encoding.UTF8.GetBytes(spec.ToString()) : null);
+        AddIfFits(FollowedDocument.Entry, document);
+        AddIfFits(SourcesKey, confirmed?.Sources is { } sources ? JsonSerializer.SerializeToUtf8Bytes(sources) : null);
+        AddIfFits(SuspectResources.SecretKey, suspects?.Serialize());
+        AddIfFits(SpecKey, confirmed?.Spec is { Exists: true } spec ? Encoding.UTF8.GetBytes(spec.ToString()) : null);
         return data;
 
-        void Add(string key, byte[]? content)
+        void AddIfFits(string key, byte[]? content)
         {
             if (content is not null && data.Sum(entry => entry.Value.Length) + content.Length <= MaxBytes)
             {
@@ -78,7 +78,7 @@ public static class ConfirmedConfiguration
     }
 
     /// <summary>Returns the stored record of a rejected configuration, or null if the record is missing or invalid.</summary>
-    public static RejectedFiles? Rejection(V1Secret secret) => Read<RejectedFiles>(secret, RejectedKey);
+    public static RejectedFiles? ReadRejection(V1Secret secret) => Read<RejectedFiles>(secret, RejectedKey);
 
     public static AlertmanagerVersion? ReadKeptVersion(V1Secret? secret) =>
         AlertmanagerVersion.TryParse(secret?.GetAnnotation(AlertmanagerNames.KeptVersionAnnotation), out var version) ? version : null;

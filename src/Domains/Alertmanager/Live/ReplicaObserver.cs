@@ -21,15 +21,15 @@ internal sealed class ReplicaObserver(
         ServersDesired desired,
         IEnumerable<(V1Pod Pod, int Ordinal)> pods,
         DateTime? filesWrittenAt,
-        Func<V1Pod, ReplicaLive, ServerLive?> assume,
+        Func<V1Pod, ReplicaLive, ServerLive?> inferStatus,
         CancellationToken cancellationToken
     )
     {
-        var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, assume, cancellationToken);
+        var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken);
         return
             replicas.Length > 1
             && replicas.Any(replica =>
-                replica.Process() is { HasStartedRecently: true } || replica.TemplateHash != replicas[0].TemplateHash
+                replica.GetProcess() is { HasStartedRecently: true } || replica.TemplateHash != replicas[0].TemplateHash
             )
             ? await Task.WhenAll(replicas.Select(CountAlertsAsync))
             : replicas;
@@ -41,13 +41,13 @@ internal sealed class ReplicaObserver(
                 return replica;
             }
 
-            var count = await endpoints.CountAlertsAsync(address, cancellationToken);
-            return replica with { Server = process with { AlertCount = count, HasCountFailed = count is null } };
+            var alertCount = await endpoints.CountAlertsAsync(address, cancellationToken);
+            return replica with { Server = process with { AlertCount = alertCount, HasCountFailed = alertCount is null } };
         }
     }
 
-    public override async Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        await endpoints.StatusAsync(server, cancellationToken);
+    public override async Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        await endpoints.GetStatusAsync(server, cancellationToken);
 
     public override Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
         endpoints.ReloadAsync(server, cancellationToken);

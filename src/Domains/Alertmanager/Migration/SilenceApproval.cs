@@ -29,7 +29,7 @@ public sealed class SilenceApproval : ISilenceApproval
 
     public async Task<string?> ComputeDigestAsync(ClusterDocument document, IKubernetes client, CancellationToken cancellationToken)
     {
-        var name = AlertmanagerDocument.SetName(document.Key);
+        var name = AlertmanagerDocument.GetStatefulSetName(document.Key);
         try
         {
             var set = await client.AppsV1.ReadNamespacedStatefulSetAsync(
@@ -39,27 +39,32 @@ public sealed class SilenceApproval : ISilenceApproval
             );
             return ComputeDigest((AlertmanagerDocument)document, set);
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
-        catch (HttpOperationException e)
+        catch (HttpOperationException exception)
         {
-            throw new CommandException(new KubernetesCallException($"read StatefulSet {document.Key.Namespace}/{name}", e).Message);
+            throw new CommandException(new KubernetesCallException($"read StatefulSet {document.Key.Namespace}/{name}", exception).Message);
         }
     }
 
     internal static string? ComputeDigest(AlertmanagerDocument document, V1StatefulSet set)
     {
-        var running = GossipGroup.FromArguments(set.Spec.Template.Spec.Containers.SelectMany(container => container.Args ?? []));
-        if (!running.IsAlone || set.Spec.VolumeClaimTemplates is { Count: > 0 })
+        var liveGossip = GossipGroup.FromArguments(set.Spec.Template.Spec.Containers.SelectMany(container => container.Args ?? []));
+        if (!liveGossip.IsAlone || set.Spec.VolumeClaimTemplates is { Count: > 0 })
         {
             return null;
         }
 
         // The command line does not depend on the operator's ID, the repository or the commit.
         var desired = new AlertmanagerDesired(document.Key, new("default"), "", "", document, DriftMode.Correct);
-        var wanted = GossipGroup.FromArguments(AlertmanagerArguments.Render(desired));
-        return ApprovalDigest.Compute(document.Key, [set.Metadata.Uid], [AlertmanagerLosses.OfGossipChange(wanted, why: "")], used: 0);
+        var desiredGossip = GossipGroup.FromArguments(AlertmanagerArguments.Render(desired));
+        return ApprovalDigest.Compute(
+            document.Key,
+            [set.Metadata.Uid],
+            [AlertmanagerLosses.CreateGossipLoss(desiredGossip, reason: "")],
+            usedApprovals: 0
+        );
     }
 }

@@ -13,25 +13,25 @@ internal static class AlertCanary
     public static Decision<ServerStep>? RestartOutdated(AlertmanagerComparison context)
     {
         var decision = ReplicaRules.RestartOutdated(context);
-        if (decision is not Act { Step: ServerStep.Restart restart } || HealthApproval.IsGiven(context.Desired.Source))
+        if (decision is not Act { Step: ServerStep.Restart restart } || HealthApproval.IsApproved(context.Desired.Source))
         {
             return decision;
         }
 
-        var next = context.Live.Replicas.First(replica => replica.PodUid == restart.PodUid);
-        var updated = context.Pods.Current.Select(entry => entry.Replica).ToList();
+        var nextReplica = context.Live.Replicas.First(replica => replica.PodUid == restart.PodUid);
+        var updatedReplicas = context.Pods.CurrentReplicas.Select(entry => entry.Replica).ToList();
         var losesAlerts =
-            next.Process() is { AlertCount: > 0 } or { HasCountFailed: true }
-            && !updated.Exists(replica => replica.Process()?.AlertCount > 0);
-        if (!losesAlerts || updated.Find(replica => replica.Server is { IsAssumed: false }) is not { } canary)
+            nextReplica.GetProcess() is { AlertCount: > 0 } or { HasCountFailed: true }
+            && !updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
+        if (!losesAlerts || updatedReplicas.Find(replica => replica.Server is { IsAssumed: false }) is not { } canary)
         {
             return decision;
         }
 
         return new Blocked(
             ServerBlockers.CanaryWorse,
-            $"the operator finds no alerts on the updated replica {context.Names.Pod(canary.Ordinal)}, so restarting "
-                + $"{context.Names.Pod(next.Ordinal)} could stop all notifications. The operator has paused the rollout",
+            $"the operator finds no alerts on the updated replica {context.Names.GetPodName(canary.Ordinal)}, so restarting "
+                + $"{context.Names.GetPodName(nextReplica.Ordinal)} could stop all notifications. The operator has paused the rollout",
             $"{HealthCheck.Alerts.Remedy} of each Prometheus, or revert the change. {HealthApproval.Describe(context.Desired.Source)}"
         );
     }

@@ -11,30 +11,35 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 /// <summary>Adds the configuration changes and warnings of an Alertmanager to the shared forecast.</summary>
 public static class AlertmanagerForecast
 {
-    public static PlanForecast Unfold(AlertmanagerDesired desired, AlertmanagerLive live) =>
+    public static PlanForecast ForecastPlan(AlertmanagerDesired desired, AlertmanagerLive live) =>
         Create(desired, live)
-            .Unfold(
-                AlertmanagerBlockers.Words.Name,
+            .ComputePlan(
+                AlertmanagerBlockers.Messages.Name,
                 () => ListChanges(live.Confirmed!, live.Rendered.Files!),
-                steps => RestartAdvice.List(desired, live, steps)
+                steps => RestartAdvice.ListWarnings(desired, live, steps)
             );
 
-    internal static ServerFacts Capture(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
-        Create(desired, live).Capture(decision, replica => $"{replica.Process()!.LoadedHash} and {replica.Process()!.Peers.Count} peers");
+    internal static ServerFacts CaptureFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
+        Create(desired, live)
+            .CaptureFacts(decision, replica => $"{replica.GetProcess()!.LoadedHash} and {replica.GetProcess()!.Peers.Count} peers");
 
-    private static ServerForecast<AlertmanagerLive> Create(AlertmanagerDesired desired, AlertmanagerLive start) =>
-        new(new AlertmanagerModel(desired, AlertmanagerHashes.Rendered), start, live => AlertmanagerPlanner.Decide(desired, live).Decision);
+    private static ServerForecast<AlertmanagerLive> Create(AlertmanagerDesired desired, AlertmanagerLive initialState) =>
+        new(
+            new AlertmanagerModel(desired, AlertmanagerHashes.Rendered),
+            initialState,
+            live => AlertmanagerPlanner.Decide(desired, live).Decision
+        );
 
     /// <summary>Names the added and removed receivers, but omits other settings, because they may be secret.</summary>
     private static ImmutableArray<string> ListChanges(ConfigurationFiles confirmed, ConfigurationFiles files)
     {
-        var had = confirmed.ListReceivers();
-        var has = files.ListReceivers();
+        var oldReceivers = confirmed.ListReceivers();
+        var newReceivers = files.ListReceivers();
         return
         [
             $"configuration {confirmed.Digest} -> {files.Digest}",
-            .. has.Except(had).Select(name => $"receiver added: {name}"),
-            .. had.Except(has).Select(name => $"receiver removed: {name}"),
+            .. newReceivers.Except(oldReceivers).Select(name => $"receiver added: {name}"),
+            .. oldReceivers.Except(newReceivers).Select(name => $"receiver removed: {name}"),
         ];
     }
 }

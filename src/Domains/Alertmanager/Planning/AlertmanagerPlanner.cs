@@ -11,7 +11,7 @@ public static class AlertmanagerPlanner
 {
     private static readonly ServerPlanner<AlertmanagerComparison> Planner = new(
         new() { AfterReloads = [new("restore-silences", RestoreSilences)], RestartOutdated = AlertCanary.RestartOutdated },
-        context => AlertmanagerForecast.Unfold(context.Desired with { Reviewed = null }, context.Live with { Held = null })
+        context => AlertmanagerForecast.ForecastPlan(context.Desired with { Reviewed = null }, context.Live with { HeldChange = null })
     );
 
     /// <summary>The rule IDs in evaluation order.</summary>
@@ -41,9 +41,9 @@ public static class AlertmanagerPlanner
     /// </summary>
     private static Decision<ServerStep>.Act? RestoreSilences(AlertmanagerComparison context) =>
         context.Live.HasSavedSilences
-        && context.Pods.Running.All(context.Pods.IsAsDesired)
+        && context.Pods.RunningShards.All(context.Pods.IsAsDesired)
         && !context.Pods.Outdated.Any()
-        && context.Pods.Readers.Select(entry => entry.Replica).FirstOrDefault(replica => replica.Server is { IsAssumed: false })
+        && context.Pods.ManagedReplicas.Select(entry => entry.Replica).FirstOrDefault(replica => replica.Server is { IsAssumed: false })
             is { } target
             ? new(new AlertmanagerStep.RestoreSilences(target.Ordinal))
             : null;

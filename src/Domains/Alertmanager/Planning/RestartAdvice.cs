@@ -15,7 +15,7 @@ internal static class RestartAdvice
     /// <summary>The first minor version that receives <c>minReadySeconds</c> as <c>--dispatch.start-delay</c>.</summary>
     private const int StartDelayMinor = 30;
 
-    public static IEnumerable<string> List(AlertmanagerDesired desired, AlertmanagerLive live, IEnumerable<ServerStep> steps)
+    public static IEnumerable<string> ListWarnings(AlertmanagerDesired desired, AlertmanagerLive live, IEnumerable<ServerStep> steps)
     {
         var canDelay = desired.Version.Minor >= StartDelayMinor;
         var isDelayed =

@@ -30,8 +30,8 @@ internal sealed class AmtoolRoutes : IAlertRoutes
     public AmtoolRoutes(RouteNode root, AlertmanagerVersion? version, AmtoolRouting amtool)
     {
         (_root, _version, _amtool) = (root, version, amtool);
-        _receivers = NameEach(root.All.Select(route => route.Receiver), "receiver");
-        _probes = NameEach(root.All.SelectMany(route => route.Matchers), "probe");
+        _receivers = AssignAliases(root.All.Select(route => route.Receiver), "receiver");
+        _probes = AssignAliases(root.All.SelectMany(route => route.Matchers), "probe");
         _configuration = WriteConfiguration();
         Digest = ContentDigest.Compute([_configuration, .. _receivers.Values.Select(receiver => $"{receiver}")]);
     }
@@ -44,19 +44,19 @@ internal sealed class AmtoolRoutes : IAlertRoutes
         var arguments =
             from name in _probes.Values.Select(matcher => matcher.Label).Distinct()
             where labels.Known.ContainsKey(name)
-            select ConfigRendering.Matcher(name, "=", labels.Known[name]);
-        var matched = await _amtool.TestAsync(_version, _configuration, [.. arguments], cancellationToken);
-        var receivers = matched.Where(_receivers.ContainsKey).Select(alias => _receivers[alias]).Distinct().ToList();
+            select ConfigRendering.FormatMatcher(name, "=", labels.Known[name]);
+        var matchedAliases = await _amtool.TestRoutesAsync(_version, _configuration, [.. arguments], cancellationToken);
+        var receivers = matchedAliases.Where(_receivers.ContainsKey).Select(alias => _receivers[alias]).Distinct().ToList();
         if (receivers.Count == 0)
         {
             throw new AlertRoutingException("amtool returned no receiver");
         }
 
-        var holding = matched.Where(_probes.ContainsKey).Select(alias => _probes[alias]).ToHashSet();
-        return new RouteWalk(labels, holding).Complete(_root, receivers);
+        var satisfiedMatchers = matchedAliases.Where(_probes.ContainsKey).Select(alias => _probes[alias]).ToHashSet();
+        return new RouteWalk(labels, satisfiedMatchers).ResolveRoute(_root, receivers);
     }
 
-    private static Dictionary<string, T> NameEach<T>(IEnumerable<T> items, string prefix) =>
+    private static Dictionary<string, T> AssignAliases<T>(IEnumerable<T> items, string prefix) =>
         items.Distinct().Index().ToDictionary(entry => $"{prefix}{entry.Index}", entry => entry.Item);
 
     private string WriteConfiguration()

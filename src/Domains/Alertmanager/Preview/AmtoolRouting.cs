@@ -13,7 +13,7 @@ internal sealed class AmtoolRouting(string folder, string setting)
 {
     private const int MaxCachedCharacters = 2 << 20;
 
-    private static readonly ReadingCost Limits = new(TimeSpan.FromSeconds(10), 192 << 20);
+    private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(10), 192 << 20);
 
     private readonly ConcurrentDictionary<string, string> _cache = [];
     private int _cachedCharacters;
@@ -22,28 +22,28 @@ internal sealed class AmtoolRouting(string folder, string setting)
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
     /// <param name="labels">The labels as equality matchers.</param>
     /// <exception cref="AlertRoutingException">amtool is missing or fails.</exception>
-    public async Task<string[]> TestAsync(
+    public async Task<string[]> TestRoutesAsync(
         AlertmanagerVersion? version,
         string configuration,
         IReadOnlyCollection<string> labels,
         CancellationToken cancellationToken
     )
     {
-        var reader =
+        var toolVersion =
             version
             ?? throw new AlertRoutingException($"amtool is not installed. Set {setting} to a directory that contains VERSION/amtool");
-        var key = ContentDigest.Compute([$"{reader}", configuration, .. labels]);
+        var key = ContentDigest.Compute([$"{toolVersion}", configuration, .. labels]);
         if (!_cache.TryGetValue(key, out var output))
         {
             // Do not report amtool's error, because it can quote a configuration that is stored in a Secret.
             output =
                 await ConfigurationTool.ReadOutputAsync(
-                    Path.Combine(folder, $"{reader}", "amtool"),
+                    Path.Combine(folder, $"{toolVersion}", "amtool"),
                     configuration,
                     ["config", "routes", "test", .. labels, "--config.file"],
                     Limits,
                     cancellationToken
-                ) ?? throw new AlertRoutingException($"amtool {reader} cannot evaluate the routes");
+                ) ?? throw new AlertRoutingException($"amtool {toolVersion} cannot evaluate the routes");
             Store(key, output);
         }
 

@@ -37,7 +37,7 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
     public async Task<bool> ReceivesAsync(AlertmanagerDocument document, AlertDestination destination, CancellationToken cancellationToken)
     {
         // The client library does not escape names in URLs, so an invalid name could address another object.
-        if (destination.Namespace != document.Key.Namespace || !MetadataStyle.Object.IsName(destination.Service))
+        if (destination.Namespace != document.Key.Namespace || !MetadataStyle.Object.IsValidName(destination.Service))
         {
             return false;
         }
@@ -56,19 +56,22 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
             );
             return service.Spec?.Selector is { Count: > 0 } selector && !selector.Except(ListPodLabels(document)).Any();
         }
-        catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return false;
         }
-        catch (HttpOperationException refused)
+        catch (HttpOperationException exception)
         {
-            throw new KubernetesCallException($"read {destination}", refused);
+            throw new KubernetesCallException($"read {destination}", exception);
         }
     }
 
     /// <summary>Lists the labels of the pod template. For a new Alertmanager, lists the labels that Services usually select.</summary>
     private IEnumerable<KeyValuePair<string, string>> ListPodLabels(AlertmanagerDocument document) =>
-        view.StatefulSets.Find(document.Key.Namespace, AlertmanagerDocument.SetName(document.Key))?.Spec?.Template?.Metadata?.Labels
+        view.StatefulSets.Find(
+            document.Key.Namespace,
+            AlertmanagerDocument.GetStatefulSetName(document.Key)
+        )?.Spec?.Template?.Metadata?.Labels
         ?? document
             .Spec["podMetadata"]["labels"]
             .Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? ""))

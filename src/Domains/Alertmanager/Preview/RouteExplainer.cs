@@ -45,7 +45,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
     public Task<DocumentExplanation> ExplainAsync(ClusterDocument document, ParseResult parsed, CancellationToken cancellationToken)
     {
         var alertmanager = (AlertmanagerDocument)document;
-        var root = Merge(alertmanager, parsed);
+        var root = MergeRoutes(alertmanager, parsed);
         List<string> lines = [.. alertmanager.Configs.Select(config => DescribeSelection(alertmanager, config))];
         if (root is null)
         {
@@ -68,13 +68,13 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
     {
         var alertmanager = (AlertmanagerDocument)document;
         var folder = parsed.GetRequiredValue(_amtool);
-        using var installed = new AmtoolCheck(folder);
-        return Merge(alertmanager, parsed) is { } root
-            ? new AmtoolRoutes(root, installed.Reader(alertmanager.Version), new(folder, _amtool.Name))
+        using var amtool = new AmtoolCheck(folder);
+        return MergeRoutes(alertmanager, parsed) is { } root
+            ? new AmtoolRoutes(root, amtool.FindToolVersion(alertmanager.Version), new(folder, _amtool.Name))
             : null;
     }
 
-    private RouteNode? Merge(AlertmanagerDocument document, ParseResult parsed)
+    private RouteNode? MergeRoutes(AlertmanagerDocument document, ParseResult parsed)
     {
         var @base = document.BaseConfig is null ? ReadBaseFile(parsed.GetValue(_baseFile)) : RenderBaseConfig(document);
         if (RouteNode.ReadRoot(@base) is null)
@@ -82,7 +82,9 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
             return null;
         }
 
-        var selected = document.Configs.Where(config => Select(document, config).IsSelected).Select(config => Render(document, config));
+        var selected = document
+            .Configs.Where(config => EvaluateSelection(document, config).IsSelected)
+            .Select(config => Render(document, config));
         return RouteNode.ReadRoot(MergedConfiguration.Create(document).Merge(@base!, selected));
     }
 
@@ -92,9 +94,9 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
         {
             return ConfigParser.Parse(path is null ? UnknownBase : _baseText ??= File.ReadAllText(path)) as ConfigMapping;
         }
-        catch (InvalidDataException invalid)
+        catch (InvalidDataException exception)
         {
-            throw new CommandException($"{_baseFile.Name}: {path} {invalid.Message}");
+            throw new CommandException($"{_baseFile.Name}: {path} {exception.Message}");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -103,8 +105,8 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
     }
 
     private static ConfigMapping? RenderBaseConfig(AlertmanagerDocument document) =>
-        document.Configs.FirstOrDefault(config => config.Name == document.BaseConfig) is { } found
-        && Render(document, found) is { Route: { } route } rendering
+        document.Configs.FirstOrDefault(config => config.Name == document.BaseConfig) is { } baseConfig
+        && Render(document, baseConfig) is { Route: { } route } rendering
             ? new() { { "route", route }, { "receivers", new ConfigSequence(rendering.Receivers) } }
             : null;
 
@@ -116,14 +118,14 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
             new()
         );
 
-    private static (bool IsSelected, string Reason) Select(AlertmanagerDocument document, AlertmanagerConfigDocument config) =>
+    private static (bool IsSelected, string Reason) EvaluateSelection(AlertmanagerDocument document, AlertmanagerConfigDocument config) =>
         config.Name == document.BaseConfig
             ? (false, "this resource is the base configuration (spec.alertmanagerConfiguration)")
             : ConfigSelection.Evaluate(document, config, namespaceLabels: null);
 
     private static string DescribeSelection(AlertmanagerDocument document, AlertmanagerConfigDocument config)
     {
-        var (isSelected, reason) = Select(document, config);
+        var (isSelected, reason) = EvaluateSelection(document, config);
         var resource = $"AlertmanagerConfig {config.Name} ({config.Location.Path}:{config.Location.Line})";
         return isSelected ? $"+ {resource}: selected: {reason}" : $"- {resource}: not selected: {reason}";
     }

@@ -18,7 +18,10 @@ internal sealed partial record RouteMatcher(string Label, string Text)
 
     private static IEnumerable<RouteMatcher> ReadDeprecated(ConfigNode? matchers, string operation) =>
         from matcher in matchers as ConfigMapping ?? []
-        select new RouteMatcher(matcher.Key, ConfigRendering.Matcher(matcher.Key, operation, (matcher.Value as ConfigScalar)?.Text ?? ""));
+        select new RouteMatcher(
+            matcher.Key,
+            ConfigRendering.FormatMatcher(matcher.Key, operation, (matcher.Value as ConfigScalar)?.Text ?? "")
+        );
 
     /// <summary>One list item can hold several matchers, as in <c>{team="a", severity="critical"}</c>.</summary>
     private static IEnumerable<RouteMatcher> Split(string item)
@@ -26,15 +29,15 @@ internal sealed partial record RouteMatcher(string Label, string Text)
         var list = item.Trim();
         list = list.StartsWith('{') ? list[1..] : list;
         list = list.EndsWith('}') ? list[..^1] : list;
-        return from match in UpToComma().Matches(list)
+        return from match in UpToCommaRegex().Matches(list)
             let text = match.Value.Trim()
             where text.Length > 0
-            select new RouteMatcher(LabelName().Match(text).Value.Trim('"'), text);
+            select new RouteMatcher(LabelNameRegex().Match(text).Value.Trim('"'), text);
     }
 
     [GeneratedRegex("""(?:"(?:[^"\\]|\\.)*"|\\.|[^,])+""", RegexOptions.NonBacktracking | RegexOptions.Singleline)]
-    private static partial Regex UpToComma();
+    private static partial Regex UpToCommaRegex();
 
     [GeneratedRegex("""\A(?:"(?:[^"\\]|\\.)*"|[^\s=!]*)""", RegexOptions.NonBacktracking)]
-    private static partial Regex LabelName();
+    private static partial Regex LabelNameRegex();
 }

@@ -27,26 +27,26 @@ internal sealed record RouteNode(
             return null;
         }
 
-        var withIntegrations = Items(root, "receivers")
+        var withIntegrations = GetItems(root, "receivers")
             .Where(receiver => receiver.Any(field => field.Value is ConfigSequence { Count: > 0 }))
-            .Select(receiver => Text(receiver, "name"))
+            .Select(receiver => GetText(receiver, "name"))
             .ToHashSet();
         return Read(route, inherited: "", withIntegrations);
     }
 
     private static RouteNode Read(ConfigMapping route, string inherited, HashSet<string> withIntegrations)
     {
-        var receiver = Text(route, "receiver") is { Length: > 0 } own ? own : inherited;
+        var receiver = GetText(route, "receiver") is { Length: > 0 } ownReceiver ? ownReceiver : inherited;
         return new(
             new(receiver, withIntegrations.Contains(receiver)),
             [.. RouteMatcher.ReadAll(route)],
-            TrueValues.Contains(Text(route, "continue")),
-            [.. Items(route, "routes").Select(child => Read(child, receiver, withIntegrations))]
+            TrueValues.Contains(GetText(route, "continue")),
+            [.. GetItems(route, "routes").Select(child => Read(child, receiver, withIntegrations))]
         );
     }
 
-    private static IEnumerable<ConfigMapping> Items(ConfigMapping parent, string key) =>
+    private static IEnumerable<ConfigMapping> GetItems(ConfigMapping parent, string key) =>
         (parent[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
 
-    private static string Text(ConfigMapping parent, string key) => (parent[key] as ConfigScalar)?.Text ?? "";
+    private static string GetText(ConfigMapping parent, string key) => (parent[key] as ConfigScalar)?.Text ?? "";
 }

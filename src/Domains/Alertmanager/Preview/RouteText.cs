@@ -16,10 +16,10 @@ internal static class RouteText
             return [];
         }
 
-        var added = root.Routes.Select(route => FindAddedMatcher(route, document)).ToList();
+        var addedMatchers = root.Routes.Select(route => FindAddedMatcher(route, document)).ToList();
         List<string> lines = ["", "Routes:", $"  all alerts -> {Describe(root)}"];
-        lines.AddRange(root.Routes.Zip(added).SelectMany(entry => Write(entry.First, entry.Second, "    ")));
-        if (added.Exists(matcher => matcher is not null))
+        lines.AddRange(root.Routes.Zip(addedMatchers).SelectMany(entry => Write(entry.First, entry.Second, "    ")));
+        if (addedMatchers.Exists(matcher => matcher is not null))
         {
             lines.Add(
                 $" {AddedMark} The route of an AlertmanagerConfig matches only alerts with the label of its own namespace. "
@@ -27,14 +27,14 @@ internal static class RouteText
             );
         }
 
-        return lines.Select(MarkdownText.Printable);
+        return lines.Select(MarkdownText.ToPrintable);
     }
 
-    private static IEnumerable<string> Write(RouteNode route, RouteMatcher? added, string indent)
+    private static IEnumerable<string> Write(RouteNode route, RouteMatcher? addedMatcher, string indent)
     {
-        var matchers = route.Matchers.Select(matcher => matcher == added ? matcher.Text + AddedMark : matcher.Text);
+        var matchers = route.Matchers.Select(matcher => matcher == addedMatcher ? matcher.Text + AddedMark : matcher.Text);
         var line = $"{indent}{string.Join(", ", matchers.DefaultIfEmpty("all alerts"))} -> {Describe(route)}";
-        return route.Routes.SelectMany(child => Write(child, added: null, $"{indent}  ")).Prepend(line);
+        return route.Routes.SelectMany(child => Write(child, addedMatcher: null, $"{indent}  ")).Prepend(line);
     }
 
     private static string Describe(RouteNode route) =>
@@ -43,12 +43,12 @@ internal static class RouteText
     /// <summary>Finds the namespace matcher of a merged route, whose receivers are named <c>NAMESPACE/NAME/RECEIVER</c>.</summary>
     private static RouteMatcher? FindAddedMatcher(RouteNode route, AlertmanagerDocument document)
     {
-        if (route.Receiver.Name.Split('/') is not [var space, var name, _, ..] || $"{space}/{name}" == document.BaseConfig)
+        if (route.Receiver.Name.Split('/') is not [var namespaceName, var name, _, ..] || $"{namespaceName}/{name}" == document.BaseConfig)
         {
             return null;
         }
 
-        var text = ConfigRendering.Matcher("namespace", "=", space);
-        return document.RestrictsToNamespace(space) ? route.Matchers.FirstOrDefault(matcher => matcher.Text == text) : null;
+        var text = ConfigRendering.FormatMatcher("namespace", "=", namespaceName);
+        return document.RestrictsToNamespace(namespaceName) ? route.Matchers.FirstOrDefault(matcher => matcher.Text == text) : null;
     }
 }

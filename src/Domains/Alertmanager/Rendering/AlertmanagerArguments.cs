@@ -102,7 +102,7 @@ internal static class AlertmanagerArguments
         foreach (
             var peer in Enumerable
                 .Range(0, desired.Replicas)
-                .Select(ordinal => $"{names.Pod(ordinal)}.{ServerObjects.ServiceName(desired)}:{AlertmanagerNames.ClusterPort}")
+                .Select(ordinal => $"{names.GetPodName(ordinal)}.{ServerObjects.GetServiceName(desired)}:{AlertmanagerNames.ClusterPort}")
                 .Concat(spec["additionalPeers"].Texts)
         )
         {
@@ -112,7 +112,7 @@ internal static class AlertmanagerArguments
         // By default, Alertmanager tries to reconnect to a lost peer for six hours
         // (https://github.com/prometheus/alertmanager/issues/1820).
         yield return "--cluster.reconnect-timeout=5m";
-        if (AlertmanagerServer.Web(spec) is { } web)
+        if (AlertmanagerServer.RenderWebConfig(spec) is { } web)
         {
             yield return $"--web.config.file={web.Path}";
         }

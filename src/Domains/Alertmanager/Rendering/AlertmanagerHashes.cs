@@ -4,8 +4,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
 public sealed record AlertmanagerHashes()
     : ServerHashes(
-        (desired, existing) => AlertmanagerRendering.GoverningService((AlertmanagerDesired)desired, existing),
-        (desired, _) => AlertmanagerRendering.Workload((AlertmanagerDesired)desired)
+        (desired, existing) => AlertmanagerRendering.RenderGoverningService((AlertmanagerDesired)desired, existing),
+        (desired, _) => AlertmanagerRendering.CreateWorkload((AlertmanagerDesired)desired)
     )
 {
     public static readonly AlertmanagerHashes Rendered = new();

@@ -15,17 +15,17 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
 
     private readonly ServerContainer _server = new(desired, AlertmanagerServer.Container);
 
-    private static V1VolumeMount ConfigurationMount => PodFields.ReadOnly(ConfigurationVolume, ConfigurationFiles.Folder);
+    private static V1VolumeMount ConfigurationMount => PodFields.MountReadOnly(ConfigurationVolume, ConfigurationFiles.Folder);
 
     public ServerPod Render()
     {
-        var files = StartupFiles().ToList();
-        var alertmanager = Container(files.Select(entry => entry.File.Mount(entry.Volume)));
+        var files = ListStartupFiles().ToList();
+        var alertmanager = RenderContainer(files.Select(entry => entry.File.RenderMount(entry.Volume)));
         var pod = PodFields.Render(desired.Spec, terminationGracePeriod: 120);
         pod.Containers =
         [
             .. ContainerPatches.Apply(
-                desired.ListensLocally ? [alertmanager, Reloader(alertmanager)] : [alertmanager],
+                desired.ListensLocally ? [alertmanager, RenderReloader(alertmanager)] : [alertmanager],
                 desired.Spec["containers"]
             ),
         ];
@@ -35,19 +35,19 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
             new()
             {
                 Name = ConfigurationVolume,
-                Secret = new V1SecretVolumeSource { SecretName = desired.Names.Configuration(0) },
+                Secret = new V1SecretVolumeSource { SecretName = desired.Names.GetSecretName(0) },
             },
-            .. files.Select(entry => entry.File.Volume(entry.Volume)),
+            .. files.Select(entry => entry.File.RenderVolume(entry.Volume)),
             .. _server.DataVolumes,
-            .. PodFields.Volumes(desired.Spec),
+            .. PodFields.RenderVolumes(desired.Spec),
         ];
         return new(pod, desired.Version.ToString(), files.Select(entry => entry.File));
     }
 
     /// <summary>Returns the configuration files that Alertmanager reads at startup, each with the name of its volume.</summary>
-    private IEnumerable<(string Volume, PodFile File)> StartupFiles()
+    private IEnumerable<(string Volume, PodFile File)> ListStartupFiles()
     {
-        if (AlertmanagerServer.Web(desired.Spec) is { } web)
+        if (AlertmanagerServer.RenderWebConfig(desired.Spec) is { } web)
         {
             yield return (WebConfiguration.VolumeName, web);
         }
@@ -58,26 +58,26 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
         }
     }
 
-    private V1Container Container(IEnumerable<V1VolumeMount> startupFiles)
+    private V1Container RenderContainer(IEnumerable<V1VolumeMount> startupFiles)
     {
         var container = _server.Create($"{AlertmanagerDocument.DefaultImageRepository}:v{desired.Version}");
 
         container.Args = [.. AlertmanagerArguments.Render(desired)];
-        container.Env = [ServerContainer.PodVariable("POD_IP", "status.podIP")];
+        container.Env = [ServerContainer.RenderPodVariable("POD_IP", "status.podIP")];
         container.Ports =
         [
             .. _server.WebPorts,
-            ServerContainer.Port("mesh-tcp", AlertmanagerNames.ClusterPort, "TCP"),
-            ServerContainer.Port("mesh-udp", AlertmanagerNames.ClusterPort, "UDP"),
+            ServerContainer.RenderPort("mesh-tcp", AlertmanagerNames.ClusterPort, "TCP"),
+            ServerContainer.RenderPort("mesh-udp", AlertmanagerNames.ClusterPort, "UDP"),
         ];
-        container.ReadinessProbe = _server.Probe("-/ready", failures: 10, delay: 3);
-        container.LivenessProbe = _server.Probe("-/healthy", failures: 10);
+        container.ReadinessProbe = _server.RenderProbe("-/ready", failures: 10, delay: 3);
+        container.LivenessProbe = _server.RenderProbe("-/healthy", failures: 10);
         container.VolumeMounts =
         [
             ConfigurationMount,
             .. startupFiles,
-            _server.DataMount(AlertmanagerNames.DataFolder),
-            .. PodFields.Mounts(desired.Spec, "/etc/alertmanager"),
+            _server.RenderDataMount(AlertmanagerNames.DataFolder),
+            .. PodFields.RenderMounts(desired.Spec, "/etc/alertmanager"),
         ];
         return container;
     }
@@ -93,10 +93,10 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
         }
     }
 
-    private V1Container Reloader(V1Container alertmanager) =>
-        AlertmanagerServer.Local.Reloader(
+    private V1Container RenderReloader(V1Container alertmanager) =>
+        AlertmanagerServer.Local.RenderReloader(
             alertmanager,
-            _server.PathOf("-/reload"),
+            _server.GetUrlPath("-/reload"),
             [$"{ConfigurationFiles.Folder}/*"],
             [ConfigurationMount]
         );

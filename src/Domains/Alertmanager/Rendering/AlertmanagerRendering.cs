@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 /// <summary>Renders the Kubernetes objects of an Alertmanager from the desired state, without side effects.</summary>
 public static class AlertmanagerRendering
 {
-    public static Workload Workload(AlertmanagerDesired desired)
+    public static Workload CreateWorkload(AlertmanagerDesired desired)
     {
         var selector = new Dictionary<string, string>
         {
@@ -24,25 +24,26 @@ public static class AlertmanagerRendering
         return new(desired, shard: 0, selector, new AlertmanagerPod(desired).Render) { RecordsDesiredHash = true };
     }
 
-    public static V1StatefulSet StatefulSet(AlertmanagerDesired desired, int replicas) => Workload(desired).StatefulSet(replicas);
+    public static V1StatefulSet RenderStatefulSet(AlertmanagerDesired desired, int replicas) =>
+        CreateWorkload(desired).RenderStatefulSet(replicas);
 
-    public static V1PodDisruptionBudget DisruptionBudget(AlertmanagerDesired desired) => Workload(desired).DisruptionBudget();
+    public static V1PodDisruptionBudget RenderDisruptionBudget(AlertmanagerDesired desired) => CreateWorkload(desired).RenderBudget();
 
     /// <summary>
     /// Renders the headless Service through which replicas discover each other. Replicas get a DNS name even before they are ready. All
     /// Alertmanagers in the namespace share the Service, so the Service keeps the port names that other instances have added.
     /// </summary>
-    /// <param name="there">The hash of the existing Service, or null if the Service does not exist.</param>
-    public static V1Service GoverningService(AlertmanagerDesired desired, string? there)
+    /// <param name="liveHash">The hash of the existing Service, or null if the Service does not exist.</param>
+    public static V1Service RenderGoverningService(AlertmanagerDesired desired, string? liveHash)
     {
-        var portNames = WebPortNames.From(there, desired.Spec["portName"].NonEmptyText, "tcp-mesh", "udp-mesh");
-        var service = ServerObjects.GoverningService(
+        var portNames = WebPortNames.From(liveHash, desired.Spec["portName"].NonEmptyText, "tcp-mesh", "udp-mesh");
+        var service = ServerObjects.RenderGoverningService(
             desired,
             "operated-alertmanager",
             [
                 .. portNames.ToPorts(AlertmanagerNames.WebPort, AlertmanagerNames.WebPort),
-                ServerObjects.ServicePort("tcp-mesh", AlertmanagerNames.ClusterPort, "TCP", AlertmanagerNames.ClusterPort),
-                ServerObjects.ServicePort("udp-mesh", AlertmanagerNames.ClusterPort, "UDP", AlertmanagerNames.ClusterPort),
+                ServerObjects.RenderServicePort("tcp-mesh", AlertmanagerNames.ClusterPort, "TCP", AlertmanagerNames.ClusterPort),
+                ServerObjects.RenderServicePort("udp-mesh", AlertmanagerNames.ClusterPort, "UDP", AlertmanagerNames.ClusterPort),
             ]
         );
         service.Spec.PublishNotReadyAddresses = true;
@@ -50,21 +51,21 @@ public static class AlertmanagerRendering
     }
 
     /// <summary>Renders the Secret that contains the uncompressed configuration and the files that it references.</summary>
-    public static V1Secret Configuration(AlertmanagerDesired desired, ConfigurationFiles files) =>
-        ServerObjects.Secret(
-            ServerObjects.Metadata(desired, desired.Names.Configuration(0), files.Digest),
+    public static V1Secret RenderConfigSecret(AlertmanagerDesired desired, ConfigurationFiles files) =>
+        ServerObjects.RenderSecret(
+            ServerObjects.RenderMetadata(desired, desired.Names.GetSecretName(0), files.Digest),
             files.All.ToDictionary(file => file.Key, file => Encoding.UTF8.GetBytes(file.Value))
         );
 
     /// <summary>Renders the Secret that persists the state in <paramref name="live"/>, such as the last known good configuration.</summary>
-    public static V1Secret Confirmed(AlertmanagerDesired desired, AlertmanagerLive live)
+    public static V1Secret RenderConfirmedSecret(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var document = FollowedDocument.Create(AlertmanagerKind.Instance.Name, desired.Document, desired.Spec, desired.Commit);
-        return ServerObjects.Confirmed(
+        return ServerObjects.RenderStateSecret(
             desired,
             live,
-            ConfirmedConfiguration.Data(live.Confirmed, live.Rejected, document.Write(), live.Suspects),
-            (ApprovalLive.Annotation, live.Approval == ApprovalLive.None ? null : live.Approval.Write()),
+            ConfirmedConfiguration.CreateSecretData(live.Confirmed, live.Rejected, document.Write(), live.Suspects),
+            (ApprovalLive.Annotation, live.Approval == ApprovalLive.None ? null : live.Approval.Serialize()),
             (AlertmanagerNames.KeptVersionAnnotation, live.KeptVersion?.ToString())
         );
     }

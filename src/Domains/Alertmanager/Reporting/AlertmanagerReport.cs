@@ -23,7 +23,7 @@ public static class AlertmanagerReport
                 ["replicas"] = desired.Replicas,
                 ["paused"] = desired.Paused,
             },
-            Conditions = [Ready(live), ServerConditions.Degraded(context), ServerConditions.Confirmed(context)],
+            Conditions = [CreateReadyCondition(live), ServerConditions.CreateDegraded(context), ServerConditions.CreateConfirmed(context)],
             Health = new(desired, live, [HealthCheck.Notifications]),
             GetRole = _ => "notifying",
             DescribeProcess = (_, replica) =>
@@ -33,14 +33,14 @@ public static class AlertmanagerReport
         }.Create(decision, note);
     }
 
-    private static Condition Ready(AlertmanagerLive live)
+    private static Condition CreateReadyCondition(AlertmanagerLive live)
     {
         if (live.Replicas.Any(ProcessComparison.IsReady))
         {
             return new("Ready", true, "Serves", "At least one replica is accepting alerts");
         }
 
-        return live.Replicas.Any(replica => replica.IsPodReady && ProcessComparison.StateOf(replica) == Availability.Silent)
+        return live.Replicas.Any(replica => replica.IsPodReady && ProcessComparison.GetAvailability(replica) == Availability.Unresponsive)
             ? ServerConditions.ReadyUnknown
             : new("Ready", false, "NoneServes", "No replica is accepting alerts");
     }

@@ -60,13 +60,23 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
         var type = Version == "v1beta1" ? "AlertmanagerConfigSpecV1beta1" : "AlertmanagerConfigSpec";
-        var read = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, unknown: _unknownFields).Read(spec.Mapping, type);
-        new AlertmanagerConfigValidator(spec.Findings).Find(spec.Mapping);
+        var parsedSpec = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, unknownSeverity: _unknownFields).Read(
+            spec.Mapping,
+            type
+        );
+        new AlertmanagerConfigValidator(spec.Findings).Check(spec.Mapping);
         new RoutingValidator(spec.Findings).Check(spec.Mapping, spec.Path);
-        TemplateValidator.CheckReceivers(spec.Findings, spec.Mapping["receivers"], spec.PathOf("receivers"));
+        TemplateValidator.CheckReceivers(spec.Findings, spec.Mapping["receivers"], spec.GetPath("receivers"));
         return metadata is null
             ? null
-            : new AlertmanagerConfigDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, read)
+            : new AlertmanagerConfigDocument(
+                metadata.Key,
+                metadata.Location,
+                metadata.BlobId,
+                metadata.Labels,
+                metadata.Annotations,
+                parsedSpec
+            )
             {
                 // Objects from the API server are read without their Alertmanager, so the definitions of their variables are unknown.
                 VariableReferences = this == InCluster ? [] : ReloaderVariables.FindReferences(spec.Mapping, spec.Path),
@@ -75,6 +85,8 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     }
 
     /// <inheritdoc/>
-    public override IEnumerable<Finding> FindingsBeside(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all) =>
-        SelectedConfigValidator.Check((AlertmanagerConfigDocument)document, all);
+    public override IEnumerable<Finding> ValidateAcrossManifests(
+        ClusterDocument document,
+        IReadOnlyCollection<ClusterDocument> manifests
+    ) => SelectedConfigValidator.Check((AlertmanagerConfigDocument)document, manifests);
 }

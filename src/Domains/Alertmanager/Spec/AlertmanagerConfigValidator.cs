@@ -13,41 +13,41 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
     /// <summary>The <c>groupBy</c> value that means all labels. It cannot be combined with other labels.</summary>
     private const string AllLabels = "...";
 
-    public void Find(YamlMapping spec)
+    public void Check(YamlMapping spec)
     {
-        var receivers = Names(spec["receivers"], "spec.receivers");
-        var intervals = Names(spec["muteTimeIntervals"], "spec.muteTimeIntervals")
-            .Concat(Names(spec["timeIntervals"], "spec.timeIntervals"))
+        var receivers = CollectUniqueNames(spec["receivers"], "spec.receivers");
+        var intervals = CollectUniqueNames(spec["muteTimeIntervals"], "spec.muteTimeIntervals")
+            .Concat(CollectUniqueNames(spec["timeIntervals"], "spec.timeIntervals"))
             .ToHashSet(StringComparer.Ordinal);
-        foreach (var (index, receiver) in Items(spec["receivers"]).Index())
+        foreach (var (index, receiver) in GetItems(spec["receivers"]).Index())
         {
-            FindWebhooks(receiver, $"spec.receivers[{index}]");
-            FindKeys(receiver, $"spec.receivers[{index}]");
-            FindMailServers(receiver, $"spec.receivers[{index}]");
+            CheckWebhooks(receiver, $"spec.receivers[{index}]");
+            CheckPagerDutyKeys(receiver, $"spec.receivers[{index}]");
+            CheckMailServers(receiver, $"spec.receivers[{index}]");
         }
 
-        foreach (var (index, rule) in Items(spec["inhibitRules"]).Index())
+        foreach (var (index, rule) in GetItems(spec["inhibitRules"]).Index())
         {
-            FindMatchers(rule, "sourceMatch", $"spec.inhibitRules[{index}]");
-            FindMatchers(rule, "targetMatch", $"spec.inhibitRules[{index}]");
+            CheckMatchers(rule, "sourceMatch", $"spec.inhibitRules[{index}]");
+            CheckMatchers(rule, "targetMatch", $"spec.inhibitRules[{index}]");
         }
 
         if (spec["route"] is YamlMapping route)
         {
             if (route["receiver"] is not YamlScalar { Text.Length: > 0 })
             {
-                Error(route, "spec.route.receiver", "missing required field. Specify the name of a receiver from spec.receivers");
+                AddError(route, "spec.route.receiver", "missing required field. Specify the name of a receiver from spec.receivers");
             }
 
-            FindRoute(route, "spec.route", receivers, intervals);
+            CheckRoute(route, "spec.route", receivers, intervals);
         }
     }
 
-    private void FindRoute(YamlMapping route, string path, HashSet<string> receivers, HashSet<string> intervals)
+    private void CheckRoute(YamlMapping route, string path, HashSet<string> receivers, HashSet<string> intervals)
     {
-        if (route["receiver"] is YamlScalar { Text: { Length: > 0 } name } at && !receivers.Contains(name))
+        if (route["receiver"] is YamlScalar { Text: { Length: > 0 } name } node && !receivers.Contains(name))
         {
-            Error(at, $"{path}.receiver", $"unknown receiver {DisplayText.Quoted(name)}. {OneOf(receivers, "receivers")}");
+            AddError(node, $"{path}.receiver", $"unknown receiver {DisplayText.Quote(name)}. {DescribeChoices(receivers, "receivers")}");
         }
 
         foreach (var field in (string[])["muteTimeIntervals", "activeTimeIntervals"])
@@ -56,10 +56,10 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
             {
                 if (item is YamlScalar { Text: var interval } && !intervals.Contains(interval))
                 {
-                    Error(
+                    AddError(
                         item,
                         $"{path}.{field}[{index}]",
-                        $"unknown time interval {DisplayText.Quoted(interval)}. {OneOf(intervals, "time intervals")}"
+                        $"unknown time interval {DisplayText.Quote(interval)}. {DescribeChoices(intervals, "time intervals")}"
                     );
                 }
             }
@@ -70,62 +70,62 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
             && labels.Any(label => label is YamlScalar { Text: AllLabels })
         )
         {
-            Error(route["groupBy"]!, $"{path}.groupBy", $"\"{AllLabels}\" means all labels and cannot be combined with other labels");
+            AddError(route["groupBy"]!, $"{path}.groupBy", $"\"{AllLabels}\" means all labels and cannot be combined with other labels");
         }
 
-        var grouped = new HashSet<string>(StringComparer.Ordinal);
+        var seenLabels = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, label) in ((route["groupBy"] as YamlSequence)?.Items ?? []).Index())
         {
-            if (label is YamlScalar { Text: var grouping } && !grouped.Add(grouping))
+            if (label is YamlScalar { Text: var labelName } && !seenLabels.Add(labelName))
             {
-                Error(label, $"{path}.groupBy[{index}]", $"duplicate label {DisplayText.Quoted(grouping)}. Remove the duplicate");
+                AddError(label, $"{path}.groupBy[{index}]", $"duplicate label {DisplayText.Quote(labelName)}. Remove the duplicate");
             }
         }
 
         foreach (var field in (string[])["groupInterval", "repeatInterval"])
         {
             if (
-                route[field] is YamlScalar { Text: ['0', ..] interval } zero
+                route[field] is YamlScalar { Text: ['0', ..] interval } intervalNode
                 && interval.All(letter => letter is '0' || char.IsAsciiLetter(letter))
             )
             {
-                Error(zero, $"{path}.{field}", "must be greater than zero. Specify a longer interval or remove the field");
+                AddError(intervalNode, $"{path}.{field}", "must be greater than zero. Specify a longer interval or remove the field");
             }
         }
 
-        FindMatchers(route, "matchers", path);
-        foreach (var (index, child) in Items(route["routes"]).Index())
+        CheckMatchers(route, "matchers", path);
+        foreach (var (index, child) in GetItems(route["routes"]).Index())
         {
-            FindRoute(child, $"{path}.routes[{index}]", receivers, intervals);
+            CheckRoute(child, $"{path}.routes[{index}]", receivers, intervals);
         }
     }
 
-    private void FindWebhooks(YamlMapping receiver, string path)
+    private void CheckWebhooks(YamlMapping receiver, string path)
     {
-        foreach (var (index, webhook) in Items(receiver["webhookConfigs"]).Index())
+        foreach (var (index, webhook) in GetItems(receiver["webhookConfigs"]).Index())
         {
             if (webhook["url"] is null && webhook["urlSecret"] is null)
             {
-                Error(webhook, $"{path}.webhookConfigs[{index}].url", "missing URL. Set either url or urlSecret: {name: …, key: …}");
+                AddError(webhook, $"{path}.webhookConfigs[{index}].url", "missing URL. Set either url or urlSecret: {name: …, key: …}");
             }
             else if (
-                webhook["url"] is YamlScalar { Text: var url } at
+                webhook["url"] is YamlScalar { Text: var url } node
                 && !url.Contains("://", StringComparison.Ordinal)
                 && !IsTemplate(url)
             )
             {
-                Error(at, $"{path}.webhookConfigs[{index}].url", $"{DisplayText.Quoted(url)} must start with http:// or https://");
+                AddError(node, $"{path}.webhookConfigs[{index}].url", $"{DisplayText.Quote(url)} must start with http:// or https://");
             }
         }
     }
 
-    private void FindKeys(YamlMapping receiver, string path)
+    private void CheckPagerDutyKeys(YamlMapping receiver, string path)
     {
-        foreach (var (index, pager) in Items(receiver["pagerdutyConfigs"]).Index())
+        foreach (var (index, pager) in GetItems(receiver["pagerdutyConfigs"]).Index())
         {
             if (pager["routingKey"] is null && pager["serviceKey"] is null)
             {
-                Error(
+                AddError(
                     pager,
                     $"{path}.pagerdutyConfigs[{index}].routingKey",
                     "missing PagerDuty key. Set routingKey or serviceKey to {name: …, key: …}"
@@ -134,39 +134,39 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
         }
     }
 
-    private void FindMailServers(YamlMapping receiver, string path)
+    private void CheckMailServers(YamlMapping receiver, string path)
     {
-        foreach (var (index, mail) in Items(receiver["emailConfigs"]).Index())
+        foreach (var (index, mail) in GetItems(receiver["emailConfigs"]).Index())
         {
             if (
-                mail["smarthost"] is YamlScalar { Text: { Length: > 0 } host } at
+                mail["smarthost"] is YamlScalar { Text: { Length: > 0 } host } node
                 && !host.Contains(':', StringComparison.Ordinal)
                 && !IsTemplate(host)
             )
             {
-                Error(
-                    at,
+                AddError(
+                    node,
                     $"{path}.emailConfigs[{index}].smarthost",
-                    $"missing port in {DisplayText.Quoted(host)}. Add the SMTP server's port, for example {host}:587"
+                    $"missing port in {DisplayText.Quote(host)}. Add the SMTP server's port, for example {host}:587"
                 );
             }
         }
     }
 
-    private void FindMatchers(YamlMapping holder, string field, string path)
+    private void CheckMatchers(YamlMapping parent, string field, string path)
     {
-        foreach (var (index, matcher) in Items(holder[field]).Index())
+        foreach (var (index, matcher) in GetItems(parent[field]).Index())
         {
             if (
                 (matcher["matchType"] is YamlScalar { Text: "=~" or "!~" } || matcher["regex"] is YamlScalar { Text: "true" })
-                && matcher["value"] is YamlScalar { Text: var regex } at
-                && UnclosedGroup.In(regex)
+                && matcher["value"] is YamlScalar { Text: var regex } node
+                && UnclosedGroup.ExistsIn(regex)
             )
             {
-                Error(
-                    at,
+                AddError(
+                    node,
                     $"{path}.{field}[{index}].value",
-                    $"invalid regular expression {DisplayText.Quoted(regex)}: unbalanced parentheses or brackets"
+                    $"invalid regular expression {DisplayText.Quote(regex)}: unbalanced parentheses or brackets"
                 );
             }
         }
@@ -175,28 +175,28 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
     private static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);
 
     /// <summary>Returns the names of a list's entries and reports an error for each duplicate.</summary>
-    private HashSet<string> Names(YamlNode? list, string path)
+    private HashSet<string> CollectUniqueNames(YamlNode? list, string path)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (index, item) in Items(list).Index())
+        foreach (var (index, item) in GetItems(list).Index())
         {
-            if (item["name"] is YamlScalar { Text: var name } at && !names.Add(name))
+            if (item["name"] is YamlScalar { Text: var name } node && !names.Add(name))
             {
-                Error(at, $"{path}[{index}].name", $"duplicate name {DisplayText.Quoted(name)}. Each entry must have a unique name");
+                AddError(node, $"{path}[{index}].name", $"duplicate name {DisplayText.Quote(name)}. Each entry must have a unique name");
             }
         }
 
         return names;
     }
 
-    private static IEnumerable<YamlMapping> Items(YamlNode? list) => (list as YamlSequence)?.Items.OfType<YamlMapping>() ?? [];
+    private static IEnumerable<YamlMapping> GetItems(YamlNode? list) => (list as YamlSequence)?.Items.OfType<YamlMapping>() ?? [];
 
-    private static string OneOf(HashSet<string> names, string what) =>
+    private static string DescribeChoices(HashSet<string> names, string noun) =>
         names.Count == 0
-            ? $"This manifest defines no {what}"
-            : $"Use one of the {what} in this manifest: "
-                + $"{string.Join(", ", names.Order(StringComparer.Ordinal).Select(DisplayText.Quoted))}";
+            ? $"This manifest defines no {noun}"
+            : $"Use one of the {noun} in this manifest: "
+                + $"{string.Join(", ", names.Order(StringComparer.Ordinal).Select(DisplayText.Quote))}";
 
-    private void Error(YamlNode at, string path, string message) =>
-        findings.Error(at.Location, path, message, AlertmanagerRules.RefusedByAlertmanager);
+    private void AddError(YamlNode node, string path, string message) =>
+        findings.AddError(node.Location, path, message, AlertmanagerValidationRules.RefusedByAlertmanager);
 }

@@ -23,7 +23,7 @@ public sealed record AlertmanagerDocument(
 
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
 
-    public override bool IsSwitchedOff => Spec["paused"].Boolean == true;
+    public override bool IsSuspended => Spec["paused"].Boolean == true;
 
     public AlertmanagerVersion Version =>
         AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : Running ?? AlertmanagerVersion.Default;
@@ -56,16 +56,16 @@ public sealed record AlertmanagerDocument(
     /// The fields of this manifest and of every AlertmanagerConfig in Git that the Alertmanager references or may select.
     /// </summary>
     public override ImmutableSortedDictionary<string, string> Fields =>
-        PossibleSelection.Join(
+        PossibleSelection.MergeFields(
             base.Fields,
             Configs
                 .Where(config => AwaitsSpec || MaySelect(config))
                 .Select(config => KeyValuePair.Create($"{AlertmanagerConfigKind.KindName} {config.Name}", (ClusterDocument)config))
         );
 
-    public override IEnumerable<string> PartFiles => Configs.Select(config => config.Location.Path);
+    public override IEnumerable<string> ResourceFiles => Configs.Select(config => config.Location.Path);
 
-    public override IEnumerable<string> SetNames => [SetName(Key)];
+    public override IEnumerable<string> SetNames => [GetStatefulSetName(Key)];
 
     public override IEnumerable<(string Field, string Image)> Images =>
         [
@@ -94,16 +94,16 @@ public sealed record AlertmanagerDocument(
         ("spec.serviceAccountName", Spec["serviceAccountName"].NonEmptyText ?? PodPrivileges.DefaultServiceAccount);
 
     /// <summary>Returns the StatefulSet name, which follows the naming scheme of prometheus-operator.</summary>
-    public static string SetName(ClusterKey cluster) => $"alertmanager-{cluster.Name}";
+    public static string GetStatefulSetName(ClusterKey cluster) => $"alertmanager-{cluster.Name}";
 
     /// <inheritdoc/>
-    public override ClusterDocument After(ClusterDocument before)
+    public override ClusterDocument WithLastKnownGood(ClusterDocument before)
     {
-        var configs = Unread.Keep(Configs, ((AlertmanagerDocument)before).Configs, BrokenConfigs);
-        return this with { Configs = configs, BrokenConfigs = UnreadFiles.AddKept(BrokenConfigs, Configs, configs) };
+        var configs = Unread.KeepLastKnownGood(Configs, ((AlertmanagerDocument)before).Configs, BrokenConfigs);
+        return this with { Configs = configs, BrokenConfigs = UnreadFiles.AddRetainedKeys(BrokenConfigs, Configs, configs) };
     }
 
-    public override ClusterDocument WithSpecOf(ClusterDocument other) =>
+    public override ClusterDocument WithSpecFrom(ClusterDocument other) =>
         this with
         {
             Spec = ((AlertmanagerDocument)other).Spec,

@@ -34,91 +34,109 @@ public sealed class AlertmanagerKind : DocumentKind
     /// <inheritdoc/>
     public override ImmutableArray<string> KindsOfGroup => UpstreamKinds.PrometheusOperator;
 
-    public override ImmutableArray<Rule> Rules => AlertmanagerRules.All;
+    public override ImmutableArray<Rule> Rules => AlertmanagerValidationRules.All;
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var read = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, FieldsWithoutEffect.Advise, FindingSeverity.Warning)
+        var parsedSpec = new SpecReader(
+            spec.Findings,
+            AlertmanagerFieldTable.Table,
+            FieldsWithoutEffect.FindAdvice,
+            FindingSeverity.Warning
+        )
         {
             Schema = UpstreamKinds.Release,
         }.Read(spec.Mapping, "AlertmanagerSpec");
-        CheckVersion(spec, read);
-        AdditionalArgsValidator.Check(spec, read);
-        FeatureFlagValidator.Check(spec, read);
-        FlagFieldValidator.Check(spec, read);
-        ServingSettingsValidator.Check(spec, read);
-        ServerConflicts.Check(spec, read, "alertmanager", ["alertmanagerConfig"]);
-        CheckBaseConfiguration(spec, read, metadata?.Key.Namespace ?? "");
-        var containers = read["listenLocal"].Boolean == true ? ["alertmanager", "config-reloader"] : (string[])["alertmanager"];
-        new PodValidator(containers, ["mesh-tcp", "mesh-udp"], AlertmanagerRules.WithoutEffect).Check(spec, read);
+        CheckVersion(spec, parsedSpec);
+        AdditionalArgsValidator.Check(spec, parsedSpec);
+        FeatureFlagValidator.Check(spec, parsedSpec);
+        FlagFieldValidator.Check(spec, parsedSpec);
+        ServingSettingsValidator.Check(spec, parsedSpec);
+        ServerConflicts.Check(spec, parsedSpec, "alertmanager", ["alertmanagerConfig"]);
+        CheckBaseConfiguration(spec, parsedSpec, metadata?.Key.Namespace ?? "");
+        var containers = parsedSpec["listenLocal"].Boolean == true ? ["alertmanager", "config-reloader"] : (string[])["alertmanager"];
+        new PodValidator(containers, ["mesh-tcp", "mesh-udp"], AlertmanagerValidationRules.WithoutEffect).Check(spec, parsedSpec);
         if (!spec.Findings.HasErrors)
         {
-            new MountValidator(spec.Findings, read, containers, name => IsOwnVolume(name, metadata?.Key.Name)).Check(spec.Mapping);
+            new MountValidator(spec.Findings, parsedSpec, containers, name => IsOwnVolume(name, metadata?.Key.Name)).Check(spec.Mapping);
         }
 
-        if (metadata is not null && StatefulSetName.FindError(AlertmanagerDocument.SetName(metadata.Key), metadata.Key.Name) is { } fault)
+        if (
+            metadata is not null
+            && StatefulSetName.FindError(AlertmanagerDocument.GetStatefulSetName(metadata.Key), metadata.Key.Name) is { } error
+        )
         {
-            spec.Findings.Warn(metadata.Location, "metadata.name", fault, DocumentRules.Name);
+            spec.Findings.Warn(metadata.Location, "metadata.name", error, DocumentRules.Name);
         }
 
         return metadata is null
             ? null
-            : new AlertmanagerDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, read, []);
+            : new AlertmanagerDocument(
+                metadata.Key,
+                metadata.Location,
+                metadata.BlobId,
+                metadata.Labels,
+                metadata.Annotations,
+                parsedSpec,
+                []
+            );
     }
 
     public override ClusterDocument Assemble(
         ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> all,
-        IReadOnlySet<ClusterKey> broken,
+        IReadOnlyCollection<ClusterDocument> manifests,
+        IReadOnlySet<ClusterKey> invalidKeys,
         UnreadFiles unread
     ) =>
         (AlertmanagerDocument)document with
         {
-            Configs = [.. all.OfType<AlertmanagerConfigDocument>().OrderBy(config => config.Key)],
-            BrokenConfigs = [.. broken.Where(key => key.Domain == AlertmanagerConfigKind.DomainName).Order()],
+            Configs = [.. manifests.OfType<AlertmanagerConfigDocument>().OrderBy(config => config.Key)],
+            BrokenConfigs = [.. invalidKeys.Where(key => key.Domain == AlertmanagerConfigKind.DomainName).Order()],
             Unread = unread,
         };
 
-    public override IEnumerable<Finding> FindingsBeside(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all) =>
-        AlertDestinationValidator.Check(document, all);
+    public override IEnumerable<Finding> ValidateAcrossManifests(
+        ClusterDocument document,
+        IReadOnlyCollection<ClusterDocument> manifests
+    ) => AlertDestinationValidator.Check(document, manifests);
 
     private static bool IsOwnVolume(string name, string? alertmanager) =>
         name is "config-volume" or "web-config" or "cluster-tls-config" || name == $"alertmanager-{alertmanager}-db";
 
-    private static void CheckBaseConfiguration(Fields spec, SpecNode read, string @namespace)
+    private static void CheckBaseConfiguration(Fields spec, SpecNode parsedSpec, string @namespace)
     {
         const string Field = "alertmanagerConfiguration";
-        if (!read[Field].IsBlank && read["configSecret"].NonEmptyText is not null)
+        if (!parsedSpec[Field].IsBlank && parsedSpec["configSecret"].NonEmptyText is not null)
         {
             spec.Warn(
                 "configSecret",
                 $"this Secret is ignored, because {Field} provides the base configuration. Remove one of the two fields",
-                ServerRules.ConflictingSettings
+                ServerValidationRules.ConflictingSettings
             );
         }
 
-        var variables = new ReloaderVariables(read, @namespace);
-        foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[Field], spec.PathOf(Field)))
+        var variables = new ReloaderVariables(parsedSpec, @namespace);
+        foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[Field], spec.GetPath(Field)))
         {
             if (variables.FindProblem(reference.Text, "this manifest", allowSecrets: true) is { } problem)
             {
-                spec.Findings.Add(ReloaderVariables.Warn(reference, problem));
+                spec.Findings.Add(ReloaderVariables.CreateWarning(reference, problem));
             }
         }
     }
 
-    private static void CheckVersion(Fields spec, SpecNode read)
+    private static void CheckVersion(Fields spec, SpecNode parsedSpec)
     {
         if (
-            read["version"].NonEmptyText is { } text
+            parsedSpec["version"].NonEmptyText is { } text
             && !(AlertmanagerVersion.TryParse(text, out var version) && version >= AlertmanagerVersion.Oldest)
         )
         {
-            spec.Error(
+            spec.AddError(
                 "version",
-                $"unsupported Alertmanager version {DisplayText.Quoted(text)}. Use {AlertmanagerVersion.Oldest} or later, "
+                $"unsupported Alertmanager version {DisplayText.Quote(text)}. Use {AlertmanagerVersion.Oldest} or later, "
                     + $"such as v{AlertmanagerVersion.Default}",
-                AlertmanagerRules.Version
+                AlertmanagerValidationRules.Version
             );
         }
     }

@@ -19,15 +19,15 @@ public readonly partial record struct AlertmanagerVersion(int Major, int Minor, 
     public static bool TryParse([NotNullWhen(true)] string? text, out AlertmanagerVersion version)
     {
         version = default;
-        if (text is null || Pattern().Match(text) is not { Success: true } match)
+        if (text is null || VersionRegex().Match(text) is not { Success: true } match)
         {
             return false;
         }
 
-        version = new(Number(match.Groups["major"]), Number(match.Groups["minor"]), Number(match.Groups["patch"]));
+        version = new(ParseNumber(match.Groups["major"]), ParseNumber(match.Groups["minor"]), ParseNumber(match.Groups["patch"]));
         return true;
 
-        static int Number(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
+        static int ParseNumber(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
     }
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}.{Patch}");
@@ -46,5 +46,5 @@ public readonly partial record struct AlertmanagerVersion(int Major, int Minor, 
         @"\Av?(?<major>[0-9]{1,5})\.(?<minor>[0-9]{1,5})(?:\.(?<patch>[0-9]{1,5})(?:[-+][0-9A-Za-z.+-]{1,64})?)?\z",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Pattern();
+    private static partial Regex VersionRegex();
 }

@@ -18,7 +18,7 @@ internal static class FeatureFlagValidator
     /// The known features, each with the first and last 0.x minor release that supports it. <c>Newest</c> means that the feature has not
     /// been removed.
     /// </summary>
-    private static readonly (string Name, int First, int Last)[] Known =
+    private static readonly (string Name, int First, int Last)[] KnownFeatures =
     [
         ("alert-names-in-metrics", 31, Newest),
         ("auto-gomaxprocs", 28, 32),
@@ -30,37 +30,37 @@ internal static class FeatureFlagValidator
         ("utf8-strict-mode", FirstWithFeatures, Newest),
     ];
 
-    /// <param name="read">The spec with the API server's defaults.</param>
-    public static void Check(Fields spec, SpecNode read)
+    /// <param name="parsedSpec">The spec with the API server's defaults.</param>
+    public static void Check(Fields spec, SpecNode parsedSpec)
     {
         // Skip the check for releases that the feature table does not cover. The operator does not pass feature flags to older releases,
         // and newer releases may have features that the table does not list.
-        if (AdditionalArgsValidator.ReleaseOf(read) is not { Major: 0, Minor: >= FirstWithFeatures and <= Newest } version)
+        if (AdditionalArgsValidator.FindVersion(parsedSpec) is not { Major: 0, Minor: >= FirstWithFeatures and <= Newest } version)
         {
             return;
         }
 
         // The flag is a comma-separated list, so one entry can contain several features.
-        var features = read["enableFeatures"].Texts.SelectMany(entry => entry.Split(',')).ToList();
-        var offered = Known
+        var features = parsedSpec["enableFeatures"].Texts.SelectMany(entry => entry.Split(',')).ToList();
+        var supportedFeatures = KnownFeatures
             .Where(feature => feature.First <= version.Minor && version.Minor <= feature.Last)
             .Select(feature => feature.Name);
-        if (features.Except(offered).FirstOrDefault() is { } unknown)
+        if (features.Except(supportedFeatures).FirstOrDefault() is { } unknownFeature)
         {
-            var hint = NearestName.Hint(unknown, [.. offered]);
+            var hint = NearestName.FormatHint(unknownFeature, [.. supportedFeatures]);
             spec.Warn(
                 "enableFeatures",
-                $"unknown feature {DisplayText.Quoted(unknown)} would prevent Alertmanager {version} from starting ({hint})",
-                AlertmanagerRules.RefusedByAlertmanager
+                $"unknown feature {DisplayText.Quote(unknownFeature)} would prevent Alertmanager {version} from starting ({hint})",
+                AlertmanagerValidationRules.RefusedByAlertmanager
             );
         }
 
         if (features.Contains("classic-mode") && features.Contains("utf8-strict-mode"))
         {
-            spec.Error(
+            spec.AddError(
                 "enableFeatures",
                 "Alertmanager cannot start with both classic-mode and utf8-strict-mode enabled. Remove one of these features",
-                AlertmanagerRules.RefusedByAlertmanager
+                AlertmanagerValidationRules.RefusedByAlertmanager
             );
         }
     }

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 /// <summary>The Alertmanager fields that prometheus-operator defines but this operator ignores.</summary>
 internal static partial class FieldsWithoutEffect
 {
-    private static readonly ImmutableHashSet<string> Harmless =
+    private static readonly ImmutableHashSet<string> IgnoredFields =
     [
         "spec.baseImage",
         "spec.podManagementPolicy",
@@ -21,14 +21,15 @@ internal static partial class FieldsWithoutEffect
         "spec.updateStrategy",
     ];
 
-    public static FieldAdvice? Advise(string path) =>
-        Harmless.Contains(Index().Replace(path, "[]"))
+    public static FieldAdvice? FindAdvice(string path) =>
+        IgnoredFields.Contains(IndexRegex().Replace(path, "[]"))
             ? new(
-                AlertmanagerRules.WithoutEffect,
-                DeprecatedImageFields.Advise(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
+                AlertmanagerValidationRules.WithoutEffect,
+                DeprecatedImageFields.FindWarning(path)
+                    ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
             )
             : null;
 
     [GeneratedRegex(@"\[[0-9]+\]")]
-    private static partial Regex Index();
+    private static partial Regex IndexRegex();
 }

@@ -17,28 +17,32 @@ internal static class FlagFieldValidator
 
     private static readonly AlertmanagerVersion FirstWithLabel = new(0, 26, 0);
 
-    /// <param name="read">The spec with the API server's defaults.</param>
-    public static void Check(Fields spec, SpecNode read)
+    /// <param name="parsedSpec">The spec with the API server's defaults.</param>
+    public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var flags = new FlagValueValidator(spec, read, "alertmanager", AlertmanagerRules.RefusedByAlertmanager);
-        flags.Require("externalUrl", IsWebUrl, "Specify a URL such as https://alerts.example.org");
-        flags.Require("additionalPeers", peer => Split(peer) is not null, "Specify a host and port, such as alerts.example.org:9094");
-        flags.Require("clusterAdvertiseAddress", IsAddress, "Specify an IP address and port, such as 192.0.2.1:9094");
-        if (!AlertmanagerVersion.TryParse(read["version"].Text, out var version) || version >= FirstWithLabel)
+        var flags = new FlagValueValidator(spec, parsedSpec, "alertmanager", AlertmanagerValidationRules.RefusedByAlertmanager);
+        flags.ValidateField("externalUrl", IsWebUrl, "Specify a URL such as https://alerts.example.org");
+        flags.ValidateField(
+            "additionalPeers",
+            peer => SplitHostPort(peer) is not null,
+            "Specify a host and port, such as alerts.example.org:9094"
+        );
+        flags.ValidateField("clusterAdvertiseAddress", IsAddress, "Specify an IP address and port, such as 192.0.2.1:9094");
+        if (!AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var version) || version >= FirstWithLabel)
         {
-            flags.Require(
+            flags.ValidateField(
                 "clusterLabel",
                 label => Encoding.UTF8.GetByteCount(label) <= MaxLabelBytes,
                 $"Use at most {MaxLabelBytes} bytes"
             );
         }
 
-        foreach (var field in Durations.Where(field => read[field].NonEmptyText is { } value && IsRefusedZero(version, value)))
+        foreach (var field in Durations.Where(field => parsedSpec[field].NonEmptyText is { } value && IsRefusedZero(version, value)))
         {
             spec.Warn(
                 field,
                 $"Alertmanager {version} rejects a duration of zero, so the default applies. Remove the field",
-                AlertmanagerRules.WithoutEffect
+                AlertmanagerValidationRules.WithoutEffect
             );
         }
     }
@@ -55,12 +59,12 @@ internal static class FlagFieldValidator
     /// Returns true if the text is a valid advertise address. The host may be empty, in which case Alertmanager detects its own address.
     /// </summary>
     private static bool IsAddress(string text) =>
-        Split(text) is var (host, port)
+        SplitHostPort(text) is var (host, port)
         && (host.Length == 0 || IPAddress.TryParse(host, out _))
         && int.TryParse(port, CultureInfo.InvariantCulture, out _);
 
     /// <summary>Splits an address into host and port. Returns null if the port is missing or an IPv6 address is not in brackets.</summary>
-    private static (string Host, string Port)? Split(string text)
+    private static (string Host, string Port)? SplitHostPort(string text)
     {
         var colon = text.LastIndexOf(':');
         if (colon < 0)
@@ -69,9 +73,9 @@ internal static class FlagFieldValidator
         }
 
         var host = text[..colon];
-        if (host is ['[', .. var inner, ']'])
+        if (host is ['[', .. var ipv6Host, ']'])
         {
-            return (inner, text[(colon + 1)..]);
+            return (ipv6Host, text[(colon + 1)..]);
         }
 
         return host.Contains(':', StringComparison.Ordinal) ? null : (host, text[(colon + 1)..]);

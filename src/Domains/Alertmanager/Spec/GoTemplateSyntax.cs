@@ -27,43 +27,43 @@ internal sealed partial class GoTemplateSyntax
     public static (int Line, string Message)? FindError(string template)
     {
         var syntax = new GoTemplateSyntax(template);
-        return syntax.Read() is { } message ? (template.AsSpan(0, syntax._start).Count('\n'), message) : null;
+        return syntax.ReadTemplate() is { } message ? (template.AsSpan(0, syntax._start).Count('\n'), message) : null;
     }
 
-    private string? Read()
+    private string? ReadTemplate()
     {
         while ((_start = _text.IndexOf("{{", _position, StringComparison.Ordinal)) >= 0)
         {
             _position = _start + 2;
-            Skip(LeftTrim());
+            Consume(LeftTrimRegex());
             if ((_text.AsSpan(_position).StartsWith("/*") ? ReadComment() : ReadAction()) is { } error)
             {
                 return error;
             }
         }
 
-        if (!_blocks.TryPop(out var open))
+        if (!_blocks.TryPop(out var openBlock))
         {
             return null;
         }
 
-        _start = open.Start;
-        return $"{{{{ {open.Keyword} }}}} is never closed. Add {{{{ end }}}}";
+        _start = openBlock.Start;
+        return $"{{{{ {openBlock.Keyword} }}}} is never closed. Add {{{{ end }}}}";
     }
 
     private string? ReadComment()
     {
         var end = _text.IndexOf("*/", _position + 2, StringComparison.Ordinal);
         _position = end + 2;
-        return end >= 0 && Skip(RightDelimiter()) is not null ? null : "the comment is not closed. End it with */}}";
+        return end >= 0 && Consume(RightDelimiterRegex()) is not null ? null : "the comment is not closed. End it with */}}";
     }
 
     private string? ReadAction()
     {
         var tokens = new List<string>();
-        while (Skip(RightDelimiter()) is null)
+        while (Consume(RightDelimiterRegex()) is null)
         {
-            if (Skip(Token()) is not { } token)
+            if (Consume(TokenRegex()) is not { } token)
             {
                 return "the action is not closed. Add }}";
             }
@@ -153,7 +153,7 @@ internal sealed partial class GoTemplateSyntax
     }
 
     /// <summary>Consumes and returns the match at the current position. Returns null if there is no match.</summary>
-    private string? Skip(Regex pattern)
+    private string? Consume(Regex pattern)
     {
         var match = pattern.Match(_text, _position);
         _position += match.Length;
@@ -161,10 +161,10 @@ internal sealed partial class GoTemplateSyntax
     }
 
     [GeneratedRegex(@"\G-[ \t\r\n]", RegexOptions.CultureInvariant)]
-    private static partial Regex LeftTrim();
+    private static partial Regex LeftTrimRegex();
 
     [GeneratedRegex(@"\G(?:[ \t\r\n]-)?\}\}", RegexOptions.CultureInvariant)]
-    private static partial Regex RightDelimiter();
+    private static partial Regex RightDelimiterRegex();
 
     /// <summary>
     /// Matches a string, a Flux variable that may be substituted later, a word, or any single character.
@@ -173,5 +173,5 @@ internal sealed partial class GoTemplateSyntax
         """\G(?:"(?>[^"\\\n]+|\\.)*"|'(?>[^'\\\n]+|\\.)*'|`[^`]*`|\$\{\w+(?::?[=-][^{}]*)?\}|:=|[$.]?\w+|(?s:.))""",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Token();
+    private static partial Regex TokenRegex();
 }

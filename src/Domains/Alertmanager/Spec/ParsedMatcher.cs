@@ -21,28 +21,28 @@ internal sealed partial record ParsedMatcher(string Label, string Operator, stri
     {
         if (matcher is YamlMapping fields)
         {
-            var implied = TextOf(fields["regex"]).Equals("true", StringComparison.OrdinalIgnoreCase) ? "=~" : "=";
+            var defaultOperator = GetText(fields["regex"]).Equals("true", StringComparison.OrdinalIgnoreCase) ? "=~" : "=";
             return new(
-                TextOf(fields["name"]),
-                TextOf(fields["matchType"]) is { Length: > 0 } type ? type : implied,
-                TextOf(fields["value"])
+                GetText(fields["name"]),
+                GetText(fields["matchType"]) is { Length: > 0 } type ? type : defaultOperator,
+                GetText(fields["value"])
             );
         }
 
-        return Simple().Match(TextOf(matcher)) is { Success: true } match
+        return SimpleMatcherRegex().Match(GetText(matcher)) is { Success: true } match
             ? new(match.Groups["label"].Value, match.Groups["operator"].Value, match.Groups["value"].Value)
-            : new("", "", TextOf(matcher));
+            : new("", "", GetText(matcher));
     }
 
     private static IEnumerable<ParsedMatcher> ReadMap(YamlNode? map, string @operator) =>
-        ((map as YamlMapping)?.Entries ?? []).Select(entry => new ParsedMatcher(entry.Key.Text, @operator, TextOf(entry.Value)));
+        ((map as YamlMapping)?.Entries ?? []).Select(entry => new ParsedMatcher(entry.Key.Text, @operator, GetText(entry.Value)));
 
-    private static string TextOf(YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : "";
+    private static string GetText(YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : "";
 
     /// <summary>Matches a single native matcher without escape sequences.</summary>
     [GeneratedRegex(
         """\A\s*(?<label>\w+)\s*(?<operator>=~|!~|!=|=)\s*(?:"(?<value>[^"\\]*)"|(?<value>[\w.|*+-]+))\s*\z""",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Simple();
+    private static partial Regex SimpleMatcherRegex();
 }

@@ -21,11 +21,11 @@ internal sealed class RoutingValidator(FindingList findings)
     {
         if (configuration["route"] is YamlMapping route)
         {
-            CheckRoute(route, FindingList.Below(path, "route"), []);
+            CheckRoute(route, FindingList.JoinPath(path, "route"), []);
         }
 
         // A receiver without integrations, such as "null", discards alerts. Nobody expects a notification from such a receiver.
-        foreach (var (field, receiver) in Items(configuration, "receivers", path).Where(item => HasIntegrations(item.Entry)))
+        foreach (var (field, receiver) in GetItems(configuration, "receivers", path).Where(item => HasIntegrations(item.Entry)))
         {
             WarnIfUnused(
                 receiver,
@@ -35,7 +35,7 @@ internal sealed class RoutingValidator(FindingList findings)
             );
         }
 
-        foreach (var (field, interval) in IntervalLists.SelectMany(list => Items(configuration, list, path)))
+        foreach (var (field, interval) in IntervalLists.SelectMany(list => GetItems(configuration, list, path)))
         {
             WarnIfUnused(
                 interval,
@@ -48,16 +48,16 @@ internal sealed class RoutingValidator(FindingList findings)
         }
     }
 
-    private void WarnIfUnused(YamlMapping entry, string path, HashSet<string> used, Func<string, string> describe)
+    private void WarnIfUnused(YamlMapping entry, string path, HashSet<string> usedNames, Func<string, string> describe)
     {
-        if (entry["name"] is YamlScalar name && !used.Contains(name.Text))
+        if (entry["name"] is YamlScalar name && !usedNames.Contains(name.Text))
         {
-            findings.Warn(name.Location, $"{path}.name", describe(DisplayText.Quoted(name.Text)), AlertmanagerRules.Unused);
+            findings.Warn(name.Location, $"{path}.name", describe(DisplayText.Quote(name.Text)), AlertmanagerValidationRules.Unused);
         }
     }
 
-    /// <param name="inherited">The label values that the route's ancestors require.</param>
-    private void CheckRoute(YamlMapping route, string path, Dictionary<string, string> inherited)
+    /// <param name="inheritedLabels">The label values that the route's ancestors require.</param>
+    private void CheckRoute(YamlMapping route, string path, Dictionary<string, string> inheritedLabels)
     {
         if (route["receiver"] is YamlScalar receiver)
         {
@@ -65,74 +65,78 @@ internal sealed class RoutingValidator(FindingList findings)
         }
 
         CheckIntervals(route, path);
-        var required = new Dictionary<string, string>(inherited);
+        var requiredLabels = new Dictionary<string, string>(inheritedLabels);
         foreach (var matcher in ParsedMatcher.ReadAll(route).Where(matcher => matcher.RequiresValue))
         {
-            if (!required.TryAdd(matcher.Label, matcher.Value) && required[matcher.Label] != matcher.Value)
+            if (!requiredLabels.TryAdd(matcher.Label, matcher.Value) && requiredLabels[matcher.Label] != matcher.Value)
             {
                 WarnUnreachable(
                     route,
                     path,
-                    $"label {DisplayText.Quoted(matcher.Label)} would have to be both {DisplayText.Quoted(required[matcher.Label])} and "
-                        + $"{DisplayText.Quoted(matcher.Value)}. An alert must satisfy all matchers of a route and of its parents. "
+                    $"label {DisplayText.Quote(matcher.Label)} would have to be both {DisplayText.Quote(requiredLabels[matcher.Label])} and "
+                        + $"{DisplayText.Quote(matcher.Value)}. An alert must satisfy all matchers of a route and of its parents. "
                         + "Remove one of the matchers, or use one =~ matcher that accepts both values"
                 );
             }
         }
 
         // Alertmanager stops at the first matching sibling without "continue", even if a time interval mutes that sibling.
-        var final = new List<(string Path, HashSet<ParsedMatcher> Matchers)>();
-        foreach (var (childPath, child) in Items(route, "routes", path))
+        var terminalRoutes = new List<(string Path, HashSet<ParsedMatcher> Matchers)>();
+        foreach (var (childPath, child) in GetItems(route, "routes", path))
         {
             var matchers = ParsedMatcher.ReadAll(child);
-            if (final.Find(earlier => earlier.Matchers.IsSubsetOf(matchers)) is { Path: not null } first)
+            if (terminalRoutes.Find(sibling => sibling.Matchers.IsSubsetOf(matchers)) is { Path: not null } shadowing)
             {
-                var move = first.Matchers.Count < matchers.Count ? "Move this route before that route, or set" : "Set";
-                WarnUnreachable(child, childPath, $"{first.Path} matches all of its alerts first. {move} continue: true on that route");
+                var advice = shadowing.Matchers.Count < matchers.Count ? "Move this route before that route, or set" : "Set";
+                WarnUnreachable(
+                    child,
+                    childPath,
+                    $"{shadowing.Path} matches all of its alerts first. {advice} continue: true on that route"
+                );
             }
 
-            if (!Continues(child) && final.Count < MaxCompared)
+            if (!HasContinue(child) && terminalRoutes.Count < MaxCompared)
             {
-                final.Add((childPath, matchers));
+                terminalRoutes.Add((childPath, matchers));
             }
 
-            CheckRoute(child, childPath, required);
+            CheckRoute(child, childPath, requiredLabels);
         }
     }
 
     private void CheckIntervals(YamlMapping route, string path)
     {
-        var muted = Names(route["muteTimeIntervals"] ?? route["mute_time_intervals"]);
-        var active = Names(route["activeTimeIntervals"] ?? route["active_time_intervals"]);
-        _usedIntervals.UnionWith(muted.Concat(active));
-        if (active.Count > 0 && active.IsSubsetOf(muted))
+        var muteIntervals = ReadNames(route["muteTimeIntervals"] ?? route["mute_time_intervals"]);
+        var activeIntervals = ReadNames(route["activeTimeIntervals"] ?? route["active_time_intervals"]);
+        _usedIntervals.UnionWith(muteIntervals.Concat(activeIntervals));
+        if (activeIntervals.Count > 0 && activeIntervals.IsSubsetOf(muteIntervals))
         {
             findings.Warn(
                 route.Location,
                 path,
                 "this route never sends notifications, because each of its active time intervals is also a mute time interval. "
                     + "Remove the time intervals from one of the two lists",
-                ServerRules.ConflictingSettings
+                ServerValidationRules.ConflictingSettings
             );
         }
 
-        static HashSet<string> Names(YamlNode? list) =>
+        static HashSet<string> ReadNames(YamlNode? list) =>
             [.. ((list as YamlSequence)?.Items ?? []).OfType<YamlScalar>().Select(name => name.Text)];
     }
 
     private void WarnUnreachable(YamlMapping route, string path, string cause) =>
-        findings.Warn(route.Location, path, $"this route never matches, because {cause}", AlertmanagerRules.UnreachableRoute);
+        findings.Warn(route.Location, path, $"this route never matches, because {cause}", AlertmanagerValidationRules.UnreachableRoute);
 
     /// <summary>Alertmanager accepts several spellings of true, such as <c>yes</c>, so only a definite false counts as false.</summary>
-    private static bool Continues(YamlMapping route) =>
+    private static bool HasContinue(YamlMapping route) =>
         route["continue"] is YamlScalar { Type: not ScalarType.Null } value
         && !value.Text.Equals("false", StringComparison.OrdinalIgnoreCase);
 
     private static bool HasIntegrations(YamlMapping receiver) =>
         receiver.Entries.Exists(entry => entry.Value is YamlSequence { Items.Count: > 0 });
 
-    private static IEnumerable<(string Path, YamlMapping Entry)> Items(YamlMapping parent, string list, string path) =>
+    private static IEnumerable<(string Path, YamlMapping Entry)> GetItems(YamlMapping parent, string list, string path) =>
         from item in ((parent[list] as YamlSequence)?.Items ?? []).Index()
         where item.Item is YamlMapping
-        select ($"{FindingList.Below(path, list)}[{item.Index}]", (YamlMapping)item.Item);
+        select ($"{FindingList.JoinPath(path, list)}[{item.Index}]", (YamlMapping)item.Item);
 }

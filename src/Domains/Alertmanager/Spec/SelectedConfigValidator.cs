@@ -16,14 +16,14 @@ internal static class SelectedConfigValidator
             select new LocatedValue($"spec.route.matchers[{item.Index}]", item.Item.Location, matcher.Value),
         ];
 
-    public static IEnumerable<Finding> Check(AlertmanagerConfigDocument config, IReadOnlyCollection<ClusterDocument> all)
+    public static IEnumerable<Finding> Check(AlertmanagerConfigDocument config, IReadOnlyCollection<ClusterDocument> documents)
     {
         if (config.VariableReferences.Count + config.NamespaceMatchers.Count == 0)
         {
             return [];
         }
 
-        var servers = all.OfType<AlertmanagerDocument>().Where(server => server.MaySelect(config)).ToList();
+        var servers = documents.OfType<AlertmanagerDocument>().Where(server => server.MaySelect(config)).ToList();
         return servers.Count == 0
             ? CheckVariables(config, new(default, ""), "this set of manifests", allowSecrets: false)
             : servers.SelectMany(server => Check(config, server));
@@ -33,7 +33,7 @@ internal static class SelectedConfigValidator
     {
         var name = $"Alertmanager {server.Key.Namespace}/{server.Key.Name}";
         var isBase = config.Name == server.BaseConfig;
-        var unreachable =
+        var routeFindings =
             from matcher in config.NamespaceMatchers
             where !isBase && matcher.Text != config.Key.Namespace && server.RestrictsToNamespace(config)
             select new Finding(
@@ -42,10 +42,10 @@ internal static class SelectedConfigValidator
                 matcher.Field,
                 $"this route never matches, because {name} adds the matcher namespace=\"{config.Key.Namespace}\". Remove this matcher, or "
                     + "set alertmanagerConfigMatcherStrategy.type to None in the Alertmanager",
-                AlertmanagerRules.UnreachableRoute.Id,
+                AlertmanagerValidationRules.UnreachableRoute.Id,
                 config.Key
             );
-        return CheckVariables(config, server.ReadVariables(), name, allowSecrets: isBase).Concat(unreachable);
+        return CheckVariables(config, server.ReadVariables(), name, allowSecrets: isBase).Concat(routeFindings);
     }
 
     private static IEnumerable<Finding> CheckVariables(
@@ -57,5 +57,5 @@ internal static class SelectedConfigValidator
         from reference in config.VariableReferences
         let problem = variables.FindProblem(reference.Text, server, allowSecrets)
         where problem is not null
-        select ReloaderVariables.Warn(reference, problem, config.Key);
+        select ReloaderVariables.CreateWarning(reference, problem, config.Key);
 }

@@ -25,41 +25,45 @@ internal static class ServingSettingsValidator
     /// </summary>
     private static readonly AlertmanagerVersion ForwardSecrecyOnly = new(0, 27, 0);
 
-    public static void Check(Fields spec, SpecNode read)
+    public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var version = AlertmanagerVersion.TryParse(read["version"].Text, out var known) ? known : AlertmanagerVersion.Default;
-        var program = new TlsProgram(Name, AlertmanagerRules.RefusedByAlertmanager, HasOlderCiphers: version < ForwardSecrecyOnly);
+        var version = AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var specified) ? specified : AlertmanagerVersion.Default;
+        var program = new TlsProgram(
+            Name,
+            AlertmanagerValidationRules.RefusedByAlertmanager,
+            HasOlderCiphers: version < ForwardSecrecyOnly
+        );
         ServerTlsValidator.CheckWeb(spec, program);
-        if (!read["web"]["httpConfig"]["headers"].IsBlank && version < FirstWithHeaders)
+        if (!parsedSpec["web"]["httpConfig"]["headers"].IsBlank && version < FirstWithHeaders)
         {
-            spec.Error(
+            spec.AddError(
                 "web",
                 $"httpConfig.headers: {Name} {version} does not support this field and would not start. Remove the field or use "
                     + $"v{FirstWithHeaders} or later",
-                AlertmanagerRules.RefusedByAlertmanager
+                AlertmanagerValidationRules.RefusedByAlertmanager
             );
         }
 
-        if (read["web"]["timeout"].WholeNumber is > MaxTimeoutSeconds or < -MaxTimeoutSeconds)
+        if (parsedSpec["web"]["timeout"].WholeNumber is > MaxTimeoutSeconds or < -MaxTimeoutSeconds)
         {
-            spec.Error(
+            spec.AddError(
                 "web",
                 $"timeout: the value is out of range, so {Name} would not start. Use a value from 0 to {MaxTimeoutSeconds} seconds",
-                AlertmanagerRules.RefusedByAlertmanager
+                AlertmanagerValidationRules.RefusedByAlertmanager
             );
         }
 
         if (spec.Mapping["clusterTLS"] is YamlMapping { Entries.Count: > 0 } cluster)
         {
-            CheckCluster(spec, cluster, program with { IsProbed = false }, version);
+            CheckClusterTls(spec, cluster, program with { IsProbed = false }, version);
         }
     }
 
-    private static void CheckCluster(Fields spec, YamlMapping cluster, TlsProgram program, AlertmanagerVersion version)
+    private static void CheckClusterTls(Fields spec, YamlMapping cluster, TlsProgram program, AlertmanagerVersion version)
     {
         if (version < FirstWithClusterTls)
         {
-            spec.Error(
+            spec.AddError(
                 "clusterTLS",
                 $"{Name} {version} does not support TLS between replicas. Use v{FirstWithClusterTls} or later",
                 program.Rule
@@ -76,14 +80,14 @@ internal static class ServingSettingsValidator
             return;
         }
 
-        foreach (var (field, what) in ((string, string)[])[("cert", "{secret: {name: …, key: …}}"), ("keySecret", "{name: …, key: …}")])
+        foreach (var (field, example) in ((string, string)[])[("cert", "{secret: {name: …, key: …}}"), ("keySecret", "{name: …, key: …}")])
         {
             if (client[field] is not YamlMapping { Entries.Count: > 0 })
             {
-                spec.Findings.Error(
+                spec.Findings.AddError(
                     client.Location,
                     $"spec.clusterTLS.client.{field}",
-                    $"this field is required, because the replicas use mutual TLS. Set {field}: {what}",
+                    $"this field is required, because the replicas use mutual TLS. Set {field}: {example}",
                     program.Rule
                 );
             }
@@ -91,7 +95,7 @@ internal static class ServingSettingsValidator
 
         if (client["serverName"] is not YamlScalar { Text.Length: > 0 } && client["insecureSkipVerify"] is not YamlScalar { Text: "true" })
         {
-            spec.Findings.Error(
+            spec.Findings.AddError(
                 client.Location,
                 "spec.clusterTLS.client.serverName",
                 "missing server name. Replicas connect to each other by pod IP, so certificate verification would fail without one. "

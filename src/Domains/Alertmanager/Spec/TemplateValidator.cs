@@ -33,7 +33,7 @@ internal static class TemplateValidator
         {
             foreach (var (key, integrations) in (receiver as YamlMapping)?.Entries.Where(entry => entry.Value is YamlSequence) ?? [])
             {
-                Check(findings, integrations, FindingList.Below($"{path}[{index}]", key.Text));
+                Check(findings, integrations, FindingList.JoinPath($"{path}[{index}]", key.Text));
             }
         }
     }
@@ -51,7 +51,7 @@ internal static class TemplateValidator
             template.LocateLine(line),
             path,
             $"invalid template{position}, so {consequence}: {message}",
-            AlertmanagerRules.TemplateSyntax
+            AlertmanagerValidationRules.TemplateSyntax
         );
     }
 
@@ -72,7 +72,7 @@ internal static class TemplateValidator
             case YamlMapping mapping:
                 foreach (var (key, value) in mapping.Entries.Where(entry => !IsLiteral(entry.Key.Text)))
                 {
-                    Check(findings, value, FindingList.Below(path, key.Text));
+                    Check(findings, value, FindingList.JoinPath(path, key.Text));
                 }
 
                 break;

@@ -28,13 +28,13 @@ internal static class AlertmanagerBlockers
     /// <remarks>Fix the manifest or Secret named in the message.</remarks>
     public static readonly BlockerRule RefusedByAlertmanager = new("refused-by-alertmanager");
 
-    public static readonly ServerMessages Words = new("Alertmanager", Live.AlertmanagerNames.WebPort)
+    public static readonly ServerMessages Messages = new("Alertmanager", Live.AlertmanagerNames.WebPort)
     {
         Validator = "amtool",
         UncheckedFiles = "template files",
         ClientSettings = "spec.alerting.alertmanagers of each Prometheus",
         Items = "receivers",
-        ToKeepItems =
+        KeepItemsAdvice =
             "To keep the receivers, add their AlertmanagerConfigs to Git, or set alertmanager.objectsFromCluster: true in the operator "
             + "configuration. Also check allow.namespaces, the selectors, spec.configSecret, and the plan's warnings about skipped "
             + "resources",
@@ -42,7 +42,7 @@ internal static class AlertmanagerBlockers
         RenderingRefused = RenderingRefused,
         RefusedByServer = RefusedByAlertmanager,
         ConfigurationRejected = RefusedByAlertmanager,
-        ToCatchUp = "to start serving and join the Alertmanager cluster",
-        ToFix = "the manifest or Secret",
+        CatchUpPhrase = "to start serving and join the Alertmanager cluster",
+        FixTarget = "the manifest or Secret",
     };
 }

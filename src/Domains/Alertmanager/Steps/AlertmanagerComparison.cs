@@ -10,13 +10,13 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 /// <param name="hashes">The functions that hash the rendered objects.</param>
 public sealed class AlertmanagerComparison(AlertmanagerDesired desired, AlertmanagerLive live, AlertmanagerHashes hashes) : ServerComparison
 {
-    public override AlertmanagerDesired Desired { get; } = desired.For(live);
+    public override AlertmanagerDesired Desired { get; } = desired.WithLiveState(live);
 
     public override AlertmanagerLive Live => live;
 
     public override AlertmanagerNames Names => live.Names;
 
-    public override ServerMessages Words => AlertmanagerBlockers.Words;
+    public override ServerMessages Messages => AlertmanagerBlockers.Messages;
 
     public override AlertmanagerFileComparison Files => field ??= new(this);
 
@@ -26,13 +26,13 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
 
     public override ImmutableArray<DataEffect> Losses => AlertmanagerLosses.Find(this);
 
-    public override Blocker NeedsApproval(ImmutableArray<DataEffect> losses, string digest) =>
-        AlertmanagerLosses.Needed(this, losses, digest);
+    public override Blocker CreateApprovalBlocker(ImmutableArray<DataEffect> losses, string digest) =>
+        AlertmanagerLosses.CreateApprovalBlocker(this, losses, digest);
 
-    protected override bool IsMoreToRemember => live.KeptVersion is null || CanCompleteConfirmed();
+    protected override bool HasUnstoredState => live.KeptVersion is null || CanCompleteConfirmed();
 
-    public override AlertmanagerLive Remember(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now) =>
-        (AlertmanagerLive)base.Remember(files, isFullyRolledOut, now) with
+    public override AlertmanagerLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now) =>
+        (AlertmanagerLive)base.BuildConfirmedState(files, isFullyRolledOut, now) with
         {
             KeptVersion = isFullyRolledOut ? Desired.Version : live.KeptVersion,
         };
@@ -44,13 +44,15 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// </summary>
     private bool CanCompleteConfirmed()
     {
-        var stored = live.Confirmed!;
-        if (stored is { Sources: not null, Spec: not null })
+        var storedFiles = live.Confirmed!;
+        if (storedFiles is { Sources: not null, Spec: not null })
         {
             return false;
         }
 
-        var written = ConfirmedConfiguration.Read(AlertmanagerRendering.Confirmed(Desired, live with { Confirmed = live.Rendered.Files }))!;
-        return (stored.Sources is null && written.Sources is not null) || (stored.Spec is null && written.Spec is not null);
+        var newFiles = ConfirmedConfiguration.Read(
+            AlertmanagerRendering.RenderConfirmedSecret(Desired, live with { Confirmed = live.Rendered.Files })
+        )!;
+        return (storedFiles.Sources is null && newFiles.Sources is not null) || (storedFiles.Spec is null && newFiles.Spec is not null);
     }
 }

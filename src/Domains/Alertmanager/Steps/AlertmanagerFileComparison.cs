@@ -9,18 +9,18 @@ public sealed class AlertmanagerFileComparison(AlertmanagerComparison context) :
 {
     private AlertmanagerLive Live => context.Live;
 
-    public override FileVariants Variants => new(Live.Rendered.Files, Live.Rendered.ForWhatRuns, Preferred, Live.Rendered.Fallback);
+    public override FileVariants Variants => new(Live.Rendered.Files, Live.Rendered.ForRunningPods, Preferred, Live.Rendered.Fallback);
 
     /// <summary>
     /// The configuration that the operator last wrote to the mounted Secret. Null if no configuration was written or the operator no longer
     /// has its text.
     /// </summary>
     public ConfigurationFiles? Published =>
-        new[] { Live.Rendered.Files, Live.Rendered.ForWhatRuns, Live.Rendered.Fallback, Live.Confirmed }
+        new[] { Live.Rendered.Files, Live.Rendered.ForRunningPods, Live.Rendered.Fallback, Live.Confirmed }
             .OfType<ConfigurationFiles>()
             .FirstOrDefault(IsPublished);
 
-    public override (string Reason, string Remediation)? RenderingFault
+    public override (string Reason, string Remediation)? RenderingError
     {
         get
         {
@@ -46,7 +46,7 @@ public sealed class AlertmanagerFileComparison(AlertmanagerComparison context) :
 
     public override bool HasPublishedOtherThan(ServerFiles files) => Live.PublishedDigest is not null && !IsPublished(files);
 
-    public override ImmutableArray<int> Differing(ServerFiles files, IEnumerable<int> shards) =>
+    public override ImmutableArray<int> ListChangedShards(ServerFiles files, IEnumerable<int> shards) =>
         IsPublished(files) ? [] : [.. shards.Where(shard => shard == 0)];
 
     public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) =>
@@ -63,12 +63,12 @@ public sealed class AlertmanagerFileComparison(AlertmanagerComparison context) :
     {
         get
         {
-            if (RenderingFault is not null)
+            if (RenderingError is not null)
             {
                 return Live.Rendered.Fallback;
             }
 
-            return Live.Rendered.ForWhatRuns is { } older && Live.Replicas.Any(RunsOlderRelease) ? older : Live.Rendered.Files;
+            return Live.Rendered.ForRunningPods is { } olderFiles && Live.Replicas.Any(RunsOlderRelease) ? olderFiles : Live.Rendered.Files;
         }
     }
 

@@ -12,7 +12,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 /// </summary>
 internal static class AlertmanagerLosses
 {
-    public static ImmutableArray<DataEffect> Find(AlertmanagerComparison context) => [.. context.Takeover.Losses, .. FindSilences(context)];
+    public static ImmutableArray<DataEffect> Find(AlertmanagerComparison context) =>
+        [.. context.Takeover.Losses, .. FindSilenceLosses(context)];
 
     /// <summary>
     /// Returns true if the operator copies the silences of a single replica that prometheus-operator runs without gossip. An approval of
@@ -20,7 +21,7 @@ internal static class AlertmanagerLosses
     /// </summary>
     public static bool CarriesSilencesOver(AlertmanagerComparison context)
     {
-        if (context.Live.Replicas is not [{ TemplateHash: null, DataInPod: true } replica] || !replica.Gossip().IsAlone)
+        if (context.Live.Replicas is not [{ TemplateHash: null, DataInPod: true } replica] || !replica.GetGossipGroup().IsAlone)
         {
             return false;
         }
@@ -37,10 +38,10 @@ internal static class AlertmanagerLosses
         || context.Desired.Source.Approvals.Contains(ComputeSilenceApproval(context));
 
     /// <summary>Returns a blocker that explains how to save the silences or approve their loss.</summary>
-    public static Blocker Needed(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
+    public static Blocker CreateApprovalBlocker(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
     {
-        var approval = ApprovalRules.Needed(context.Desired.Document, losses, digest);
-        if (FindSilences(context).IsEmpty)
+        var approval = ApprovalRules.CreateBlocker(context.Desired.Document, losses, digest);
+        if (FindSilenceLosses(context).IsEmpty)
         {
             return approval;
         }
@@ -57,7 +58,7 @@ internal static class AlertmanagerLosses
         };
     }
 
-    private static ImmutableArray<DataEffect> FindSilences(AlertmanagerComparison context) =>
+    private static ImmutableArray<DataEffect> FindSilenceLosses(AlertmanagerComparison context) =>
         context.Live.Set is not { } set || CarriesSilencesOver(context)
             ? []
             : [.. set.Claim is null ? FindPodLosses(context) : [], .. FindFirstVolumeLosses(context, set)];
@@ -74,7 +75,7 @@ internal static class AlertmanagerLosses
 
             return
             [
-                Forgotten(
+                CreateSilenceLoss(
                     "no replicas",
                     "spec.replicas is 0 and the replicas have no persistent volumes, so silences and the notification log would be lost"
                 ),
@@ -83,39 +84,40 @@ internal static class AlertmanagerLosses
 
         // A data loss approval identifies this loss by the desired gossip settings. The approval therefore remains valid throughout the
         // rollout and does not cover any other change.
-        var wanted = GossipGroup.FromArguments(context.Pods.Arguments);
-        var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
-        return runs is null ? [] : [OfGossipChange(wanted, DescribeGossipChange(context, runs, wanted))];
+        var desiredGossip = GossipGroup.FromArguments(context.Pods.Arguments);
+        var liveGossip = pods.Select(replica => replica.GetGossipGroup()).FirstOrDefault(group => group != desiredGossip);
+        return liveGossip is null ? [] : [CreateGossipLoss(desiredGossip, DescribeGossipChange(context, liveGossip, desiredGossip))];
     }
 
     /// <summary>Returns the loss that occurs when replicas without a volume switch to other gossip settings.</summary>
-    public static DataEffect OfGossipChange(GossipGroup wanted, string why) => Forgotten(DigestKey(wanted.Label, wanted.IsEncrypted), why);
+    public static DataEffect CreateGossipLoss(GossipGroup desiredGossip, string reason) =>
+        CreateSilenceLoss(FormatDigestKey(desiredGossip.Label, desiredGossip.IsEncrypted), reason);
 
     /// <summary>
     /// Returns the text that identifies the gossip settings in an approval digest. Do not reuse this text in messages, because rewording it
     /// would invalidate existing approvals.
     /// </summary>
-    private static string DigestKey(string label, bool isEncrypted) =>
+    private static string FormatDigestKey(string label, bool isEncrypted) =>
         (label.Length == 0 ? "no cluster label" : $"cluster label '{label}'") + (isEncrypted ? ", encrypted" : "");
 
-    private static DataEffect Forgotten(string by, string why) => new($"silences in the pods: {by}", "kept", why);
+    private static DataEffect CreateSilenceLoss(string cause, string reason) => new($"silences in the pods: {cause}", "kept", reason);
 
     /// <summary>
     /// Explains the data loss when the gossip settings change. Replicas can communicate only if they have the same cluster label and TLS
     /// mode. After such a change, a restarted replica can recover its state only from its own volume.
     /// </summary>
-    private static string DescribeGossipChange(AlertmanagerComparison context, GossipGroup runs, GossipGroup wanted)
+    private static string DescribeGossipChange(AlertmanagerComparison context, GossipGroup liveGossip, GossipGroup desiredGossip)
     {
-        if (runs.IsAlone)
+        if (liveGossip.IsAlone)
         {
-            return $"silences and the notification log would be lost, because {context.Names.Pod(0)} has no persistent volume and no peers";
+            return $"silences and the notification log would be lost, because {context.Names.GetPodName(0)} has no persistent volume and no peers";
         }
 
-        var why =
-            runs.IsEncrypted != wanted.IsEncrypted
-                ? $"spec.clusterTLS is being {(wanted.IsEncrypted ? "enabled" : "disabled")}"
-                : $"the replicas are switching from {Label(runs.Label)} to {Label(wanted.Label)}";
-        return $"{why}, so restarted replicas cannot synchronize with the old replicas. The replicas have no persistent volumes, "
+        var reason =
+            liveGossip.IsEncrypted != desiredGossip.IsEncrypted
+                ? $"spec.clusterTLS is being {(desiredGossip.IsEncrypted ? "enabled" : "disabled")}"
+                : $"the replicas are switching from {DescribeLabel(liveGossip.Label)} to {DescribeLabel(desiredGossip.Label)}";
+        return $"{reason}, so restarted replicas cannot synchronize with the old replicas. The replicas have no persistent volumes, "
             + "so silences and the notification log would be lost";
     }
 
@@ -128,7 +130,7 @@ internal static class AlertmanagerLosses
         var pods = context.Live.Replicas.Where(replica => !replica.Terminating).ToList();
         var isAlone = set.Claim is null
             ? set.Replicas == 1 && pods.Exists(replica => replica.HoldsData)
-            : pods is [{ Ordinal: 0, HoldsData: true } one] && set.StopsAt(one);
+            : pods is [{ Ordinal: 0, HoldsData: true } onlyReplica] && set.IsBlockedBy(onlyReplica);
         if (context.Pods.Claim is null || context.Desired.Replicas == 0 || !isAlone)
         {
             return [];
@@ -136,13 +138,13 @@ internal static class AlertmanagerLosses
 
         return
         [
-            Forgotten(
+            CreateSilenceLoss(
                 "first volume",
-                $"adding a persistent volume restarts the only replica, {context.Names.Pod(0)}, so silences and the notification log "
+                $"adding a persistent volume restarts the only replica, {context.Names.GetPodName(0)}, so silences and the notification log "
                     + "would be lost. To keep them, first set replicas: 2 in a separate commit"
             ),
         ];
     }
 
-    private static string Label(string label) => label.Length == 0 ? "no cluster label" : $"cluster label '{label}'";
+    private static string DescribeLabel(string label) => label.Length == 0 ? "no cluster label" : $"cluster label '{label}'";
 }

@@ -11,15 +11,15 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
     public override AlertmanagerComparison Compare(ServersLive live) => new(desired, (AlertmanagerLive)live, hashes);
 
     /// <inheritdoc/>
-    public override ServersLive Publish(ServersLive live, ServerStep.Publish step) =>
-        With(
+    public override ServersLive SimulatePublish(ServersLive live, ServerStep.Publish step) =>
+        WithShard(
             live,
             0,
             shard =>
                 shard with
                 {
                     ConfigurationDigest = step.Files.Digest,
-                    Replicas = [.. shard.Replicas.Select(replica => replica with { MadeAfterFiles = false })],
+                    Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
                 }
         );
 
@@ -29,11 +29,11 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
             desired.Version.ToString(),
             Compare(live).Files.Published?.LoadedHash ?? 0,
             ReloadSucceeded: true,
-            replica.Process()?.Peers ?? []
+            replica.GetProcess()?.Peers ?? []
         )
         {
             HasSettled = true,
-            AlertCount = replica.Process()?.AlertCount,
+            AlertCount = replica.GetProcess()?.AlertCount,
             IsAssumed = replica.Server?.IsAssumed ?? desired.ListensLocally,
         };
 
@@ -45,15 +45,15 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
         };
 
     /// <inheritdoc/>
-    protected override IEnumerable<ReplicaLive> Meet(ImmutableArray<ReplicaLive> replicas)
+    protected override IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas)
     {
-        ImmutableSortedSet<string> all = [.. replicas.Select(replica => replica.PodIp).OfType<string>()];
-        var alerts = replicas.Max(replica => replica.Process()?.AlertCount);
+        ImmutableSortedSet<string> podIps = [.. replicas.Select(replica => replica.PodIp).OfType<string>()];
+        var alerts = replicas.Max(replica => replica.GetProcess()?.AlertCount);
         return replicas.Select(replica =>
-            replica.Process() is { } server && (server.HasStartedRecently || !server.Peers.SetEquals(all))
+            replica.GetProcess() is { } server && (server.HasStartedRecently || !server.Peers.SetEquals(podIps))
                 ? replica with
                 {
-                    Server = server with { Peers = all, HasStartedRecently = false, AlertCount = alerts },
+                    Server = server with { Peers = podIps, HasStartedRecently = false, AlertCount = alerts },
                 }
                 : replica
         );

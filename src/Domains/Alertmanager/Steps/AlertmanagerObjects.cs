@@ -12,14 +12,14 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
     private AlertmanagerDesired Desired => context.Desired;
 
     /// <inheritdoc/>
-    public override V1Service GoverningService => AlertmanagerRendering.GoverningService(Desired, context.Live.ServiceHash);
+    public override V1Service GoverningService => AlertmanagerRendering.RenderGoverningService(Desired, context.Live.ServiceHash);
 
     /// <inheritdoc/>
-    public override Workload Workload(int shard) => AlertmanagerRendering.Workload(Desired);
+    public override Workload CreateWorkload(int shard) => AlertmanagerRendering.CreateWorkload(Desired);
 
     /// <inheritdoc/>
-    public override IEnumerable<V1Secret> Remembered(ServersLive live, Func<string, V1Secret?> find) =>
-        [AlertmanagerRendering.Confirmed(Desired, (AlertmanagerLive)live)];
+    public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret) =>
+        [AlertmanagerRendering.RenderConfirmedSecret(Desired, (AlertmanagerLive)live)];
 
     public override IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard) =>
         [
@@ -27,19 +27,19 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
         ];
 
     /// <inheritdoc/>
-    public override string Mask(string words, int shard) => output.Mask(words, context.Live, shard);
+    public override string MaskSecrets(string message, int shard) => output.Mask(message, context.Live, shard);
 
     /// <inheritdoc/>
     public override Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken) =>
         execution.ApplyAsync(
             execution.Objects.Kinds.Secrets,
-            AlertmanagerRendering.Configuration(Desired, (ConfigurationFiles)step.Files),
+            AlertmanagerRendering.RenderConfigSecret(Desired, (ConfigurationFiles)step.Files),
             cancellationToken
         );
 
     /// <inheritdoc/>
-    protected override IKubernetesObject<V1ObjectMeta>? RevertedFiles(string target, string? generation) =>
-        target == $"Secret/{context.Names.Configuration(0)}" && context.Files.Published is { } published
-            ? AlertmanagerRendering.Configuration(Desired, published)
+    protected override IKubernetesObject<V1ObjectMeta>? RenderOriginalFiles(string target, string? generation) =>
+        target == $"Secret/{context.Names.GetSecretName(0)}" && context.Files.Published is { } published
+            ? AlertmanagerRendering.RenderConfigSecret(Desired, published)
             : null;
 }

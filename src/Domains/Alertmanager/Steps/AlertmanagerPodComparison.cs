@@ -9,13 +9,13 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
 {
     public override string DesiredVersion => context.Desired.Version.ToString();
 
-    public override string? KeptVersion => context.Live.KeptVersion?.ToString();
+    public override string? ConfirmedVersion => context.Live.KeptVersion?.ToString();
 
     /// <summary>The command-line arguments of the Alertmanager container.</summary>
     public ImmutableArray<string> Arguments => [.. AlertmanagerArguments.Render(context.Desired)];
 
-    public override ShardSetLive SetAfter(int shard, int replicas, string uid) =>
-        base.SetAfter(shard, replicas, uid) with
+    public override ShardSetLive PredictSet(int shard, int replicas, string uid) =>
+        base.PredictSet(shard, replicas, uid) with
         {
             DesiredHash = DesiredHash,
             Arguments = Arguments,
@@ -26,27 +26,27 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
     /// second replica, so that silences and the notification log survive a restart. The second replica is not added if the data loss has
     /// been approved, or if the first replica has gossip disabled.
     /// </summary>
-    public override int ReplicasOf(ShardLive shard)
+    public override int GetReplicaCount(ShardLive shard)
     {
-        var isAnyToForget =
-            !context.Live.Approval.InForce
-            && (Outdated.Any(entry => entry.Replica.DataInPod && !entry.Replica.Gossip().IsAlone) || IsFirstMissing);
-        return context.Desired.Replicas == 1 && shard.Set is not null && isAnyToForget ? 2 : context.Desired.Replicas;
+        var wouldLoseData =
+            !context.Live.Approval.IsActive
+            && (Outdated.Any(entry => entry.Replica.DataInPod && !entry.Replica.GetGossipGroup().IsAlone) || IsFirstMissing);
+        return context.Desired.Replicas == 1 && shard.Set is not null && wouldLoseData ? 2 : context.Desired.Replicas;
     }
 
     public override bool IsSecondReplicaDue =>
         context.Desired.Replicas == 1
         && context.Live.Set is { Replicas: 1 or 2 }
         && context.Live.Replicas.Any(replica => replica.DataInPod)
-        && (!IsReached || Outdated.Any());
+        && (!IsRolledOut || Outdated.Any());
 
-    public override ServerStep.Restart Restart(ShardLive shard, ReplicaLive replica) =>
+    public override ServerStep.Restart CreateRestartStep(ShardLive shard, ReplicaLive replica) =>
         new AlertmanagerStep.RestartMember(shard.Index, replica.Ordinal, replica.PodUid)
         {
             SavesSilences = AlertmanagerLosses.CarriesSilencesOver(context),
         };
 
-    public override ServerStep.ApplySet ApplySet(int shard, int replicas, bool isNew) =>
+    public override ServerStep.ApplySet CreateApplyStep(int shard, int replicas, bool isNew) =>
         new AlertmanagerStep.ApplyStatefulSet(shard, replicas, isNew);
 
     protected override bool IsAppliedAsDesired(ShardSetLive set) => set.DesiredHash == DesiredHash;

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context) : ProcessComparison
 {
     public override bool RunsPublished(ShardLive shard, ReplicaLive replica) =>
-        replica.Process() is { ReloadSucceeded: true } server && server.LoadedHash == context.Files.Published?.LoadedHash;
+        replica.GetProcess() is { ReloadSucceeded: true } server && server.LoadedHash == context.Files.Published?.LoadedHash;
 
     /// <summary>Returns true if another replica can stop without interrupting or duplicating notifications, or losing silences.</summary>
     public override bool HasCaughtUp(ReplicaLive replica) => IsOperational(replica) && !AwaitsAlerts(replica);
@@ -23,10 +23,10 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
             return false;
         }
 
-        var gossip = replica.Gossip();
+        var gossip = replica.GetGossipGroup();
         return context
-            .Live.Replicas.Where(other => !other.Terminating && !IsGivenUp(other) && other.Gossip() == gossip)
-            .All(replica.Process()!.IsConnectedTo);
+            .Live.Replicas.Where(other => !other.Terminating && !IsAbandoned(other) && other.GetGossipGroup() == gossip)
+            .All(replica.GetProcess()!.IsConnectedTo);
     }
 
     /// <summary>
@@ -34,10 +34,10 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
     /// wait, because a client may send its alerts to only one replica. If a count is unknown, the process may lack alerts.
     /// </summary>
     private bool AwaitsAlerts(ReplicaLive replica) =>
-        replica.Process() is { HasStartedRecently: true } process
-        && context.Live.Replicas.Any(other => other.Process() is { } peer && !(process.AlertCount >= peer.AlertCount));
+        replica.GetProcess() is { HasStartedRecently: true } process
+        && context.Live.Replicas.Any(other => other.GetProcess() is { } peer && !(process.AlertCount >= peer.AlertCount));
 
     /// <summary>Returns true if a replica has not started and its ordinal is outside the desired replica count.</summary>
-    private bool IsGivenUp(ReplicaLive replica) =>
+    private bool IsAbandoned(ReplicaLive replica) =>
         replica.Ordinal >= context.Desired.Replicas && (replica.CannotStart || replica.HasNeverStarted);
 }

@@ -9,10 +9,10 @@ public static partial class AlertmanagerStep
     public sealed record ApplyStatefulSet(int Shard, int Replicas, bool IsNew) : ServerStep.ApplySet(Shard, Replicas, IsNew)
     {
         /// <inheritdoc/>
-        protected override string What => "the Alertmanager";
+        protected override string WorkloadNoun => "the Alertmanager";
 
         /// <inheritdoc/>
-        protected override ClientImpact Impact(ServersLive before)
+        protected override ClientImpact DescribeImpact(ServersLive before)
         {
             if (!HasPods(before))
             {

@@ -20,31 +20,31 @@ public static partial class AlertmanagerStep
             base.ApplyTo(SavesSilences ? (AlertmanagerLive)live with { HasSavedSilences = true } : live, model);
 
         /// <inheritdoc/>
-        protected override string Impact(ServersLive before) =>
-            StateOfOthers(before) switch
+        protected override string DescribeImpact(ServersLive before) =>
+            GetPeerAvailability(before) switch
             {
                 Availability.Down => "no notifications are sent until a replica is ready, because the other replicas are down",
-                Availability.Silent => "notifications may not be sent, because no other replica responds",
+                Availability.Unresponsive => "notifications may not be sent, because no other replica responds",
                 Availability.Serving =>
                     "the other replicas keep notifying. The restarted replica has no alerts until Prometheus sends them again",
                 _ when SavesSilences => "no notifications are sent while the only replica restarts. Its silences are saved first, "
                     + "and firing alerts are sent again",
-                _ when Forgets(before) => "no notifications are sent while the only replica restarts. The replica has no persistent "
+                _ when LosesSilences(before) => "no notifications are sent while the only replica restarts. The replica has no persistent "
                     + "volume, so silences are lost and firing alerts are sent again",
                 _ => "no notifications are sent while the only replica restarts",
             };
 
         /// <inheritdoc/>
-        protected override RiskClass Risk(ServersLive before)
+        protected override RiskClass GetRisk(ServersLive before)
         {
-            if (Forgets(before))
+            if (LosesSilences(before))
             {
                 return RiskClass.Data;
             }
 
-            return HasOthers(before) ? RiskClass.Availability : RiskClass.Outage;
+            return HasPeers(before) ? RiskClass.Availability : RiskClass.Outage;
         }
 
-        private bool Forgets(ServersLive before) => !SavesSilences && !HasOthers(before) && DeletesData(before);
+        private bool LosesSilences(ServersLive before) => !SavesSilences && !HasPeers(before) && DeletesData(before);
     }
 }

@@ -13,7 +13,7 @@ public static partial class AlertmanagerStep
     public sealed record RestoreSilences(int Ordinal) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"restore the silences in {before.PodOf(0, Ordinal)}") with
+            DescribeMinorStep(before, $"restore the silences in {before.GetPodName(0, Ordinal)}") with
             {
                 IsMinor = false,
                 Undo = "expire the silences",
@@ -22,13 +22,16 @@ public static partial class AlertmanagerStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var live = (AlertmanagerLive)execution.Live;
-            if (AlertmanagerCodec.ReadSilences(execution.View.Secrets?.Find(live.Cluster.Namespace, live.Names.Silences)) is not { } saved)
+            if (
+                AlertmanagerCodec.ReadSilences(execution.View.Secrets?.Find(live.Cluster.Namespace, live.Names.Silences))
+                is not { } silences
+            )
             {
                 return Done;
             }
 
             var address = live.Replicas.First(replica => replica.Ordinal == Ordinal).Address!;
-            var rejected = await ((ReplicaObserver)execution.Servers).Silences.ImportAsync(address, saved, cancellationToken);
+            var rejected = await ((ReplicaObserver)execution.Servers).Silences.ImportAsync(address, silences, cancellationToken);
             if (rejected is null)
             {
                 return new StepOutcome.NotYet("the import of the silences did not finish");
@@ -54,7 +57,7 @@ public static partial class AlertmanagerStep
         /// <returns>Null on success, or otherwise the reason to wait.</returns>
         internal static async Task<StepOutcome?> SaveAsync(ServerExecution execution, int ordinal, CancellationToken cancellationToken)
         {
-            var address = execution.Live.Shard(0)!.Replicas.First(replica => replica.Ordinal == ordinal).Address!;
+            var address = execution.Live.FindShard(0)!.Replicas.First(replica => replica.Ordinal == ordinal).Address!;
             try
             {
                 var silences = await ((ReplicaObserver)execution.Servers).Silences.ExportAsync(address, cancellationToken);
@@ -73,8 +76,8 @@ public static partial class AlertmanagerStep
         private static Task WriteSecretAsync(ServerExecution execution, byte[]? silences, CancellationToken cancellationToken)
         {
             Dictionary<string, byte[]> data = silences is null ? [] : new() { [AlertmanagerNames.SilencesKey] = silences };
-            var metadata = ServerObjects.Metadata(execution.Desired, ((AlertmanagerNames)execution.Names).Silences);
-            return execution.ApplyAsync(execution.Objects.Kinds.Secrets, ServerObjects.Secret(metadata, data), cancellationToken);
+            var metadata = ServerObjects.RenderMetadata(execution.Desired, ((AlertmanagerNames)execution.Names).Silences);
+            return execution.ApplyAsync(execution.Objects.Kinds.Secrets, ServerObjects.RenderSecret(metadata, data), cancellationToken);
         }
     }
 }

@@ -12,7 +12,7 @@ internal static class CertificateAuthority
     /// The lifetime of a CA, which exceeds any reasonable rotation interval. The certificates that the CA issues are renewed long before
     /// the CA expires.
     /// </summary>
-    public static readonly TimeSpan Life = TimeSpan.FromDays(3650);
+    public static readonly TimeSpan Lifetime = TimeSpan.FromDays(3650);
 
     /// <summary>How far a certificate's start time is backdated, to tolerate clock skew between nodes.</summary>
     public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
@@ -22,16 +22,16 @@ internal static class CertificateAuthority
     private const string NamePrefix = "etcd CA ";
 
     /// <summary>The maximum length of a common name (ub-common-name in RFC 5280, appendix A.1).</summary>
-    private const int LongestCommonName = 64;
+    private const int MaxCommonNameLength = 64;
 
     private const int SerialBytes = 16;
 
     /// <summary>The minimum RSA key size that NIST SP 800-131A allows for signatures.</summary>
-    private const int LeastRsaBits = 2048;
+    private const int MinRsaBits = 2048;
 
     /// <summary>Returns the time at which a certificate with the given validity period is due for renewal.</summary>
-    public static DateTimeOffset RenewalOf(DateTimeOffset begins, DateTimeOffset expires) =>
-        begins + ((expires - begins) * LifetimeFractionBeforeRenewal);
+    public static DateTimeOffset ComputeRenewalTime(DateTimeOffset notBefore, DateTimeOffset notAfter) =>
+        notBefore + ((notAfter - notBefore) * LifetimeFractionBeforeRenewal);
 
     /// <param name="name">
     /// The cluster's name. The subject also contains a timestamp, which distinguishes successive CAs of the same cluster.
@@ -40,23 +40,23 @@ internal static class CertificateAuthority
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var generation = now.ToString("yyyyMMddHHmmss", CultureInfo.InvariantCulture);
-        var request = new CertificateRequest(Subject($"{NamePrefix}{generation} {name}"), key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(BuildSubject($"{NamePrefix}{generation} {name}"), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true)
         );
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using var made = request.CreateSelfSigned(now - ClockSkew, now + Life);
-        return new(made.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+        using var certificate = request.CreateSelfSigned(now - ClockSkew, now + Lifetime);
+        return new(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
     /// <summary>Returns whether the trust bundle contains a CA that <see cref="Create"/> generated for the named cluster.</summary>
-    public static bool HasMade(string? trusted, string name) =>
+    public static bool ContainsGeneratedCa(string? trustBundle, string name) =>
         TrustBundle
-            .Read(trusted)
-            .Any(one =>
+            .Read(trustBundle)
+            .Any(entry =>
             {
-                using var authority = X509Certificate2.CreateFromPem(one.Pem);
+                using var authority = X509Certificate2.CreateFromPem(entry.JoinPem);
                 var subject = authority.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
                 return subject.StartsWith(NamePrefix, StringComparison.Ordinal) && subject.EndsWith($" {name}", StringComparison.Ordinal);
             });
@@ -65,39 +65,39 @@ internal static class CertificateAuthority
     /// Issues a certificate. A server certificate also allows client authentication, because each member acts as a client of its peers. A
     /// member's gRPC gateway also uses this certificate to connect to its own member (https://github.com/etcd-io/etcd/issues/9785).
     /// </summary>
-    /// <param name="life">The requested lifetime. The certificate never outlives the CA.</param>
-    public static KeyPair Issue(KeyPair authority, LeafRequest wanted, TimeSpan life, DateTimeOffset now)
+    /// <param name="lifetime">The requested lifetime. The certificate never outlives the CA.</param>
+    public static KeyPair Issue(KeyPair authority, LeafRequest leaf, TimeSpan lifetime, DateTimeOffset now)
     {
         using var issuer = X509Certificate2.CreateFromPem(authority.Certificate, authority.Key);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(Subject(wanted.CommonName, wanted.Unit), key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(BuildSubject(leaf.CommonName, leaf.Unit), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(Usages(serves: !wanted.Names.IsEmpty), critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(ListKeyUsages(isServer: !leaf.Names.IsEmpty), critical: false));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         request.CertificateExtensions.Add(
-            X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(Convert.FromHexString(TrustBundle.KeyIdOf(issuer)))
+            X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(Convert.FromHexString(TrustBundle.GetKeyId(issuer)))
         );
-        if (!wanted.Names.IsEmpty)
+        if (!leaf.Names.IsEmpty)
         {
-            request.CertificateExtensions.Add(AlternativeNames(wanted));
+            request.CertificateExtensions.Add(BuildAlternativeNames(leaf));
         }
 
         // The certificate's validity period must be within the CA's validity period.
-        var begin = now - ClockSkew;
-        var end = now + life;
-        using var made = request.Create(
+        var notBefore = now - ClockSkew;
+        var notAfter = now + lifetime;
+        using var certificate = request.Create(
             issuer.SubjectName,
-            SignatureOf(issuer),
-            begin > issuer.NotBefore ? begin : issuer.NotBefore,
-            end < issuer.NotAfter ? end : issuer.NotAfter,
-            Serial()
+            CreateSigner(issuer),
+            notBefore > issuer.NotBefore ? notBefore : issuer.NotBefore,
+            notAfter < issuer.NotAfter ? notAfter : issuer.NotAfter,
+            GenerateSerial()
         );
-        return new(made.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+        return new(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
     /// <summary>Returns a signature generator for the CA's key type. A user-provided CA may use RSA instead of ECDSA.</summary>
-    private static X509SignatureGenerator SignatureOf(X509Certificate2 issuer)
+    private static X509SignatureGenerator CreateSigner(X509Certificate2 issuer)
     {
         if (issuer.GetECDsaPrivateKey() is { } ecdsa)
         {
@@ -114,14 +114,14 @@ internal static class CertificateAuthority
     /// <summary>Returns the reason why the certificate cannot be used as a CA, or null if it is usable.</summary>
     public static string? FindError(X509Certificate2 certificate)
     {
-        if (!IsOne(certificate))
+        if (!IsSelfSignedCa(certificate))
         {
             return "must be a self-signed CA certificate. Intermediate CAs are not supported";
         }
 
-        if (certificate.GetRSAPublicKey() is { KeySize: < LeastRsaBits and var bits })
+        if (certificate.GetRSAPublicKey() is { KeySize: < MinRsaBits and var bits })
         {
-            return string.Create(CultureInfo.InvariantCulture, $"has a {bits}-bit RSA key, but the minimum is {LeastRsaBits} bits");
+            return string.Create(CultureInfo.InvariantCulture, $"has a {bits}-bit RSA key, but the minimum is {MinRsaBits} bits");
         }
 
         return certificate.GetRSAPublicKey() is null && certificate.GetECDsaPublicKey() is null
@@ -133,11 +133,11 @@ internal static class CertificateAuthority
     /// Returns whether the certificate is a self-signed CA. Intermediate CAs are not allowed, because members would then accept every
     /// certificate that the parent CA has signed.
     /// </summary>
-    private static bool IsOne(X509Certificate2 certificate) =>
+    private static bool IsSelfSignedCa(X509Certificate2 certificate) =>
         certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData)
         && certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(constraints => constraints.CertificateAuthority);
 
-    private static X500DistinguishedName Subject(string commonName, string? unit = null)
+    private static X500DistinguishedName BuildSubject(string commonName, string? unit = null)
     {
         var subject = new X500DistinguishedNameBuilder();
         if (unit is not null)
@@ -147,16 +147,16 @@ internal static class CertificateAuthority
 
         if (commonName.Length > 0)
         {
-            subject.AddCommonName(commonName.Length <= LongestCommonName ? commonName : commonName[..LongestCommonName]);
+            subject.AddCommonName(commonName.Length <= MaxCommonNameLength ? commonName : commonName[..MaxCommonNameLength]);
         }
 
         return subject.Build();
     }
 
-    private static OidCollection Usages(bool serves)
+    private static OidCollection ListKeyUsages(bool isServer)
     {
         var usages = new OidCollection { new Oid("1.3.6.1.5.5.7.3.2", "clientAuth") };
-        if (serves)
+        if (isServer)
         {
             usages.Add(new Oid("1.3.6.1.5.5.7.3.1", "serverAuth"));
         }
@@ -164,10 +164,10 @@ internal static class CertificateAuthority
         return usages;
     }
 
-    private static X509Extension AlternativeNames(LeafRequest wanted)
+    private static X509Extension BuildAlternativeNames(LeafRequest leaf)
     {
         var names = new SubjectAlternativeNameBuilder();
-        foreach (var name in wanted.Names.Concat(wanted.Further).Distinct())
+        foreach (var name in leaf.Names.Concat(leaf.OptionalNames).Distinct())
         {
             if (IPAddress.TryParse(name, out var address))
             {
@@ -180,11 +180,11 @@ internal static class CertificateAuthority
         }
 
         // The subject alternative name extension must be marked critical if the subject is empty (RFC 5280, 4.2.1.6).
-        return names.Build(critical: wanted.CommonName.Length == 0);
+        return names.Build(critical: leaf.CommonName.Length == 0);
     }
 
     /// <summary>Returns a random serial number. It must be positive and at most 20 octets long (RFC 5280, 4.1.2.2).</summary>
-    private static byte[] Serial()
+    private static byte[] GenerateSerial()
     {
         var serial = RandomNumberGenerator.GetBytes(SerialBytes);
         serial[0] = (byte)((serial[0] & 0x7F) | 0x40);

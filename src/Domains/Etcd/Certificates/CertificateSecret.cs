@@ -22,44 +22,44 @@ internal static class CertificateSecret
     private const string FormerCertificateKey = "former.crt";
     private const string FormerPrivateKey = "former.key";
 
-    public static Dictionary<string, byte[]> DataOf(KeyPair pair, string trust, KeyPair? former = null)
+    public static Dictionary<string, byte[]> CreateData(KeyPair pair, string trustBundle, KeyPair? previousCa = null)
     {
         var data = new Dictionary<string, byte[]>
         {
             [CertificateKey] = Encoding.UTF8.GetBytes(pair.Certificate),
             [PrivateKey] = Encoding.UTF8.GetBytes(pair.Key),
-            [TrustKey] = Encoding.UTF8.GetBytes(trust),
+            [TrustKey] = Encoding.UTF8.GetBytes(trustBundle),
         };
-        if (former is not null)
+        if (previousCa is not null)
         {
-            data[FormerCertificateKey] = Encoding.UTF8.GetBytes(former.Certificate);
-            data[FormerPrivateKey] = Encoding.UTF8.GetBytes(former.Key);
+            data[FormerCertificateKey] = Encoding.UTF8.GetBytes(previousCa.Certificate);
+            data[FormerPrivateKey] = Encoding.UTF8.GetBytes(previousCa.Key);
         }
 
         return data;
     }
 
     /// <summary>Returns the certificate and private key, or null if either is missing.</summary>
-    public static KeyPair? PairIn(V1Secret secret) => Pair(secret, CertificateKey, PrivateKey);
+    public static KeyPair? ReadKeyPair(V1Secret secret) => ReadPair(secret, CertificateKey, PrivateKey);
 
     /// <summary>Returns the previous CA, or null if the Secret has no previous CA.</summary>
-    public static KeyPair? FormerIn(V1Secret secret) => Pair(secret, FormerCertificateKey, FormerPrivateKey);
+    public static KeyPair? ReadPreviousCa(V1Secret secret) => ReadPair(secret, FormerCertificateKey, FormerPrivateKey);
 
-    private static KeyPair? Pair(V1Secret secret, string certificateKey, string privateKey) =>
-        TextOf(secret, certificateKey) is { } certificate && TextOf(secret, privateKey) is { } key ? new(certificate, key) : null;
+    private static KeyPair? ReadPair(V1Secret secret, string certificateKey, string privateKey) =>
+        ReadText(secret, certificateKey) is { } certificate && ReadText(secret, privateKey) is { } key ? new(certificate, key) : null;
 
-    public static string? TextOf(V1Secret secret, string key) =>
+    public static string? ReadText(V1Secret secret, string key) =>
         secret.Data?.TryGetValue(key, out var bytes) == true && bytes is { Length: > 0 } ? Encoding.UTF8.GetString(bytes) : null;
 
     /// <summary>
     /// Loads the Secret's certificate and private key. Returns an error message instead if either is missing or the two do not form a valid
     /// pair.
     /// </summary>
-    public static (X509Certificate2? Certificate, string? Fault) Open(V1Secret secret)
+    public static (X509Certificate2? Certificate, string? Error) LoadCertificate(V1Secret secret)
     {
         foreach (var key in (string[])[CertificateKey, PrivateKey])
         {
-            if (TextOf(secret, key) is null)
+            if (ReadText(secret, key) is null)
             {
                 return (null, $"Secret {secret.Metadata.Name} has no {key}");
             }
@@ -67,10 +67,10 @@ internal static class CertificateSecret
 
         try
         {
-            var pair = PairIn(secret)!;
+            var pair = ReadKeyPair(secret)!;
             return (X509Certificate2.CreateFromPem(pair.Certificate, pair.Key), null);
         }
-        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {
             // Omit the exception's message, because it might quote the private key.
             return (null, $"{CertificateKey} and {PrivateKey} in Secret {secret.Metadata.Name} are not a valid key pair");

@@ -10,37 +10,37 @@ internal static class ExternalCertificateValidator
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 
-    /// <param name="serves">True if the certificate must be valid for server authentication as well as client authentication.</param>
+    /// <param name="isServer">True if the certificate must be valid for server authentication as well as client authentication.</param>
     /// <returns>
     /// The PEM certificate of the issuing CA, or an error message if validation fails. The message has no trailing period.
     /// </returns>
-    public static (string? Authority, string? Fault) Check(V1Secret secret, bool serves, DateTimeOffset now)
+    public static (string? Authority, string? Error) Check(V1Secret secret, bool isServer, DateTimeOffset now)
     {
         var name = $"Secret {secret.Metadata.Name}";
-        var (certificate, fault) = CertificateSecret.Open(secret);
+        var (certificate, loadError) = CertificateSecret.LoadCertificate(secret);
         using (certificate)
         {
             if (certificate is null)
             {
-                return (null, fault);
+                return (null, loadError);
             }
 
-            if (FindError(certificate, serves, now) is { } itself)
+            if (FindError(certificate, isServer, now) is { } leafError)
             {
-                return (null, $"the certificate in {name} {itself}");
+                return (null, $"the certificate in {name} {leafError}");
             }
 
-            var trusted = new X509Certificate2Collection();
+            var trustedCas = new X509Certificate2Collection();
             try
             {
-                trusted.ImportFromPem(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey) ?? "");
-                if (trusted.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
+                trustedCas.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) ?? "");
+                if (trustedCas.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
                 {
                     return (null, $"the certificate in {name} {DescribeMissingSigner(certificate, secret)}");
                 }
 
-                return CertificateAuthority.FindError(signer) is { } wrong
-                    ? (null, $"the CA certificate ({CertificateSecret.TrustKey}) in {name} {wrong}")
+                return CertificateAuthority.FindError(signer) is { } caError
+                    ? (null, $"the CA certificate ({CertificateSecret.TrustKey}) in {name} {caError}")
                     : (signer.ExportCertificatePem(), null);
             }
             catch (CryptographicException)
@@ -52,9 +52,9 @@ internal static class ExternalCertificateValidator
             }
             finally
             {
-                foreach (var one in trusted)
+                foreach (var trustedCa in trustedCas)
                 {
-                    one.Dispose();
+                    trustedCa.Dispose();
                 }
             }
         }
@@ -66,26 +66,26 @@ internal static class ExternalCertificateValidator
     /// </summary>
     private static string DescribeMissingSigner(X509Certificate2 certificate, V1Secret secret)
     {
-        var known = new X509Certificate2Collection();
+        var candidates = new X509Certificate2Collection();
         try
         {
-            known.ImportFromPem(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey) ?? "");
-            known.ImportFromPem(CertificateSecret.TextOf(secret, CertificateSecret.CertificateKey) ?? "");
-            return known.Any(issuer => issuer.Subject == certificate.Issuer && issuer.Subject != issuer.Issuer)
+            candidates.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) ?? "");
+            candidates.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.CertificateKey) ?? "");
+            return candidates.Any(issuer => issuer.Subject == certificate.Issuer && issuer.Subject != issuer.Issuer)
                 ? $"is signed by the intermediate CA \"{certificate.Issuer}\", but intermediate CAs are not supported. "
                     + "Issue the certificate directly from a self-signed CA"
                 : $"is not signed by any CA in {CertificateSecret.TrustKey}";
         }
         finally
         {
-            foreach (var one in known)
+            foreach (var candidate in candidates)
             {
-                one.Dispose();
+                candidate.Dispose();
             }
         }
     }
 
-    private static string? FindError(X509Certificate2 certificate, bool serves, DateTimeOffset now)
+    private static string? FindError(X509Certificate2 certificate, bool isServer, DateTimeOffset now)
     {
         if (certificate.NotAfter <= now)
         {
@@ -98,18 +98,18 @@ internal static class ExternalCertificateValidator
         }
 
         // A certificate without the extended key usage extension is valid for all purposes.
-        var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().SingleOrDefault()?.EnhancedKeyUsages.OfType<Oid>();
-        if (uses is null)
+        var usages = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().SingleOrDefault()?.EnhancedKeyUsages.OfType<Oid>();
+        if (usages is null)
         {
             return null;
         }
 
-        if (uses.All(use => use.Value != ClientUse))
+        if (usages.All(usage => usage.Value != ClientUse))
         {
             return "does not have the clientAuth extended key usage, which is required to connect to etcd";
         }
 
-        return serves && uses.All(use => use.Value != ServerUse) ? "does not have the serverAuth extended key usage" : null;
+        return isServer && usages.All(usage => usage.Value != ServerUse) ? "does not have the serverAuth extended key usage" : null;
     }
 
     private static bool IsSignedBy(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset now)

@@ -11,22 +11,22 @@ internal sealed record LeafRequest(string CommonName, ImmutableArray<string> Nam
     /// Additional subject alternative names to include in every new certificate. Certificates from earlier operator releases may lack these
     /// names. The operator keeps such a certificate until its regular renewal.
     /// </summary>
-    public ImmutableArray<string> Further { get; init; } = [];
+    public ImmutableArray<string> OptionalNames { get; init; } = [];
 
     /// <summary>The organizational unit, or null. A certificate without names needs one, because RFC 5280 requires a subject.</summary>
     public string? Unit { get; init; }
 
     /// <summary>All subject alternative names as a sorted, comma-separated string.</summary>
-    public string AllNames => Joined(Names.Concat(Further));
+    public string AllNames => JoinNames(Names.Concat(OptionalNames));
 
     /// <summary>
     /// Returns whether a certificate with the given names satisfies this request. The names use the format of <see cref="AllNames"/>.
     /// </summary>
     public bool IsMetBy(string names)
     {
-        var has = names.Split(',', StringSplitOptions.RemoveEmptyEntries);
-        return Names.All(has.Contains) && has.All(name => Names.Contains(name) || Further.Contains(name));
+        var actualNames = names.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        return Names.All(actualNames.Contains) && actualNames.All(name => Names.Contains(name) || OptionalNames.Contains(name));
     }
 
-    public static string Joined(IEnumerable<string> names) => string.Join(',', names.Distinct().Order(StringComparer.Ordinal));
+    public static string JoinNames(IEnumerable<string> names) => string.Join(',', names.Distinct().Order(StringComparer.Ordinal));
 }

@@ -13,41 +13,41 @@ internal sealed record StoredCertificate(
     string Issuer,
     string Names,
     TrustSet Trusted,
-    DateTimeOffset Begins,
-    DateTimeOffset Expires
+    DateTimeOffset NotBefore,
+    DateTimeOffset NotAfter
 )
 {
     /// <summary>
     /// Caches parsed certificates, because parsing takes milliseconds and every reconcile pass reads every certificate. Entries never
     /// become stale, because each version of a Secret is a separate object in memory.
     /// </summary>
-    private static readonly ConditionalWeakTable<V1Secret, StrongBox<StoredCertificate?>> Parsed = [];
+    private static readonly ConditionalWeakTable<V1Secret, StrongBox<StoredCertificate?>> Cache = [];
 
     public bool HasCommonName { get; private init; }
 
     /// <summary>Parses the Secret's certificate. Returns null if the Secret has no valid certificate and key pair.</summary>
-    public static StoredCertificate? Read(V1Secret secret) => Parsed.GetValue(secret, unread => new(Parse(unread))).Value;
+    public static StoredCertificate? Read(V1Secret secret) => Cache.GetValue(secret, uncached => new(Parse(uncached))).Value;
 
     /// <summary>Returns the subject alternative names in the format of <see cref="LeafRequest.AllNames"/>.</summary>
-    public static string NamesOf(X509Certificate2 certificate) =>
+    public static string GetAlternativeNames(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault() is { } names
-            ? LeafRequest.Joined(names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())))
+            ? LeafRequest.JoinNames(names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())))
             : "";
 
     private static StoredCertificate? Parse(V1Secret secret)
     {
-        using var certificate = CertificateSecret.Open(secret).Certificate;
+        using var certificate = CertificateSecret.LoadCertificate(secret).Certificate;
         if (certificate is null)
         {
             return null;
         }
 
-        var trust = CertificateSecret.TextOf(secret, CertificateSecret.TrustKey);
+        var trustBundle = CertificateSecret.ReadText(secret, CertificateSecret.TrustKey);
         return new(
             certificate.SerialNumber,
-            TrustBundle.IssuerOf(certificate, trust),
-            NamesOf(certificate),
-            new([.. TrustBundle.Read(trust).Select(one => one.KeyId)]),
+            TrustBundle.FindIssuerKeyId(certificate, trustBundle),
+            GetAlternativeNames(certificate),
+            new([.. TrustBundle.Read(trustBundle).Select(authority => authority.KeyId)]),
             certificate.NotBefore,
             certificate.NotAfter
         )

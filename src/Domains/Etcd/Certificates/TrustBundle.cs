@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 internal static class TrustBundle
 {
     /// <summary>Returns the CAs in the bundle, or an empty list if the text is not a valid bundle.</summary>
-    public static IReadOnlyList<(string KeyId, string Pem)> Read(string? text)
+    public static IReadOnlyList<(string KeyId, string JoinPem)> Read(string? text)
     {
         if (string.IsNullOrEmpty(text))
         {
@@ -20,7 +20,7 @@ internal static class TrustBundle
         try
         {
             certificates.ImportFromPem(text);
-            return [.. certificates.Select(certificate => (KeyIdOf(certificate), certificate.ExportCertificatePem()))];
+            return [.. certificates.Select(certificate => (GetKeyId(certificate), certificate.ExportCertificatePem()))];
         }
         catch (CryptographicException)
         {
@@ -35,22 +35,22 @@ internal static class TrustBundle
         }
     }
 
-    public static string KeyIdOf(X509Certificate2 certificate) =>
+    public static string GetKeyId(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault()?.SubjectKeyIdentifier
         ?? Convert.ToHexString(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
 
     /// <summary>Returns the key ID of the issuing CA, or an empty string if the issuer is unknown.</summary>
-    /// <param name="trusted">
+    /// <param name="trustBundle">
     /// The trust bundle. If the certificate has no authority key identifier, the issuer is looked up by name in this bundle.
     /// </param>
-    public static string IssuerOf(X509Certificate2 certificate, string? trusted)
+    public static string FindIssuerKeyId(X509Certificate2 certificate, string? trustBundle)
     {
         if (certificate.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier is { } id)
         {
             return Convert.ToHexString(id.Span);
         }
 
-        foreach (var (keyId, pem) in Read(trusted))
+        foreach (var (keyId, pem) in Read(trustBundle))
         {
             using var authority = X509Certificate2.CreateFromPem(pem);
             if (authority.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData))

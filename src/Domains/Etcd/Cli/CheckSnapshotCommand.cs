@@ -21,7 +21,7 @@ internal static class CheckSnapshotCommand
         var command = new OperatorCommand(
             "check-snapshot",
             "Check whether an etcd version can start from a snapshot.",
-            OperatorCommand.Exit(ExitCode.Success, "the snapshot is compatible")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot is compatible")
         )
         {
             file,
@@ -32,7 +32,7 @@ internal static class CheckSnapshotCommand
             async (parsed, cancellationToken) =>
             {
                 var text = parsed.GetRequiredValue(version);
-                Check(
+                EnsureCompatible(
                     parsed.GetRequiredValue(file),
                     EtcdVersion.TryParse(text, out var desired) ? desired : throw new CommandException($"invalid etcd version '{text}'")
                 );
@@ -46,27 +46,31 @@ internal static class CheckSnapshotCommand
     }
 
     /// <exception cref="CommandException">The desired etcd version cannot safely start from the snapshot.</exception>
-    internal static void Check(string path, EtcdVersion desired)
+    internal static void EnsureCompatible(string path, EtcdVersion desired)
     {
         // Reject the snapshot only if it comes from a newer minor release than the desired version. An older version is allowed, because a
         // newly created etcd cluster initially reports an old cluster version even if its members are newer.
-        if (VersionOf(path) is { } of && of.IsOfNewerMinorThan(desired) && EtcdVersionRules.CheckSnapshot(of, desired) is { } refused)
+        if (
+            ReadVersion(path) is { } version
+            && version.HasNewerMinorThan(desired)
+            && EtcdVersionRules.CheckSnapshot(version, desired) is { } refusal
+        )
         {
             throw new CommandException(
-                $"cannot restore a snapshot from etcd {of.MinorRelease} with spec.version {desired}: {refused.Reason}. Set "
-                    + $"spec.version to a {of.MinorRelease} release, or use a different snapshot"
+                $"cannot restore a snapshot from etcd {version.MinorRelease} with spec.version {desired}: {refusal.Reason}. Set "
+                    + $"spec.version to a {version.MinorRelease} release, or use a different snapshot"
             );
         }
     }
 
     /// <summary>Reads the cluster version from a snapshot, such as 3.6.0. Returns null if the snapshot contains no version.</summary>
-    internal static EtcdVersion? VersionOf(string path)
+    internal static EtcdVersion? ReadVersion(string path)
     {
         using var file = File.OpenRead(path);
         try
         {
             return
-                new BoltFile(file).Find("cluster"u8, "clusterVersion"u8) is { } value
+                new BoltFile(file).FindValue("cluster"u8, "clusterVersion"u8) is { } value
                 && EtcdVersion.TryParse(Encoding.UTF8.GetString(value), out var version)
                 ? version
                 : null;

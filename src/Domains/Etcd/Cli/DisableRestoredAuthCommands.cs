@@ -14,15 +14,15 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 /// </summary>
 internal static class DisableRestoredAuthCommands
 {
-    public static IEnumerable<Command> Create() => [MakeKeys(), Open()];
+    public static IEnumerable<Command> Create() => [CreateKeysCommand(), CreateDisableAuthCommand()];
 
-    private static OperatorCommand MakeKeys()
+    private static OperatorCommand CreateKeysCommand()
     {
         var folder = new Argument<string>("folder");
         var command = new OperatorCommand(
             "make-loopback-keys",
             "Generate a certificate for root access to a temporary etcd server on localhost.",
-            OperatorCommand.Exit(ExitCode.Success, "the certificate was written")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the certificate was written")
         )
         {
             folder,
@@ -38,14 +38,14 @@ internal static class DisableRestoredAuthCommands
         return command;
     }
 
-    private static OperatorCommand Open()
+    private static OperatorCommand CreateDisableAuthCommand()
     {
         var url = new Argument<string>("url");
         var folder = new Argument<string>("folder");
         var command = new OperatorCommand(
             "open-restored",
             "Disable etcd authentication in restored data.",
-            OperatorCommand.Exit(ExitCode.Success, "authentication is disabled")
+            OperatorCommand.DescribeExit(ExitCode.Success, "authentication is disabled")
         )
         {
             url,
@@ -55,14 +55,14 @@ internal static class DisableRestoredAuthCommands
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var served = await OpenAsync(
+                var result = await DisableAuthAsync(
                     parsed.GetRequiredValue(url),
                     parsed.GetRequiredValue(folder),
-                    VerifySnapshotCommand.LongestStart,
+                    VerifySnapshotCommand.StartupTimeout,
                     TimeProvider.System,
                     cancellationToken
                 );
-                await VerifySnapshotCommand.WriteResultAsync<SnapshotVerification>(new(served, Object: null), cancellationToken);
+                await VerifySnapshotCommand.WriteResultAsync<SnapshotVerification>(new(result, Object: null), cancellationToken);
                 return ExitCode.Success;
             }
         );
@@ -71,23 +71,23 @@ internal static class DisableRestoredAuthCommands
 
     /// <summary>Waits until etcd responds, and then disables authentication if it is enabled.</summary>
     /// <exception cref="CommandException">etcd did not respond in time. The message includes the last error.</exception>
-    internal static async Task<TestRestoreResult> OpenAsync(
+    internal static async Task<TestRestoreResult> DisableAuthAsync(
         string url,
         string folder,
-        TimeSpan within,
+        TimeSpan timeout,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
         var (pair, trust) = await LoopbackKeys.ReadAsync(folder, cancellationToken);
         using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time, identity: new(pair, trust));
-        return await VerifySnapshotCommand.WhenServedAsync(
+        return await VerifySnapshotCommand.PollUntilServingAsync(
             async () =>
             {
                 await etcd.Users.DisableAsync(cancellationToken);
-                return await VerifySnapshotCommand.ReadAsync(etcd, cancellationToken);
+                return await VerifySnapshotCommand.ReadContentAsync(etcd, cancellationToken);
             },
-            within,
+            timeout,
             time,
             cancellationToken
         );

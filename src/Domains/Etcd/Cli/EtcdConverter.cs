@@ -7,7 +7,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>Translates another operator's etcd manifests to this operator's format.</summary>
-public sealed class EtcdConverter(ImmutableArray<DocumentKind> kindsOfOthers) : IManifestConverter
+public sealed class EtcdConverter(ImmutableArray<DocumentKind> foreignKinds) : IManifestConverter
 {
     public string Help =>
         """
@@ -26,7 +26,7 @@ public sealed class EtcdConverter(ImmutableArray<DocumentKind> kindsOfOthers) : 
             return null;
         }
 
-        var state = new DocumentReader([new EtcdClusterKind(), .. kindsOfOthers]).Read([file]);
+        var state = new DocumentReader([new EtcdClusterKind(), .. foreignKinds]).Read([file]);
         request.Terminal.Warn(state.Findings.Select(finding => finding.ToString()));
         var converted = state.Documents.OfType<EtcdClusterDocument>().Where(document => document.WrittenFor is not null).ToList();
         foreach (var document in converted)

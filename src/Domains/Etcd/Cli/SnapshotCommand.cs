@@ -52,7 +52,7 @@ internal static class SnapshotCommand
 
             The command reports an error if the cluster does not exist, if the request times out, or if the snapshot fails.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the snapshot was stored")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot was stored")
         )
         {
             cluster,
@@ -64,15 +64,15 @@ internal static class SnapshotCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var named = parsed.GetRequiredValue(cluster);
+                var clusterName = parsed.GetRequiredValue(cluster);
                 var key =
-                    KeyOf(named, parsed.GetValue(@namespace))
+                    ParseClusterKey(clusterName, parsed.GetValue(@namespace))
                     ?? throw new CommandException(
-                        $"invalid etcd cluster name '{named}'. Use a name such as etcd/orders or etcd/shop/orders"
+                        $"invalid etcd cluster name '{clusterName}'. Use a name such as etcd/orders or etcd/shop/orders"
                     );
                 using var connection = program.Connect(parsed.GetValue(kubeconfig), parsed.GetValue(context));
-                using var loggers = program.Loggers();
-                await TakeAsync(
+                using var loggers = program.CreateLoggerFactory();
+                await TakeSnapshotAsync(
                     connection,
                     key,
                     TimeSpan.FromSeconds(parsed.GetRequiredValue(timeout)),
@@ -87,10 +87,10 @@ internal static class SnapshotCommand
     }
 
     /// <param name="namespace">The value of <c>--namespace</c>, or null if the option is not set.</param>
-    internal static ClusterKey? KeyOf(string named, string? @namespace = null) =>
-        ClusterKey.TryParse(named, out var key, @namespace) && key.Domain == "etcd" ? key : null;
+    internal static ClusterKey? ParseClusterKey(string clusterName, string? @namespace = null) =>
+        ClusterKey.TryParse(clusterName, out var key, @namespace) && key.Domain == "etcd" ? key : null;
 
-    private static async Task TakeAsync(
+    private static async Task TakeSnapshotAsync(
         ApiConnection connection,
         ClusterKey cluster,
         TimeSpan timeout,
@@ -102,26 +102,26 @@ internal static class SnapshotCommand
         var client = connection.Client;
         var names = new EtcdNames(cluster);
         var record =
-            await ReadAsync(client, cluster.Namespace, names.Record, cancellationToken)
+            await ReadConfigMapAsync(client, cluster.Namespace, names.Record, cancellationToken)
             ?? throw new CommandException(
                 $"Cluster {cluster} not found: ConfigMap {names.Record} does not exist in namespace {cluster.Namespace}"
             );
         var file = SnapshotRequest.CreateFileName(time.GetUtcNow());
-        var answer =
+        var result =
             await RequestAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)
             ?? throw new CommandException(
                 $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {cluster}. Check that the operator is "
                     + "running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
                     + "no healthy member, or has a member change in progress."
             );
-        if (answer.Fault is { } fault)
+        if (result.Error is { } error)
         {
-            throw new CommandException($"Cannot take a snapshot of {cluster}: {fault}");
+            throw new CommandException($"Cannot take a snapshot of {cluster}: {error}");
         }
 
         await Console.Error.WriteLineAsync($"Kubernetes API: {connection.Client.BaseUri}");
         Console.WriteLine(
-            $"Snapshot {answer.Place ?? file} of {cluster} was verified and stored on PVC {names.SnapshotClaim} in namespace "
+            $"Snapshot {result.Path ?? file} of {cluster} was verified and stored on PVC {names.SnapshotClaim} in namespace "
                 + $"{cluster.Namespace}"
         );
     }
@@ -140,10 +140,10 @@ internal static class SnapshotCommand
     {
         var client = connection.Client;
         var names = new EtcdNames(cluster);
-        using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var watchCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var deadline = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        var watched = WatchedConfigMap.Create(
+        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        var watchedRecord = WatchedConfigMap.Create(
             connection,
             cluster.Namespace,
             names.Record,
@@ -151,12 +151,16 @@ internal static class SnapshotCommand
             time,
             loggers.CreateLogger<WatchedConfigMap>()
         );
-        var watch = watched.RunAsync(watching.Token);
+        var watch = watchedRecord.RunAsync(watchCancellation.Token);
         try
         {
-            await SubmitRequestAsync(client, SnapshotRequest.Render(cluster, record.GetLabel(ObjectLabels.Owner), file), either.Token);
-            await watched.WaitAsync(map => FindResult(map) is not null, either.Token);
-            return FindResult(watched.Current);
+            await SubmitRequestAsync(
+                client,
+                SnapshotRequest.Render(cluster, record.GetLabel(ObjectLabels.Owner), file),
+                linkedCancellation.Token
+            );
+            await watchedRecord.WaitAsync(map => FindResult(map) is not null, linkedCancellation.Token);
+            return FindResult(watchedRecord.Current);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -164,16 +168,18 @@ internal static class SnapshotCommand
         }
         finally
         {
-            await WithdrawAsync(client, cluster.Namespace, names.SnapshotRequest);
-            await watching.CancelAsync();
+            await DeleteRequestAsync(client, cluster.Namespace, names.SnapshotRequest);
+            await watchCancellation.CancelAsync();
             await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        SnapshotRequestResult? FindResult(V1ConfigMap? current) =>
-            current is not null && EtcdRecordJson.Read(current).Record?.Answered is { } given && given.File == file ? given : null;
+        SnapshotRequestResult? FindResult(V1ConfigMap? configMap) =>
+            configMap is not null && EtcdRecordJson.Read(configMap).Record?.LastRequestResult is { } result && result.File == file
+                ? result
+                : null;
     }
 
-    private static async Task<V1ConfigMap?> ReadAsync(
+    private static async Task<V1ConfigMap?> ReadConfigMapAsync(
         Kubernetes client,
         string @namespace,
         string name,
@@ -184,7 +190,7 @@ internal static class SnapshotCommand
         {
             return await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken);
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
@@ -201,15 +207,15 @@ internal static class SnapshotCommand
             cancellationToken: cancellationToken
         );
 
-    private static async Task WithdrawAsync(Kubernetes client, string @namespace, string name)
+    private static async Task DeleteRequestAsync(Kubernetes client, string @namespace, string name)
     {
         try
         {
             // Use a separate timeout, so that the request is withdrawn even if the command was interrupted.
-            using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(5));
-            await client.CoreV1.DeleteNamespacedConfigMapAsync(name, @namespace, cancellationToken: limit.Token);
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+            await client.CoreV1.DeleteNamespacedConfigMapAsync(name, @namespace, cancellationToken: timeout.Token);
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException or OperationCanceledException)
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException or OperationCanceledException)
         {
             // A leftover snapshot request is harmless. The operator handles each request only once, and the next request overwrites the old
             // one.

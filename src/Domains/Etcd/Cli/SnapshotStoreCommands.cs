@@ -13,9 +13,9 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 internal static class SnapshotStoreCommands
 {
     public static IEnumerable<Command> Create() =>
-        [VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), Fetch(), .. DisableRestoredAuthCommands.Create()];
+        [VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), CreateFetchCommand(), .. DisableRestoredAuthCommands.Create()];
 
-    private static OperatorCommand Fetch()
+    private static OperatorCommand CreateFetchCommand()
     {
         var name = new Argument<string>("name");
         var path = new Argument<string>("file");
@@ -23,7 +23,7 @@ internal static class SnapshotStoreCommands
         var command = new OperatorCommand(
             "fetch-snapshot",
             "Download a snapshot from an object store.",
-            OperatorCommand.Exit(ExitCode.Success, "the snapshot was downloaded")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot was downloaded")
         )
         {
             name,
@@ -34,7 +34,7 @@ internal static class SnapshotStoreCommands
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                using var snapshots = new SnapshotStore(Read(parsed.GetRequiredValue(store)), TimeProvider.System);
+                using var snapshots = new SnapshotStore(ParseStore(parsed.GetRequiredValue(store)), TimeProvider.System);
                 await TranslateStoreErrorsAsync(() =>
                     snapshots.GetAsync(parsed.GetRequiredValue(name), parsed.GetRequiredValue(path), cancellationToken)
                 );
@@ -44,7 +44,7 @@ internal static class SnapshotStoreCommands
         return command;
     }
 
-    internal static EtcdObjectStore Read(string store) =>
+    internal static EtcdObjectStore ParseStore(string store) =>
         JsonSerializer.Deserialize<EtcdObjectStore>(store) ?? throw new CommandException("--store must not be null");
 
     internal static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)
@@ -53,9 +53,9 @@ internal static class SnapshotStoreCommands
         {
             return await call();
         }
-        catch (SnapshotStoreException e)
+        catch (SnapshotStoreException exception)
         {
-            throw new CommandException(e.Message);
+            throw new CommandException(exception.Message);
         }
     }
 }

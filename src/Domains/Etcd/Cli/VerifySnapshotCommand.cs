@@ -23,9 +23,9 @@ internal static class VerifySnapshotCommand
     /// The time limit for etcd's startup. etcd reads its whole database before it responds. This takes about a minute at the maximum
     /// supported database size of 8 GiB.
     /// </summary>
-    internal static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(10);
+    internal static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(10);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     public static OperatorCommand Create()
     {
@@ -39,7 +39,7 @@ internal static class VerifySnapshotCommand
         var command = new OperatorCommand(
             "prove-snapshot",
             "Verify a snapshot by querying a temporary etcd server restored from it, then upload the snapshot.",
-            OperatorCommand.Exit(ExitCode.Success, "the snapshot was verified")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot was verified")
         )
         {
             url,
@@ -54,29 +54,29 @@ internal static class VerifySnapshotCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var served = await QueryAsync(parsed.GetRequiredValue(url), LongestStart, TimeProvider.System, cancellationToken);
-                var there = parsed.GetValue(store) is { } given ? SnapshotStoreCommands.Read(given) : null;
+                var result = await QueryAsync(parsed.GetRequiredValue(url), StartupTimeout, TimeProvider.System, cancellationToken);
+                var objectStore = parsed.GetValue(store) is { } storeJson ? SnapshotStoreCommands.ParseStore(storeJson) : null;
                 await WriteResultAsync<SnapshotVerification>(
-                    new(served, there is null ? null : await StoreAsync(there))
+                    new(result, objectStore is null ? null : await UploadAsync(objectStore))
                     {
                         // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
-                        Store = there is null ? null : there with { Authorities = null },
+                        Store = objectStore is null ? null : objectStore with { Authorities = null },
                     },
                     cancellationToken
                 );
                 return ExitCode.Success;
 
-                async Task<string> StoreAsync(EtcdObjectStore there)
+                async Task<string> UploadAsync(EtcdObjectStore objectStore)
                 {
-                    using var snapshots = new SnapshotStore(there, TimeProvider.System);
+                    using var snapshots = new SnapshotStore(objectStore, TimeProvider.System);
                     return await SnapshotStoreCommands.TranslateStoreErrorsAsync(() =>
                         snapshots.PutAsync(
                             parsed.GetRequiredValue(file),
                             parsed.GetRequiredValue(folder),
                             parsed.GetRequiredValue(purpose),
                             parsed.GetRequiredValue(keep),
-                            parsed.GetValue(retain) is { } also
-                                ? JsonSerializer.Deserialize<SnapshotRetention>(also) ?? SnapshotRetention.None
+                            parsed.GetValue(retain) is { } retentionJson
+                                ? JsonSerializer.Deserialize<SnapshotRetention>(retentionJson) ?? SnapshotRetention.None
                                 : SnapshotRetention.None,
                             Console.Error.WriteLine,
                             cancellationToken
@@ -91,11 +91,11 @@ internal static class VerifySnapshotCommand
     /// <summary>Writes a command's result to the container's termination message, from which the operator reads the result.</summary>
     internal static async Task WriteResultAsync<T>(T result, CancellationToken cancellationToken)
     {
-        var words = JsonSerializer.Serialize(result, StoredJson.Compact);
-        Console.WriteLine(words);
+        var json = JsonSerializer.Serialize(result, StoredJson.Compact);
+        Console.WriteLine(json);
         if (File.Exists(TerminationLogPath))
         {
-            await File.WriteAllTextAsync(TerminationLogPath, words, cancellationToken);
+            await File.WriteAllTextAsync(TerminationLogPath, json, cancellationToken);
         }
     }
 
@@ -103,58 +103,58 @@ internal static class VerifySnapshotCommand
     /// <exception cref="CommandException">etcd did not serve a read in time. The message includes the last error.</exception>
     internal static async Task<TestRestoreResult> QueryAsync(
         string url,
-        TimeSpan within,
+        TimeSpan timeout,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
         using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time);
-        return await WhenServedAsync(() => ReadAsync(etcd, cancellationToken), within, time, cancellationToken);
+        return await PollUntilServingAsync(() => ReadContentAsync(etcd, cancellationToken), timeout, time, cancellationToken);
     }
 
     /// <summary>Polls the temporary etcd server until it responds.</summary>
     /// <inheritdoc cref="QueryAsync" path="/exception"/>
-    internal static async Task<TestRestoreResult> WhenServedAsync(
-        Func<Task<TestRestoreContent?>> ask,
-        TimeSpan within,
+    internal static async Task<TestRestoreResult> PollUntilServingAsync(
+        Func<Task<TestRestoreContent?>> query,
+        TimeSpan timeout,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var begun = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         while (true)
         {
             try
             {
-                var content = await ask();
-                return new((int)time.GetElapsedTime(begun).TotalSeconds) { Content = content };
+                var content = await query();
+                return new((int)time.GetElapsedTime(startedAt).TotalSeconds) { Content = content };
             }
-            catch (EtcdCallException) when (time.GetElapsedTime(begun) < within)
+            catch (EtcdCallException) when (time.GetElapsedTime(startedAt) < timeout)
             {
                 // etcd has not started yet.
             }
-            catch (EtcdCallException e)
+            catch (EtcdCallException exception)
             {
                 throw new CommandException(
-                    $"The temporary etcd server did not serve the restored data within {within.TotalSeconds:0} s: {e.Message}"
+                    $"The temporary etcd server did not serve the restored data within {timeout.TotalSeconds:0} s: {exception.Message}"
                 );
             }
 
-            await Task.Delay(Pause, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 
-    internal static async Task<TestRestoreContent?> ReadAsync(EtcdEndpoint etcd, CancellationToken cancellationToken)
+    internal static async Task<TestRestoreContent?> ReadContentAsync(EtcdEndpoint etcd, CancellationToken cancellationToken)
     {
         try
         {
-            var keys = await etcd.CountKeysAsync(cancellationToken);
-            var status = await etcd.StatusAsync(cancellationToken);
+            var keyCount = await etcd.CountKeysAsync(cancellationToken);
+            var status = await etcd.GetStatusAsync(cancellationToken);
             return EtcdVersion.TryParse(status.Version, out var version)
-                ? new(version, status.Revision, keys)
+                ? new(version, status.Revision, keyCount)
                 : throw new CommandException($"The server at {etcd.Url} reported an invalid etcd version: {status.Version}");
         }
-        catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
+        catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.NeedsUser)
         {
             // etcd checks permissions after the quorum read, so an authentication error proves that etcd serves reads.
             return null;

@@ -33,15 +33,15 @@ internal sealed class FaultChecks(TimeProvider time)
     /// </summary>
     internal static readonly TimeSpan MaxTimeInMinute = TimeSpan.FromSeconds(5);
 
-    private const int MaxKept = 500;
+    private const int MaxCachedResults = 500;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, FaultFindings> _findings = new(StringComparer.Ordinal);
-    private long _minute = time.GetTimestamp();
-    private TimeSpan _spent;
+    private long _windowStart = time.GetTimestamp();
+    private TimeSpan _timeSpent;
 
     /// <summary>The number of plans that have been checked, excluding cache hits.</summary>
-    public int Walks { get; private set; }
+    public int CheckCount { get; private set; }
 
     /// <summary>
     /// Returns the plan with the results of the check. Returns the plan unchanged if the check does not apply or the time budget is
@@ -56,50 +56,65 @@ internal sealed class FaultChecks(TimeProvider time)
 
         lock (_gate)
         {
-            return Find(desired, live, plan, hashes) is { } findings ? plan with { Faults = FaultMessages.Summarize(findings) } : plan;
+            return GetOrComputeFindings(desired, live, plan, hashes) is { } findings
+                ? plan with
+                {
+                    Faults = FaultMessages.Summarize(findings),
+                }
+                : plan;
         }
     }
 
     /// <returns>The results, or null if the time budget is exhausted.</returns>
-    private FaultFindings? Find(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
+    private FaultFindings? GetOrComputeFindings(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
-        var likeness = Likeness(desired, live, plan);
-        if (_findings.TryGetValue(likeness, out var known))
+        var cacheKey = ComputeCacheKey(desired, live, plan);
+        if (_findings.TryGetValue(cacheKey, out var cachedFindings))
         {
-            return known;
+            return cachedFindings;
         }
 
-        if (time.GetElapsedTime(_minute) >= TimeSpan.FromMinutes(1))
+        if (time.GetElapsedTime(_windowStart) >= TimeSpan.FromMinutes(1))
         {
-            _minute = time.GetTimestamp();
-            _spent = TimeSpan.Zero;
+            _windowStart = time.GetTimestamp();
+            _timeSpent = TimeSpan.Zero;
         }
 
-        if (_spent >= MaxTimeInMinute)
+        if (_timeSpent >= MaxTimeInMinute)
         {
             return null;
         }
 
-        if (_findings.Count >= MaxKept)
+        if (_findings.Count >= MaxCachedResults)
         {
             _findings.Clear();
         }
 
-        var began = time.GetTimestamp();
-        var once = hashes.Remembering();
-        var unchanged = desired with { Source = live.Record?.Accepted ?? desired.Source };
-        var findings = Walk(desired);
-        findings = findings with { BaselineEnds = [.. (unchanged.Spec == desired.Spec ? findings : Walk(unchanged)).Ends.Keys] };
-        _spent += time.GetElapsedTime(began);
-        Walks++;
-        return _findings[likeness] = findings;
+        var startedAt = time.GetTimestamp();
+        var cachedHashes = hashes.WithCache();
+        var baseline = desired with { Source = live.Record?.Accepted ?? desired.Source };
+        var findings = SimulateFaults(desired);
+        findings = findings with
+        {
+            BaselineOutcomes = [.. (baseline.Spec == desired.Spec ? findings : SimulateFaults(baseline)).Outcomes.Keys],
+        };
+        _timeSpent += time.GetElapsedTime(startedAt);
+        CheckCount++;
+        return _findings[cacheKey] = findings;
 
-        FaultFindings Walk(EtcdDesired goal) =>
-            new FaultWalk(goal, once, (to, seen) => EtcdPlanner.Decide(to, seen, once).Decision, time, MaxStates, MaxTime).Walk(live);
+        FaultFindings SimulateFaults(EtcdDesired goal) =>
+            new FaultWalk(
+                goal,
+                cachedHashes,
+                (target, state) => EtcdPlanner.Decide(target, state, cachedHashes).Decision,
+                time,
+                MaxStates,
+                MaxTime
+            ).SimulateFaults(live);
     }
 
     /// <summary>Returns the cache key, which covers the manifest, the state of each member and the steps of the plan.</summary>
-    private static string Likeness(EtcdDesired desired, EtcdLive live, PlanForecast plan)
+    private static string ComputeCacheKey(EtcdDesired desired, EtcdLive live, PlanForecast plan)
     {
         var members = live.Members.Select(member =>
             string.Create(

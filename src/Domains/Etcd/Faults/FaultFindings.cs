@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>The results of injecting faults at every point of a plan, one fault at a time.</summary>
-/// <param name="Moments">The number of points in the plan at which faults were injected.</param>
+/// <param name="InjectionPoints">The number of points in the plan at which faults were injected.</param>
 /// <param name="States">The number of distinct cluster states that were reached after a fault.</param>
-/// <param name="Served">The number of those states in which the cluster has quorum.</param>
+/// <param name="StatesWithQuorum">The number of those states in which the cluster has quorum.</param>
 /// <param name="WeakSteps">
 /// The numbers of the steps during which a single fault causes a loss of quorum. Step 0 is the time before the first step.
 /// </param>
@@ -14,21 +14,21 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// The number of faults that cause a delayed loss of quorum. The cluster survives the fault itself, but loses quorum during the operator's
 /// next steps.
 /// </param>
-/// <param name="Ends">The number of faults that led to each final outcome.</param>
+/// <param name="Outcomes">The number of faults that led to each final outcome.</param>
 /// <param name="IsComplete">True if the check explored all states without reaching a limit.</param>
 internal sealed record FaultFindings(
-    int Moments,
+    int InjectionPoints,
     int States,
-    int Served,
+    int StatesWithQuorum,
     ImmutableArray<int> WeakSteps,
     int Steps,
     int StoppedByRepair,
-    ImmutableSortedDictionary<string, int> Ends,
+    ImmutableSortedDictionary<string, int> Outcomes,
     bool IsComplete
 )
 {
     /// <summary>The outcomes that the same faults have without the change.</summary>
-    public ImmutableArray<string> BaselineEnds { get; init; } = [];
+    public ImmutableArray<string> BaselineOutcomes { get; init; } = [];
 
     /// <summary>The cluster reaches the plan's final state.</summary>
     public const string AsPlanned = "as planned";

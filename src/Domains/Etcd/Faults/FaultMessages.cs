@@ -7,93 +7,100 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// <summary>Formats the results of a fault check for users.</summary>
 internal static class FaultMessages
 {
-    public static FaultCheck Summarize(FaultFindings found) =>
-        new(string.Join(". ", Conclusions(found)), [.. Details(found)], found.States, found.Served, found.IsComplete);
+    public static FaultCheck Summarize(FaultFindings findings) =>
+        new(
+            string.Join(". ", ListConclusions(findings)),
+            [.. ListDetails(findings)],
+            findings.States,
+            findings.StatesWithQuorum,
+            findings.IsComplete
+        );
 
     /// <summary>
     /// Returns the summary sentences of a fault check. The first sentence states whether clients can keep writing after a fault. Each
     /// further sentence describes a problem that the change causes. Counts appear only in the detailed report.
     /// </summary>
-    private static IEnumerable<string> Conclusions(FaultFindings found)
+    private static IEnumerable<string> ListConclusions(FaultFindings findings)
     {
-        yield return Headline(found);
-        if (found.StoppedByRepair > 0)
+        yield return FormatHeadline(findings);
+        if (findings.StoppedByRepair > 0)
         {
             yield return "Some of the simulated faults cause a temporary write outage during a later step";
         }
 
-        var blockers = found
-            .Ends.Keys.Except(found.BaselineEnds)
-            .Where(end => end is not (FaultFindings.AsPlanned or FaultFindings.Never or FaultFindings.Unknown))
+        var blockers = findings
+            .Outcomes.Keys.Except(findings.BaselineOutcomes)
+            .Where(outcome => outcome is not (FaultFindings.AsPlanned or FaultFindings.Never or FaultFindings.Unknown))
             .ToArray();
         if (blockers.Length > 0)
         {
             yield return $"Some of the simulated faults require manual recovery [{string.Join(", ", blockers)}]";
         }
 
-        if (found.Ends.ContainsKey(FaultFindings.Never))
+        if (findings.Outcomes.ContainsKey(FaultFindings.Never))
         {
             yield return "Some of the simulated faults make the operator loop forever. This is a bug in the operator";
         }
 
-        if (!found.IsComplete)
+        if (!findings.IsComplete)
         {
             yield return "The fault simulation reached its limit, so the results are incomplete";
         }
     }
 
-    private static string Headline(FaultFindings found)
+    private static string FormatHeadline(FaultFindings findings)
     {
-        if (found.WeakSteps.IsEmpty)
+        if (findings.WeakSteps.IsEmpty)
         {
             return "Writes continue if any single member fails";
         }
 
-        return found.WeakSteps.Length == found.Steps + 1
+        return findings.WeakSteps.Length == findings.Steps + 1
             ? "If a member fails at any point, writes stop until quorum is restored"
-            : $"If a member fails {When(found.WeakSteps)}, writes stop until quorum is restored";
+            : $"If a member fails {DescribeSteps(findings.WeakSteps)}, writes stop until quorum is restored";
     }
 
-    private static string When(ImmutableArray<int> steps)
+    private static string DescribeSteps(ImmutableArray<int> steps)
     {
-        var during = steps.Where(step => step > 0).Select(step => step.ToString(CultureInfo.InvariantCulture)).ToArray();
+        var stepNumbers = steps.Where(step => step > 0).Select(step => step.ToString(CultureInfo.InvariantCulture)).ToArray();
         var before = steps.Contains(0) ? "before step 1" : "";
-        return during switch
+        return stepNumbers switch
         {
             [] => before,
-            [var one] => $"{(before.Length > 0 ? $"{before} or " : "")}during step {one}",
-            [.. var first, var last] => $"{(before.Length > 0 ? $"{before} or " : "")}during step {string.Join(", ", first)} or {last}",
+            [var onlyStep] => $"{(before.Length > 0 ? $"{before} or " : "")}during step {onlyStep}",
+            [.. var earlierSteps, var last] =>
+                $"{(before.Length > 0 ? $"{before} or " : "")}during step {string.Join(", ", earlierSteps)} or {last}",
         };
     }
 
-    private static IEnumerable<string> Details(FaultFindings found)
+    private static IEnumerable<string> ListDetails(FaultFindings findings)
     {
-        yield return $"The simulation injected one fault at a time at {Count(found.Moments, "point")} in the plan. It tested a crash, "
+        yield return $"The simulation injected one fault at a time at {FormatCount(findings.InjectionPoints, "point")} in the plan. It tested a crash, "
             + "data loss and node loss for each member, and an operator crash during each step";
-        yield return $"The simulation explored {Count(found.States, "state")} ({found.Served} with quorum)"
-            + (found.IsComplete ? "" : " before it reached its limit");
+        yield return $"The simulation explored {FormatCount(findings.States, "state")} ({findings.StatesWithQuorum} with quorum)"
+            + (findings.IsComplete ? "" : " before it reached its limit");
 
-        var all = Count(found.Ends.Values.Sum(), "fault");
-        yield return $"For {found.Ends.GetValueOrDefault(FaultFindings.AsPlanned)} of {all}, the plan completes without manual recovery";
-        foreach (var (end, times) in found.Ends.Where(end => end.Key != FaultFindings.AsPlanned))
+        var total = FormatCount(findings.Outcomes.Values.Sum(), "fault");
+        yield return $"For {findings.Outcomes.GetValueOrDefault(FaultFindings.AsPlanned)} of {total}, the plan completes without manual recovery";
+        foreach (var (outcome, count) in findings.Outcomes.Where(outcome => outcome.Key != FaultFindings.AsPlanned))
         {
-            yield return end switch
+            yield return outcome switch
             {
-                FaultFindings.Never => $"For {times} of {all}, the operator loops forever. This is a bug in the operator",
-                FaultFindings.Unknown => $"For {times} of {all}, the simulation stopped before the outcome was known",
-                _ => $"For {times} of {all}, the cluster requires manual recovery [{end}]",
+                FaultFindings.Never => $"For {count} of {total}, the operator loops forever. This is a bug in the operator",
+                FaultFindings.Unknown => $"For {count} of {total}, the simulation stopped before the outcome was known",
+                _ => $"For {count} of {total}, the cluster requires manual recovery [{outcome}]",
             };
         }
 
-        if (found.StoppedByRepair > 0)
+        if (findings.StoppedByRepair > 0)
         {
-            yield return $"For {found.StoppedByRepair} of {all}, a later step causes a temporary write outage";
+            yield return $"For {findings.StoppedByRepair} of {total}, a later step causes a temporary write outage";
         }
 
         yield return "The simulation covers members, pods, volumes and nodes. It does not cover slow disks, network failures or other "
             + "workloads";
     }
 
-    private static string Count(int count, string noun) =>
+    private static string FormatCount(int count, string noun) =>
         string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count == 1 ? "" : "s")}");
 }

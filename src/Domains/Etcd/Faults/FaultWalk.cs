@@ -14,12 +14,12 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// Simulates faults at every point of a plan, one fault at a time. A fault kills a member, wipes a member's data, removes a member's node,
 /// or kills the operator in the middle of a step. The real planner then handles the fault in the same simulation that produced the plan.
 /// </summary>
-/// <param name="next">The planner's decision function.</param>
+/// <param name="decide">The planner's decision function.</param>
 /// <param name="maxTime">The time limit for exploring states.</param>
 internal sealed class FaultWalk(
     EtcdDesired desired,
     EtcdHashes hashes,
-    Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next,
+    Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> decide,
     TimeProvider time,
     int maxStates,
     TimeSpan maxTime
@@ -31,34 +31,34 @@ internal sealed class FaultWalk(
     private readonly Dictionary<string, Outcome> _outcomes = new(StringComparer.Ordinal);
 
     /// <summary>The cached digests of the objects that several states share.</summary>
-    private readonly Dictionary<object, string> _parts = new(ReferenceEqualityComparer.Instance);
-    private readonly long _began = time.GetTimestamp();
+    private readonly Dictionary<object, string> _digests = new(ReferenceEqualityComparer.Instance);
+    private readonly long _startedAt = time.GetTimestamp();
     private int _states;
-    private int _served;
+    private int _statesWithQuorum;
     private bool _isComplete = true;
 
-    public FaultFindings Walk(EtcdLive start)
+    public FaultFindings SimulateFaults(EtcdLive initialState)
     {
         // The result must not depend on the moment at which each member was queried.
-        var (moments, steps) = Plan(EtcdModel.Replicate(start));
-        var faults = moments.SelectMany(moment => Faults(moment).Select(fault => (moment.Number, Live: fault))).ToArray();
-        var ends = new SortedDictionary<string, int>(StringComparer.Ordinal);
+        var (moments, steps) = SimulatePlan(EtcdModel.ReplicateLog(initialState));
+        var scenarios = moments.SelectMany(moment => InjectFaults(moment).Select(state => (moment.Number, Live: state))).ToArray();
+        var outcomeCounts = new SortedDictionary<string, int>(StringComparer.Ordinal);
         var stoppedByRepair = 0;
-        foreach (var (_, live) in faults)
+        foreach (var (_, live) in scenarios)
         {
-            var outcome = Follow(live);
-            ends[outcome.End] = ends.GetValueOrDefault(outcome.End) + 1;
-            stoppedByRepair += EtcdModel.HasQuorum(live) && outcome.Stops ? 1 : 0;
+            var outcome = SimulateRecovery(live);
+            outcomeCounts[outcome.End] = outcomeCounts.GetValueOrDefault(outcome.End) + 1;
+            stoppedByRepair += EtcdModel.HasQuorum(live) && outcome.LosesQuorum ? 1 : 0;
         }
 
         return new(
             moments.Count,
             _states,
-            _served,
-            [.. faults.Where(fault => !EtcdModel.HasQuorum(fault.Live)).Select(fault => fault.Number).Distinct().Order()],
+            _statesWithQuorum,
+            [.. scenarios.Where(scenario => !EtcdModel.HasQuorum(scenario.Live)).Select(scenario => scenario.Number).Distinct().Order()],
             steps,
             stoppedByRepair,
-            ends.ToImmutableSortedDictionary(StringComparer.Ordinal),
+            outcomeCounts.ToImmutableSortedDictionary(StringComparer.Ordinal),
             _isComplete
         );
     }
@@ -67,42 +67,42 @@ internal sealed class FaultWalk(
     /// Simulates the plan without faults and returns every intermediate cluster state. Each state carries the number of the most recently
     /// started step.
     /// </summary>
-    private (List<Moment> Moments, int Steps) Plan(EtcdLive start)
+    private (List<Moment> Moments, int Steps) SimulatePlan(EtcdLive initialState)
     {
         var moments = new List<Moment>();
-        var number = 0;
-        for (var live = start; moments.Count < maxStates; )
+        var stepNumber = 0;
+        for (var live = initialState; moments.Count < maxStates; )
         {
-            if (!_outcomes.TryAdd(Key(live), new(FaultFindings.AsPlanned, Stops: false)))
+            if (!_outcomes.TryAdd(ComputeStateKey(live), new(FaultFindings.AsPlanned, LosesQuorum: false)))
             {
                 break;
             }
 
-            var (after, step, _) = Continue(live, waits: false);
-            moments.Add(new(live, number, step, after));
+            var (after, step, _) = Advance(live, canExpireGrace: false);
+            moments.Add(new(live, stepNumber, step, after));
             if (after is null)
             {
                 break;
             }
 
-            number += step is not null && !step.Describe(live).IsMinor ? 1 : 0;
+            stepNumber += step is not null && !step.Describe(live).IsMinor ? 1 : 0;
             live = after;
         }
 
-        return (moments, number);
+        return (moments, stepNumber);
     }
 
-    private static IEnumerable<EtcdLive> Faults(Moment moment)
+    private static IEnumerable<EtcdLive> InjectFaults(Moment moment)
     {
         var live = moment.Live;
         foreach (var member in live.Members.Where(member => member is { Pod: not null, Entry.Started: true }))
         {
             foreach (
-                var fault in (Func<MemberLive, MemberLive>[])
+                var injectedFault in (Func<MemberLive, MemberLive>[])
                     [UnresponsiveMember.MakeUnresponsive, MemberFaults.WithoutData, MemberFaults.WithoutNode]
             )
             {
-                yield return EtcdModel.Elect(EtcdModel.Change(live, member.Index, fault)) with
+                yield return EtcdModel.ElectLeader(EtcdModel.ChangeMember(live, member.Index, injectedFault)) with
                 {
                     Settled = false,
                 };
@@ -111,9 +111,9 @@ internal sealed class FaultWalk(
 
         if (moment is { Step: { } step, After: { } after })
         {
-            foreach (var half in InterruptedStep.Enumerate(live, step, after))
+            foreach (var partialState in InterruptedStep.ListPartialStates(live, step, after))
             {
-                yield return half with
+                yield return partialState with
                 {
                     Settled = false,
                 };
@@ -122,44 +122,44 @@ internal sealed class FaultWalk(
     }
 
     /// <summary>Returns the outcome for the cluster if no further fault occurs.</summary>
-    private Outcome Follow(EtcdLive faulty)
+    private Outcome SimulateRecovery(EtcdLive faultyState)
     {
-        var way = new List<(string Key, bool HasQuorum)>();
+        var path = new List<(string Key, bool HasQuorum)>();
         Outcome outcome;
-        for (var live = faulty; ; )
+        for (var live = faultyState; ; )
         {
-            var key = Key(live);
+            var key = ComputeStateKey(live);
             if (_outcomes.TryGetValue(key, out outcome))
             {
                 break;
             }
 
             // If this state is visited again before its outcome is known, the path is an endless cycle.
-            _outcomes[key] = new(FaultFindings.Never, Stops: false);
+            _outcomes[key] = new(FaultFindings.Never, LosesQuorum: false);
             var hasQuorum = EtcdModel.HasQuorum(live);
-            way.Add((key, hasQuorum));
+            path.Add((key, hasQuorum));
             _states++;
-            _served += hasQuorum ? 1 : 0;
-            if (_states >= maxStates || time.GetElapsedTime(_began) >= maxTime)
+            _statesWithQuorum += hasQuorum ? 1 : 0;
+            if (_states >= maxStates || time.GetElapsedTime(_startedAt) >= maxTime)
             {
                 _isComplete = false;
-                outcome = new(FaultFindings.Unknown, Stops: false);
+                outcome = new(FaultFindings.Unknown, LosesQuorum: false);
                 break;
             }
 
-            var (after, _, end) = Continue(live, waits: true);
+            var (after, _, finalOutcome) = Advance(live, canExpireGrace: true);
             if (after is null)
             {
-                outcome = new(end!, Stops: false);
+                outcome = new(finalOutcome!, LosesQuorum: false);
                 break;
             }
 
             live = after;
         }
 
-        foreach (var (key, hasQuorum) in Enumerable.Reverse(way))
+        foreach (var (key, hasQuorum) in Enumerable.Reverse(path))
         {
-            _outcomes[key] = outcome = outcome with { Stops = outcome.Stops || !hasQuorum };
+            _outcomes[key] = outcome = outcome with { LosesQuorum = outcome.LosesQuorum || !hasQuorum };
         }
 
         return outcome;
@@ -169,13 +169,13 @@ internal sealed class FaultWalk(
     /// Returns the next state, which results from an operator step or from the simulated progress of Kubernetes and etcd. If no state
     /// follows, returns the final outcome.
     /// </summary>
-    /// <param name="waits">Whether the grace period of unresponsive members may expire.</param>
-    private (EtcdLive? After, EtcdStep? Step, string? End) Continue(EtcdLive live, bool waits)
+    /// <param name="canExpireGrace">Whether the grace period of unresponsive members may expire.</param>
+    private (EtcdLive? After, EtcdStep? Step, string? End) Advance(EtcdLive live, bool canExpireGrace)
     {
-        var decision = next(desired, EtcdModel.Observed(live));
-        if (decision is Decision<EtcdStep>.Act { Step: var step } && EtcdModel.IsTaken(live, step))
+        var decision = decide(desired, EtcdModel.SimulateObservation(live));
+        if (decision is Decision<EtcdStep>.Act { Step: var step } && EtcdModel.IsAcceptedByEtcd(live, step))
         {
-            return (ClearStartedFlag(EtcdForecast.After(desired, _model, live, step)), step, null);
+            return (ClearStartedFlag(EtcdForecast.SimulateStep(desired, _model, live, step)), step, null);
         }
 
         if (decision is Decision<EtcdStep>.Converged)
@@ -183,46 +183,48 @@ internal sealed class FaultWalk(
             return (null, null, FaultFindings.AsPlanned);
         }
 
-        if (EtcdForecast.Later(desired, _model, live) is var later && !ReferenceEquals(later, live))
+        if (EtcdForecast.SimulateProgress(desired, _model, live) is var laterState && !ReferenceEquals(laterState, live))
         {
-            return (later, null, null);
+            return (laterState, null, null);
         }
 
-        return waits && EtcdModel.PastGrace(live) is var past && !ReferenceEquals(past, live)
-            ? (past, null, null)
+        return canExpireGrace && EtcdModel.ExpireGracePeriods(live) is var afterGrace && !ReferenceEquals(afterGrace, live)
+            ? (afterGrace, null, null)
             : (null, null, decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id);
     }
 
-    /// <summary>Clears <c>HasBegun</c> to merge states that differ only in this flag. The flag affects only maintenance windows.</summary>
+    /// <summary>Clears <c>HasStarted</c> to merge states that differ only in this flag. The flag affects only maintenance windows.</summary>
     private static EtcdLive ClearStartedFlag(EtcdLive live) =>
-        live.Record is { HasBegun: true } record ? live with { Record = record with { HasBegun = false } } : live;
+        live.Record is { HasStarted: true } record ? live with { Record = record with { HasStarted = false } } : live;
 
     /// <summary>
     /// Returns a key that covers the planner's entire input, so that two states are merged only if the planner cannot distinguish them.
     /// Consecutive states share the cluster record and most members, so each of those objects is serialized only once.
     /// </summary>
-    private string Key(EtcdLive live) =>
+    private string ComputeStateKey(EtcdLive live) =>
         string.Join(
             ' ',
-            live.Members.Select(KeyOfPart).Prepend(KeyOfPart(live.Record)).Append(Digest(live with { Record = null, Members = [] }))
+            live.Members.Select(GetCachedDigest)
+                .Prepend(GetCachedDigest(live.Record))
+                .Append(ComputeDigest(live with { Record = null, Members = [] }))
         );
 
-    private string KeyOfPart(object? part)
+    private string GetCachedDigest(object? part)
     {
         if (part is null)
         {
             return "";
         }
 
-        return _parts.TryGetValue(part, out var known) ? known : _parts[part] = Digest(part);
+        return _digests.TryGetValue(part, out var digest) ? digest : _digests[part] = ComputeDigest(part);
     }
 
-    private static string Digest(object part) =>
+    private static string ComputeDigest(object part) =>
         Convert.ToBase64String(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(part, PassRecorder.Options)));
 
     /// <param name="End">The final outcome.</param>
-    /// <param name="Stops">Whether the cluster lacks quorum in this state or a later one.</param>
-    private readonly record struct Outcome(string End, bool Stops);
+    /// <param name="LosesQuorum">Whether the cluster lacks quorum in this state or a later one.</param>
+    private readonly record struct Outcome(string End, bool LosesQuorum);
 
     /// <param name="Number">The number of the most recently started step.</param>
     /// <param name="Step">The operator's next step. Null if the model advances without the operator.</param>

@@ -7,40 +7,44 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 internal static class InterruptedStep
 {
     /// <param name="after">The state after the complete step.</param>
-    public static IEnumerable<EtcdLive> Enumerate(EtcdLive before, EtcdStep step, EtcdLive after)
+    public static IEnumerable<EtcdLive> ListPartialStates(EtcdLive before, EtcdStep step, EtcdLive after)
     {
         switch (step)
         {
-            case EtcdStep.StartSeed { Index: var i }:
-                yield return Part(i, (was, now) => was with { Boot = now.Boot });
+            case EtcdStep.StartSeed { Index: var index }:
+                yield return ApplyPartially(index, (old, updated) => old with { Boot = updated.Boot });
                 break;
-            case EtcdStep.StartMember { Index: var i, NeedsName: true }:
-                yield return Part(i, (was, now) => was with { StatefulSet = now.StatefulSet });
+            case EtcdStep.StartMember { Index: var index, NeedsDnsName: true }:
+                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
                 break;
-            case EtcdStep.StartMember { Index: var i }:
-                yield return Part(i, (was, now) => was with { Boot = now.Boot });
+            case EtcdStep.StartMember { Index: var index }:
+                yield return ApplyPartially(index, (old, updated) => old with { Boot = updated.Boot });
                 break;
-            case EtcdStep.RestoreMember { Index: var i }:
-                yield return Part(i, (was, now) => was with { Boot = now.Boot });
+            case EtcdStep.RestoreMember { Index: var index }:
+                yield return ApplyPartially(index, (old, updated) => old with { Boot = updated.Boot });
                 break;
-            case EtcdStep.DeleteMember { Index: var i }:
-                yield return Part(i, (was, now) => was with { StatefulSet = now.StatefulSet });
+            case EtcdStep.DeleteMember { Index: var index }:
+                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
                 break;
-            case EtcdStep.UpdateMember { Index: var i }:
-                yield return Part(i, (was, now) => was with { StatefulSet = now.StatefulSet });
+            case EtcdStep.UpdateMember { Index: var index }:
+                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
 
                 // A terminating member keeps responding until its process exits.
-                yield return Part(i, (was, now) => now with { Endpoint = was.Endpoint });
+                yield return ApplyPartially(index, (old, updated) => updated with { Endpoint = old.Endpoint });
                 break;
-            case EtcdStep.AddToClientService { Index: var i }:
-                yield return Part(i, (was, now) => was with { StatefulSet = now.StatefulSet });
+            case EtcdStep.AddToClientService { Index: var index }:
+                yield return ApplyPartially(index, (old, updated) => old with { StatefulSet = updated.StatefulSet });
                 break;
-            case EtcdStep.RemoveFromClientService { Index: var i }:
-                yield return Part(i, (was, now) => was with { Pod = now.Pod });
+            case EtcdStep.RemoveFromClientService { Index: var index }:
+                yield return ApplyPartially(index, (old, updated) => old with { Pod = updated.Pod });
                 break;
         }
 
-        EtcdLive Part(int index, Func<MemberLive, MemberLive, MemberLive> part) =>
-            EtcdModel.Change(before, index, m => part(m, after.Members.FirstOrDefault(a => a.Index == index) ?? new MemberLive(index)));
+        EtcdLive ApplyPartially(int memberIndex, Func<MemberLive, MemberLive, MemberLive> merge) =>
+            EtcdModel.ChangeMember(
+                before,
+                memberIndex,
+                member => merge(member, after.Members.FirstOrDefault(other => other.Index == memberIndex) ?? new MemberLive(memberIndex))
+            );
     }
 }

@@ -13,42 +13,44 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// </summary>
 internal static class LossForecast
 {
-    /// <param name="places">
+    /// <param name="locations">
     /// The location of each member by index, such as <c>node worker-1</c>. Members in the same location are lost together. If null, each
     /// member is lost separately, along with its data.
     /// </param>
-    public static ImmutableArray<PlanForecast> Unfold(
+    public static ImmutableArray<PlanForecast> ForecastLosses(
         EtcdDesired desired,
         EtcdLive live,
-        IReadOnlyDictionary<int, string>? places,
+        IReadOnlyDictionary<int, string>? locations,
         EtcdHashes hashes
     )
     {
         var names = new EtcdNames(live.Cluster);
-        var there = live.Members.Where(member => member is { Pod: not null, Entry: not null });
-        return places is null
-            ? [.. there.Select(member => After(names.Member(member.Index), [member.Index], MemberFaults.WithoutData))]
+        var liveMembers = live.Members.Where(member => member is { Pod: not null, Entry: not null });
+        return locations is null
+            ? [.. liveMembers.Select(member => ForecastLoss(names.GetMemberName(member.Index), [member.Index], MemberFaults.WithoutData))]
             :
             [
-                .. there
-                    .Where(member => places.ContainsKey(member.Index))
-                    .GroupBy(member => places[member.Index])
-                    .OrderBy(place => place.Key, StringComparer.Ordinal)
-                    .Select(place =>
-                        After(
-                            $"{place.Key} with {string.Join(", ", place.Select(member => names.Member(member.Index)))}",
-                            [.. place.Select(member => member.Index)],
-                            member => UnresponsiveMember.ForLong(MemberFaults.WithoutNode(member))
+                .. liveMembers
+                    .Where(member => locations.ContainsKey(member.Index))
+                    .GroupBy(member => locations[member.Index])
+                    .OrderBy(location => location.Key, StringComparer.Ordinal)
+                    .Select(location =>
+                        ForecastLoss(
+                            $"{location.Key} with {string.Join(", ", location.Select(member => names.GetMemberName(member.Index)))}",
+                            [.. location.Select(member => member.Index)],
+                            member => UnresponsiveMember.MakeUnresponsiveForLong(MemberFaults.WithoutNode(member))
                         )
                     ),
             ];
 
-        PlanForecast After(string what, ImmutableArray<int> lost, Func<MemberLive, MemberLive> fault)
+        PlanForecast ForecastLoss(string description, ImmutableArray<int> lostIndexes, Func<MemberLive, MemberLive> injectedFault)
         {
-            var after = EtcdModel.Elect(lost.Aggregate(live, (before, index) => EtcdModel.Change(before, index, fault)));
-            var writes = EtcdModel.HasQuorum(after) ? "writes would continue" : "writes would stop until quorum is restored";
-            var plan = EtcdForecast.Unfold(desired, EtcdModel.Observed(after), hashes);
-            return plan with { Change = [$"if {what} were lost now, {writes}", .. plan.Change] };
+            var after = EtcdModel.ElectLeader(
+                lostIndexes.Aggregate(live, (before, index) => EtcdModel.ChangeMember(before, index, injectedFault))
+            );
+            var writeImpact = EtcdModel.HasQuorum(after) ? "writes would continue" : "writes would stop until quorum is restored";
+            var plan = EtcdForecast.ComputePlan(desired, EtcdModel.SimulateObservation(after), hashes);
+            return plan with { Change = [$"if {description} were lost now, {writeImpact}", .. plan.Change] };
         }
     }
 }

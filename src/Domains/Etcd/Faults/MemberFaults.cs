@@ -5,17 +5,17 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// <summary>The external faults that can affect a single member.</summary>
 internal static class MemberFaults
 {
-    public static IEnumerable<(string What, Func<MemberLive, MemberLive> Change)> Enumerate(MemberLive member)
+    public static IEnumerable<(string Description, Func<MemberLive, MemberLive> Change)> Enumerate(MemberLive member)
     {
         if (member.Pod is not null)
         {
             // Include a stale termination message from the member's first start. The pod keeps that message, although it no longer applies.
             yield return (
                 "is killed",
-                m =>
-                    UnresponsiveMember.MakeUnresponsive(m) with
+                target =>
+                    UnresponsiveMember.MakeUnresponsive(target) with
                     {
-                        Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with
+                        Pod = UnresponsiveMember.MakeUnresponsive(target).Pod! with
                         {
                             TerminationMessage = "cannot fetch cluster info from peer urls",
                         },
@@ -23,9 +23,9 @@ internal static class MemberFaults
             );
             yield return (
                 "is evicted but briefly keeps responding",
-                m => m with { Pod = m.Pod! with { Terminating = true, Ready = false } }
+                target => target with { Pod = target.Pod! with { Terminating = true, Ready = false } }
             );
-            yield return ("loses its pod", m => UnresponsiveMember.MakeUnresponsive(m) with { Pod = null });
+            yield return ("loses its pod", target => UnresponsiveMember.MakeUnresponsive(target) with { Pod = null });
             yield return ("is wiped", WithoutData);
         }
 
@@ -38,27 +38,30 @@ internal static class MemberFaults
         {
             yield return (
                 "cannot be started",
-                m =>
-                    UnresponsiveMember.MakeUnresponsive(m) with
+                target =>
+                    UnresponsiveMember.MakeUnresponsive(target) with
                     {
-                        Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with { WaitingReason = "ErrImagePull" },
+                        Pod = UnresponsiveMember.MakeUnresponsive(target).Pod! with { WaitingReason = "ErrImagePull" },
                     }
             );
         }
 
         if (member.StatefulSet is not null)
         {
-            yield return ("loses its StatefulSet", m => UnresponsiveMember.MakeUnresponsive(m) with { StatefulSet = null, Pod = null });
+            yield return (
+                "loses its StatefulSet",
+                target => UnresponsiveMember.MakeUnresponsive(target) with { StatefulSet = null, Pod = null }
+            );
             yield return (
                 "loses its StatefulSet and its volume",
-                m => UnresponsiveMember.MakeUnresponsive(m) with { StatefulSet = null, Pod = null, Claim = null }
+                target => UnresponsiveMember.MakeUnresponsive(target) with { StatefulSet = null, Pod = null, Claim = null }
             );
-            yield return ("loses its StatefulSet but keeps its pod", m => m with { StatefulSet = null });
+            yield return ("loses its StatefulSet but keeps its pod", target => target with { StatefulSet = null });
         }
 
         if (member.Boot is not null)
         {
-            yield return ("loses its boot ConfigMap", m => m with { Boot = null });
+            yield return ("loses its boot ConfigMap", target => target with { Boot = null });
         }
     }
 

@@ -25,10 +25,12 @@ public sealed record EtcdLive
     /// The last known details of a cluster record that has been deleted. Null if the record still exists or this operator process never
     /// observed the record.
     /// </summary>
-    public DeletedRecord? RecordGone { get; init; }
+    [JsonPropertyName("RecordGone")]
+    public DeletedRecord? DeletedRecord { get; init; }
 
     /// <summary>The reason why the cluster's record ConfigMap could not be parsed, or null if there was no error.</summary>
-    public string? RecordFault { get; init; }
+    [JsonPropertyName("RecordFault")]
+    public string? RecordError { get; init; }
 
     /// <summary>Another operator that also writes the cluster's record ConfigMap, or null if there is no conflict.</summary>
     public OtherOperator? OtherWriter { get; init; }
@@ -143,15 +145,18 @@ public sealed record EtcdLive
     public KeptSnapshot? KeptElsewhere { get; init; }
 
     /// <summary>The file name of a snapshot that a user has requested or that is due on schedule. Null if no snapshot is needed.</summary>
-    public string? AskedSnapshot { get; init; }
+    [JsonPropertyName("AskedSnapshot")]
+    public string? RequestedSnapshot { get; init; }
 
     /// <summary>The reason why the requested snapshot could not be started, or null if there is no known error.</summary>
-    public string? AskedSnapshotFault { get; init; }
+    [JsonPropertyName("AskedSnapshotFault")]
+    public string? RequestedSnapshotError { get; init; }
 
     /// <summary>
     /// The reason why the snapshot of a <see cref="VolumeRescue"/> could not be started or is overdue. Null if there is no known error.
     /// </summary>
-    public string? RescueSnapshotFault { get; init; }
+    [JsonPropertyName("RescueSnapshotFault")]
+    public string? RescueSnapshotError { get; init; }
 
     /// <summary>The rejection of the client Service by Kubernetes. Null if Kubernetes accepted the Service or a retry is due.</summary>
     public RefusedService? RefusedClientService { get; init; }
@@ -178,7 +183,8 @@ public sealed record EtcdLive
     /// A description of the key prefixes that contain the most keys, or null if the description is unavailable. The operator queries the
     /// prefixes only during a <c>NOSPACE</c> alarm that compaction cannot resolve.
     /// </summary>
-    public string? MostKeys { get; init; }
+    [JsonPropertyName("MostKeys")]
+    public string? LargestKeyPrefixes { get; init; }
 
     /// <summary>
     /// The scheduled start time of the maintenance that is currently due. Null if no maintenance is due or the maintenance is complete.
@@ -189,7 +195,7 @@ public sealed record EtcdLive
     [JsonIgnore]
     public IEnumerable<MemberAlarm> Alarms =>
         Members
-            .Select(MemberHealth.Status)
+            .Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
             .SelectMany(status => status.Alarms.Select(name => new MemberAlarm(status.MemberId, name)).Concat(status.OtherAlarms))
             .Distinct()
@@ -216,9 +222,9 @@ public sealed record EtcdLive
     /// </summary>
     public long GetBytesInUse(EndpointStatus member) =>
         Voters
-            .Select(MemberHealth.Status)
+            .Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
-            .Where(other => other.Revision > 0 && other.Revision == member.Revision)
+            .Where(voter => voter.Revision > 0 && voter.Revision == member.Revision)
             .Append(member)
             .Min(status => status.DbSizeInUseBytes);
 }
@@ -229,11 +235,11 @@ public sealed record MemberHashes(IReadOnlyDictionary<int, DataHash> ByIndex, IR
 
 /// <summary>Another operator that has the same operator ID but uses a different leader election lease.</summary>
 /// <param name="Name">The name of the other operator's process, as stored in the cluster's record ConfigMap.</param>
-/// <param name="IsTold">
+/// <param name="IsReported">
 /// True if this operator has flagged the conflict in an annotation on the cluster's record ConfigMap. The annotation makes the other
 /// operator stop writing too.
 /// </param>
-public sealed record OtherOperator(string Name, bool IsTold);
+public sealed record OtherOperator(string Name, [property: JsonPropertyName("IsTold")] bool IsReported);
 
 /// <summary>The last known details of a deleted cluster record.</summary>
 /// <param name="NextIndex">
@@ -273,10 +279,10 @@ public sealed record MissingConnection(int Index, int To);
 
 /// <summary>A Service that Kubernetes rejected, for example because a quota forbids its type.</summary>
 /// <param name="Hash">The hash of the desired Service.</param>
-public sealed record RefusedService(string Hash, Blocker Why)
+public sealed record RefusedService(string Hash, [property: JsonPropertyName("Why")] Blocker Reason)
 {
     /// <summary>
     /// True if the repository's policy forbids the Service. In that case, the operator does not send the Service to the API server.
     /// </summary>
-    internal bool IsForbidden => Why.Kind == ReconcileBlockers.AcceptedNotAllowed;
+    internal bool IsForbidden => Reason.Kind == ReconcileBlockers.AcceptedNotAllowed;
 }

@@ -21,39 +21,39 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 
     public override string Version => CoreOsVersion;
 
-    protected override string Project => "the CoreOS etcd-operator";
+    protected override string OperatorName => "the CoreOS etcd-operator";
 
     protected override string SpecType => "CoreOsSpec";
 
     protected override void Translate(SpecSection spec, TranslatedSpec translated, string cluster)
     {
-        translated.Put(TranslatedSpec.Text(spec.Location, DefaultRepository), spec.PathOf("repository"), "image", "repository");
-        translated.Take(spec, "repository", "image", "repository");
-        translated.Take(spec, "size", "size");
-        translated.Take(spec, "version", "version");
-        translated.Take(spec, "paused", "suspend");
+        translated.SetField(TranslatedSpec.CreateText(spec.Location, DefaultRepository), spec.GetPath("repository"), "image", "repository");
+        translated.CopyField(spec, "repository", "image", "repository");
+        translated.CopyField(spec, "size", "size");
+        translated.CopyField(spec, "version", "version");
+        translated.CopyField(spec, "paused", "suspend");
         if (!spec.Has("version"))
         {
-            spec.Missing(
+            spec.ReportMissing(
                 "version",
                 $"specify a version such as {EtcdReleases.Recommended}. The CoreOS etcd-operator defaults to {DefaultVersion}, "
                     + "which this operator does not support"
             );
-            translated.Put(new YamlRefused(spec.Location), spec.PathOf("version"), "version");
+            translated.SetField(new YamlRefused(spec.Location), spec.GetPath("version"), "version");
         }
 
         if (spec.GetSection("TLS") is { } tls)
         {
-            Refuse(
+            RejectIfSet(
                 tls,
                 "static",
                 "CoreOS TLS Secrets are not supported, because their key names differ from this operator's. Rewrite the manifest as "
-                    + $"{OwnApiVersion}. Set spec.tls: {{}} to have the operator issue certificates, or set spec.tls.certificates to "
+                    + $"{NativeApiVersion}. Set spec.tls: {{}} to have the operator issue certificates, or set spec.tls.certificates to "
                     + "use your own (see docs/etcd/tls.md)"
             );
         }
 
-        translated.Put(TranslatedSpec.Value(spec.Location, "true"), spec.PathOf("pod"), "storage", "ephemeral");
+        translated.SetField(TranslatedSpec.CreateScalar(spec.Location, "true"), spec.GetPath("pod"), "storage", "ephemeral");
         if (spec.GetSection("pod") is { } pod)
         {
             TranslatePod(pod, translated, cluster);
@@ -62,40 +62,40 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 
     private static void TranslatePod(SpecSection pod, TranslatedSpec translated, string cluster)
     {
-        translated.Take(pod, "labels", "podLabels");
-        translated.Take(pod, "annotations", "podAnnotations");
-        translated.Take(pod, "nodeSelector", "nodeSelector");
-        translated.Take(pod, "tolerations", "tolerations");
-        translated.Take(pod, "resources", "resources");
-        translated.Take(pod, "securityContext", "podTemplate", "spec", "securityContext");
+        translated.CopyField(pod, "labels", "podLabels");
+        translated.CopyField(pod, "annotations", "podAnnotations");
+        translated.CopyField(pod, "nodeSelector", "nodeSelector");
+        translated.CopyField(pod, "tolerations", "tolerations");
+        translated.CopyField(pod, "resources", "resources");
+        translated.CopyField(pod, "securityContext", "podTemplate", "spec", "securityContext");
         TranslateAffinity(pod, translated, cluster);
         TranslateClaim(pod, translated);
         TranslateEnvironment(pod, translated);
-        PassOver(pod, "busyboxImage", "ignored, because this operator does not use an init container to wait for DNS");
-        PassOver(pod, "DNSTimeoutInSecond", "ignored, because this operator does not use an init container to wait for DNS");
-        PassOver(pod, "ClusterDomain", "ignored, because member addresses do not include the cluster domain");
+        WarnIfSet(pod, "busyboxImage", "ignored, because this operator does not use an init container to wait for DNS");
+        WarnIfSet(pod, "DNSTimeoutInSecond", "ignored, because this operator does not use an init container to wait for DNS");
+        WarnIfSet(pod, "ClusterDomain", "ignored, because member addresses do not include the cluster domain");
     }
 
     private static void TranslateAffinity(SpecSection pod, TranslatedSpec translated, string cluster)
     {
-        var apart = pod["antiAffinity"].Boolean == true;
+        var hasAntiAffinity = pod["antiAffinity"].Boolean == true;
         if (pod.Has("affinity"))
         {
             var selectors = new MemberSelectors(("etcd_cluster", cluster, ObjectLabels.Cluster), ("app", "etcd", ObjectLabels.Application));
-            translated.Put(selectors.Translate(pod.Mapping["affinity"]!), pod.PathOf("affinity"), "affinity");
+            translated.SetField(selectors.Translate(pod.Mapping["affinity"]!), pod.GetPath("affinity"), "affinity");
         }
-        else if (apart)
+        else if (hasAntiAffinity)
         {
-            var at = pod.LocationOf("antiAffinity");
-            var members = TranslatedSpec.Mapping(at, (ObjectLabels.Cluster, TranslatedSpec.Text(at, cluster)));
-            var term = TranslatedSpec.Mapping(
-                at,
-                ("labelSelector", TranslatedSpec.Mapping(at, ("matchLabels", members))),
-                ("topologyKey", TranslatedSpec.Text(at, "kubernetes.io/hostname"))
+            var location = pod.GetLocation("antiAffinity");
+            var memberLabels = TranslatedSpec.CreateMapping(location, (ObjectLabels.Cluster, TranslatedSpec.CreateText(location, cluster)));
+            var term = TranslatedSpec.CreateMapping(
+                location,
+                ("labelSelector", TranslatedSpec.CreateMapping(location, ("matchLabels", memberLabels))),
+                ("topologyKey", TranslatedSpec.CreateText(location, "kubernetes.io/hostname"))
             );
-            translated.Put(
-                TranslatedSpec.List(at, term),
-                pod.PathOf("antiAffinity"),
+            translated.SetField(
+                TranslatedSpec.CreateList(location, term),
+                pod.GetPath("antiAffinity"),
                 "affinity",
                 "podAntiAffinity",
                 "requiredDuringSchedulingIgnoredDuringExecution"
@@ -110,22 +110,22 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             return;
         }
 
-        translated.Put(TranslatedSpec.Mapping(claim.Location), pod.PathOf("persistentVolumeClaimSpec"), "storage");
-        translated.SetOriginPath("spec.storage.size", $"{pod.PathOf("persistentVolumeClaimSpec")}.resources.requests.storage");
-        translated.Take(claim, "storageClassName", "storage", "storageClassName");
+        translated.SetField(TranslatedSpec.CreateMapping(claim.Location), pod.GetPath("persistentVolumeClaimSpec"), "storage");
+        translated.SetOriginPath("spec.storage.size", $"{pod.GetPath("persistentVolumeClaimSpec")}.resources.requests.storage");
+        translated.CopyField(claim, "storageClassName", "storage", "storageClassName");
         if (claim.GetSection("resources") is { } resources)
         {
             if (resources.GetSection("requests") is { } requests)
             {
-                translated.Take(requests, "storage", "storage", "size");
+                translated.CopyField(requests, "storage", "storage", "size");
             }
 
-            PassOver(resources, "limits", "ignored, because only the storage request determines the size of a PVC");
+            WarnIfSet(resources, "limits", "ignored, because only the storage request determines the size of a PVC");
         }
 
         foreach (var name in (string[])["dataSource", "dataSourceRef", "selector", "volumeMode", "volumeName"])
         {
-            Refuse(
+            RejectIfSet(
                 claim,
                 name,
                 "not supported, because only a volume's size and storage class can be configured (spec.storage: "
@@ -141,7 +141,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
     private static void TranslateEnvironment(SpecSection pod, TranslatedSpec translated)
     {
         var flags = new List<ForeignFlag>();
-        var others = new List<(YamlNode Item, string Path)>();
+        var otherVariables = new List<(YamlNode Item, string Path)>();
         foreach (var (item, path) in pod.GetItems("etcdEnv"))
         {
             if (
@@ -150,38 +150,48 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
                 || !name.StartsWith("ETCD_", StringComparison.Ordinal)
             )
             {
-                others.Add((item, path));
+                otherVariables.Add((item, path));
                 continue;
             }
 
             var reader = CreateReader(pod.Findings);
-            var variable = reader.Open(new(mapping, path, pod.Findings), "CoreOsVariable");
+            var variable = reader.OpenSection(new(mapping, path, pod.Findings), "CoreOsVariable");
             var value = variable["value"].Text;
-            Refuse(
+            RejectIfSet(
                 variable,
                 "valueFrom",
                 "not supported for ETCD_ variables, because etcd flags must be set directly in the manifest. Use value instead of "
                     + "valueFrom"
             );
-            reader.Close(variable);
+            reader.ValidateRemaining(variable);
 #pragma warning disable CA1308 // Flags are in lower case.
             var flag = name["ETCD_".Length..].Replace('_', '-').ToLowerInvariant();
 #pragma warning restore CA1308
             if (value is { Length: > 0 })
             {
                 // etcd treats an empty variable as unset.
-                flags.Add(new(flag, value, variable.LocationOf("value"), path));
+                flags.Add(new(flag, value, variable.GetLocation("value"), path));
             }
         }
 
-        ForeignFlag.Put(translated, flags);
-        if (others.Count > 0)
+        ForeignFlag.AddToSpec(translated, flags);
+        if (otherVariables.Count > 0)
         {
-            var at = pod.LocationOf("etcdEnv");
-            var variables = TranslatedSpec.List(at, others.Select(other => other.Item));
-            var container = TranslatedSpec.Mapping(at, ("name", TranslatedSpec.Text(at, "etcd")), ("env", variables));
-            translated.Put(TranslatedSpec.List(at, container), pod.PathOf("etcdEnv"), "podTemplate", "spec", "containers");
-            foreach (var (index, (_, path)) in others.Index())
+            var location = pod.GetLocation("etcdEnv");
+            var variables = TranslatedSpec.CreateList(location, otherVariables.Select(other => other.Item));
+            var container = TranslatedSpec.CreateMapping(
+                location,
+                ("name", TranslatedSpec.CreateText(location, "etcd")),
+                ("env", variables)
+            );
+            translated.SetField(
+                TranslatedSpec.CreateList(location, container),
+                pod.GetPath("etcdEnv"),
+                "podTemplate",
+                "spec",
+                "containers"
+            );
+            foreach (var (index, (_, path)) in otherVariables.Index())
             {
                 translated.SetOriginPath($"spec.podTemplate.spec.containers[0].env[{index}]", path);
             }

@@ -15,11 +15,11 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// </summary>
 internal abstract class CoreOsRequestKind : DocumentKind
 {
-    protected const string Credentials = "The credentials Secret must contain AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+    protected const string CredentialsHint = "The credentials Secret must contain AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
-    private const string StoreAllowed = "use {path: BUCKET/FILE, awsSecret: NAME}";
+    private const string StoreHint = "use {path: BUCKET/FILE, awsSecret: NAME}";
 
-    protected static readonly string Document = $"the cluster's {new EtcdClusterKind().ApiVersion} manifest";
+    protected static readonly string TargetManifest = $"the cluster's {new EtcdClusterKind().ApiVersion} manifest";
 
     public override string ApiGroup => CoreOsClusterKind.CoreOsGroup;
 
@@ -35,18 +35,18 @@ internal abstract class CoreOsRequestKind : DocumentKind
     /// </summary>
     protected static (string Path, string Fields) ReadStore(Fields spec)
     {
-        if (spec.Nested("s3", StoreAllowed) is not { } store)
+        if (spec.ReadMapping("s3", StoreHint) is not { } store)
         {
             // GitOps Operator supports object stores other than Amazon S3 only through their S3-compatible API.
             return ("FILE", "bucket: BUCKET, endpoint: URL, credentialsSecret: NAME");
         }
 
-        var path = (store.Text("path", StoreAllowed) ?? "BUCKET/FILE").Split('/', 2);
-        var endpoint = store.Text("endpoint", StoreAllowed) is { Length: > 0 } url ? $", endpoint: {DisplayText.Shorten(url)}" : "";
+        var path = (store.ReadText("path", StoreHint) ?? "BUCKET/FILE").Split('/', 2);
+        var endpoint = store.ReadText("endpoint", StoreHint) is { Length: > 0 } url ? $", endpoint: {DisplayText.Shorten(url)}" : "";
         return (
-            path.Length > 1 ? DisplayText.Shorten(path[1], longest: 200) : "FILE",
+            path.Length > 1 ? DisplayText.Shorten(path[1], maxLength: 200) : "FILE",
             $"bucket: {DisplayText.Shorten(path[0])}{endpoint}, credentialsSecret: "
-                + $"{DisplayText.Shorten(store.Text("awsSecret", StoreAllowed) ?? "NAME")}"
+                + $"{DisplayText.Shorten(store.ReadText("awsSecret", StoreHint) ?? "NAME")}"
         );
     }
 }
@@ -54,8 +54,8 @@ internal abstract class CoreOsRequestKind : DocumentKind
 /// <summary>Reads <c>EtcdBackup</c>, which requests a single snapshot or periodic snapshots.</summary>
 internal sealed class CoreOsBackupKind : CoreOsRequestKind
 {
-    private const string PolicyAllowed = "use {backupIntervalInSecond: 3600, maxBackups: 7}";
-    private const int Most = 30;
+    private const string PolicyHint = "use {backupIntervalInSecond: 3600, maxBackups: 7}";
+    private const int MaxKept = 30;
 
     public override string Domain => "etcdbackup";
 
@@ -63,31 +63,31 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var policy = spec.Nested("backupPolicy", PolicyAllowed);
-        if (policy?.Integer("backupIntervalInSecond", PolicyAllowed) is not { Sign: > 0 } interval)
+        var policy = spec.ReadMapping("backupPolicy", PolicyHint);
+        if (policy?.ReadInteger("backupIntervalInSecond", PolicyHint) is not { Sign: > 0 } interval)
         {
             spec.Findings.Warn(
                 spec.Location,
                 "spec",
                 "this one-time EtcdBackup is ignored. To take a single snapshot, run gitops-operator snapshot etcd/NAME",
-                EtcdRules.NoCounterpart
+                EtcdValidationRules.NoCounterpart
             );
             return null;
         }
 
         var keep = (int)
             BigInteger.Clamp(
-                policy.Integer("maxBackups", PolicyAllowed) is { Sign: > 0 } given ? given : Most,
-                EtcdBackup.FewestKept,
-                Most
+                policy.ReadInteger("maxBackups", PolicyHint) is { Sign: > 0 } maxBackups ? maxBackups : MaxKept,
+                EtcdBackup.MinKept,
+                MaxKept
             );
         var (path, store) = ReadStore(spec);
-        spec.Error(
+        spec.AddError(
             "backupPolicy",
             "scheduled EtcdBackup resources are not supported, so the cluster would have no backups. Add backup: {schedule: "
-                + $"\"{Schedule(interval)}\", keep: {keep}, s3: {{{store}, prefix: {path}/}}}} to the spec in {Document}, and remove "
-                + $"this EtcdBackup. {Credentials}",
-            EtcdRules.NoCounterpart
+                + $"\"{ToCronSchedule(interval)}\", keep: {keep}, s3: {{{store}, prefix: {path}/}}}} to the spec in {TargetManifest}, and remove "
+                + $"this EtcdBackup. {CredentialsHint}",
+            EtcdValidationRules.NoCounterpart
         );
         return null;
     }
@@ -96,17 +96,20 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
     /// Returns the closest cron schedule that fires at least once per interval. Cron can express only intervals that divide an hour or a
     /// day evenly.
     /// </summary>
-    private static string Schedule(BigInteger seconds)
+    private static string ToCronSchedule(BigInteger seconds)
     {
         if (seconds < 3600)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"*/{Divisor(60, (int)seconds / 60)} * * * *");
+            return string.Create(CultureInfo.InvariantCulture, $"*/{FindLargestDivisor(60, (int)seconds / 60)} * * * *");
         }
 
-        return seconds < 86400 ? string.Create(CultureInfo.InvariantCulture, $"0 */{Divisor(24, (int)seconds / 3600)} * * *") : "0 3 * * *";
+        return seconds < 86400
+            ? string.Create(CultureInfo.InvariantCulture, $"0 */{FindLargestDivisor(24, (int)seconds / 3600)} * * *")
+            : "0 3 * * *";
     }
 
-    private static int Divisor(int whole, int most) => Enumerable.Range(1, Math.Max(1, most)).Last(part => whole % part == 0);
+    private static int FindLargestDivisor(int number, int max) =>
+        Enumerable.Range(1, Math.Max(1, max)).Last(divisor => number % divisor == 0);
 }
 
 /// <summary>
@@ -123,13 +126,13 @@ internal sealed class CoreOsRestoreKind : CoreOsRequestKind
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
         var (path, store) = ReadStore(spec);
-        spec.Findings.Error(
+        spec.Findings.AddError(
             spec.Location,
             "spec",
             $"EtcdRestore is not supported, so the cluster would start empty. Add restore: {{file: {path}, s3: {{{store}}}}} "
-                + $"to the spec in {Document}, and remove this EtcdRestore. {Credentials}. If the cluster has already been restored, "
+                + $"to the spec in {TargetManifest}, and remove this EtcdRestore. {CredentialsHint}. If the cluster has already been restored, "
                 + "you only need to remove this EtcdRestore",
-            EtcdRules.NoCounterpart
+            EtcdValidationRules.NoCounterpart
         );
         return null;
     }

@@ -16,18 +16,18 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
 
     public override string ApiGroup => "operator.etcd.io";
 
-    protected override string Project => "the etcd-io etcd-operator";
+    protected override string OperatorName => "the etcd-io etcd-operator";
 
     protected override string SpecType => "EtcdIoSpec";
 
     protected override void Translate(SpecSection spec, TranslatedSpec translated, string cluster)
     {
-        translated.Take(spec, "size", "size");
-        translated.Take(spec, "imageRegistry", "image", "repository");
+        translated.CopyField(spec, "size", "size");
+        translated.CopyField(spec, "imageRegistry", "image", "repository");
         TranslateVersion(spec, translated);
         TranslateStorage(spec, translated);
         TranslateTls(spec, translated);
-        ForeignFlag.Put(translated, ReadOptions(spec));
+        ForeignFlag.AddToSpec(translated, ReadOptions(spec));
         if (spec.GetSection("podTemplate") is not { } template)
         {
             return;
@@ -35,18 +35,18 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
 
         if (template.GetSection("metadata") is { } metadata)
         {
-            translated.Take(metadata, "labels", "podLabels");
-            translated.Take(metadata, "annotations", "podAnnotations");
+            translated.CopyField(metadata, "labels", "podLabels");
+            translated.CopyField(metadata, "annotations", "podAnnotations");
         }
 
         if (template.GetSection("spec") is { } pod)
         {
-            translated.Take(pod, "nodeSelector", "nodeSelector");
-            translated.Take(pod, "tolerations", "tolerations");
+            translated.CopyField(pod, "nodeSelector", "nodeSelector");
+            translated.CopyField(pod, "tolerations", "tolerations");
             if (pod.Has("affinity"))
             {
                 var selectors = new MemberSelectors(("app", cluster, ObjectLabels.Cluster), ("controller", cluster, ObjectLabels.Cluster));
-                translated.Put(selectors.Translate(pod.Mapping["affinity"]!), pod.PathOf("affinity"), "affinity");
+                translated.SetField(selectors.Translate(pod.Mapping["affinity"]!), pod.GetPath("affinity"), "affinity");
             }
         }
     }
@@ -56,15 +56,15 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     /// </summary>
     private static void TranslateVersion(SpecSection spec, TranslatedSpec translated)
     {
-        translated.Take(spec, "version", "version");
+        translated.CopyField(spec, "version", "version");
         if (
             spec.Mapping["version"] is YamlScalar { Type: ScalarType.Text, Text: var tag } scalar
-            && EtcdImage.VersionIn(tag) is { } version
+            && EtcdImage.ParseTagVersion(tag) is { } version
             && tag != $"v{version}"
         )
         {
-            translated.Put(TranslatedSpec.Text(scalar.Location, version.ToString()), spec.PathOf("version"), "version");
-            translated.Put(scalar, spec.PathOf("version"), "image", "tag");
+            translated.SetField(TranslatedSpec.CreateText(scalar.Location, version.ToString()), spec.GetPath("version"), "version");
+            translated.SetField(scalar, spec.GetPath("version"), "image", "tag");
         }
     }
 
@@ -72,18 +72,18 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     {
         if (spec.GetSection("storageSpec") is not { } storage)
         {
-            translated.Put(TranslatedSpec.Value(spec.Location, "true"), spec.PathOf("storageSpec"), "storage", "ephemeral");
+            translated.SetField(TranslatedSpec.CreateScalar(spec.Location, "true"), spec.GetPath("storageSpec"), "storage", "ephemeral");
             return;
         }
 
-        translated.Put(TranslatedSpec.Mapping(storage.Location), spec.PathOf("storageSpec"), "storage");
-        translated.SetOriginPath("spec.storage.size", storage.PathOf("volumeSizeRequest"));
-        translated.Take(storage, "volumeSizeRequest", "storage", "size");
-        translated.Take(storage, "storageClassName", "storage", "storageClassName");
-        PassOver(storage, "volumeSizeLimit", "ignored, because only the storage request determines the size of a PVC");
+        translated.SetField(TranslatedSpec.CreateMapping(storage.Location), spec.GetPath("storageSpec"), "storage");
+        translated.SetOriginPath("spec.storage.size", storage.GetPath("volumeSizeRequest"));
+        translated.CopyField(storage, "volumeSizeRequest", "storage", "size");
+        translated.CopyField(storage, "storageClassName", "storage", "storageClassName");
+        WarnIfSet(storage, "volumeSizeLimit", "ignored, because only the storage request determines the size of a PVC");
         if (storage["accessModes"].Text == "ReadWriteMany")
         {
-            Refuse(
+            RejectIfSet(
                 storage,
                 "accessModes",
                 "shared volumes are not supported, because each member has its own PVC. Use ReadWriteOnce and remove pvcName"
@@ -98,15 +98,15 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             return;
         }
 
-        translated.Put(TranslatedSpec.Text(tls.Location, DefaultDuration), spec.PathOf("tls"), "tls", "duration");
+        translated.SetField(TranslatedSpec.CreateText(tls.Location, DefaultDuration), spec.GetPath("tls"), "tls", "duration");
         var provider = tls["provider"].Text;
         if (provider is not (null or "" or "auto"))
         {
-            Refuse(
+            RejectIfSet(
                 tls,
                 "provider",
-                $"certificate provider {DisplayText.Quoted(provider)} is not supported. Configure the provider to store the "
-                    + $"certificates or the CA in Secrets. Then rewrite the manifest as {OwnApiVersion} and set "
+                $"certificate provider {DisplayText.Quote(provider)} is not supported. Configure the provider to store the "
+                    + $"certificates or the CA in Secrets. Then rewrite the manifest as {NativeApiVersion} and set "
                     + "spec.tls.certificates or spec.tls.issuer (see docs/etcd/tls.md)"
             );
             return;
@@ -116,34 +116,34 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             "tls",
             "clients must use the certificate in Secret NAME-client-tls, even if they connected without TLS under the etcd-io "
                 + "etcd-operator (see docs/etcd/tls.md)",
-            EtcdRules.Tls
+            EtcdValidationRules.Tls
         );
         if (tls.GetSection("providerCfg") is { } configuration)
         {
-            if (configuration.GetSection("autoCfg") is { } auto)
+            if (configuration.GetSection("autoCfg") is { } autoConfig)
             {
-                TranslateCertificates(auto, translated);
+                TranslateCertificates(autoConfig, translated);
             }
         }
     }
 
-    private static void TranslateCertificates(SpecSection auto, TranslatedSpec translated)
+    private static void TranslateCertificates(SpecSection autoConfig, TranslatedSpec translated)
     {
-        translated.Take(auto, "validityDuration", "tls", "duration");
-        PassOver(auto, "commonName", "ignored, because the operator names each certificate after its member");
-        PassOver(auto, "organizations", "ignored, because the operator names each certificate after its member");
-        Refuse(
-            auto,
+        translated.CopyField(autoConfig, "validityDuration", "tls", "duration");
+        WarnIfSet(autoConfig, "commonName", "ignored, because the operator names each certificate after its member");
+        WarnIfSet(autoConfig, "organizations", "ignored, because the operator names each certificate after its member");
+        RejectIfSet(
+            autoConfig,
             "caBundleSecret",
             "not supported. By default, members trust a CA that the operator generates. To use your own CA, set "
-                + $"spec.tls.issuer in a {OwnApiVersion} manifest (see docs/etcd/tls.md)"
+                + $"spec.tls.issuer in a {NativeApiVersion} manifest (see docs/etcd/tls.md)"
         );
-        if (auto.GetSection("altNames") is { } names)
+        if (autoConfig.GetSection("altNames") is { } names)
         {
-            var all = names.GetItems("dnsNames").Concat(names.GetItems("ipAddresses"));
-            translated.Put(
-                TranslatedSpec.List(names.Location, all.Select(name => name.Item)),
-                auto.PathOf("altNames"),
+            var altNames = names.GetItems("dnsNames").Concat(names.GetItems("ipAddresses"));
+            translated.SetField(
+                TranslatedSpec.CreateList(names.Location, altNames.Select(name => name.Item)),
+                autoConfig.GetPath("altNames"),
                 "tls",
                 "subjectAltNames"
             );
@@ -156,41 +156,41 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     /// </summary>
     private static IEnumerable<ForeignFlag> ReadOptions(SpecSection spec)
     {
-        ForeignFlag? last = null;
+        ForeignFlag? pendingFlag = null;
         foreach (var (item, path) in spec.GetItems("etcdOptions"))
         {
-            if (spec.TextOf(item, path, spec.GetAdvice("etcdOptions")) is not { } text)
+            if (spec.ReadNodeText(item, path, spec.GetAdvice("etcdOptions")) is not { } text)
             {
                 continue;
             }
 
-            if (!text.StartsWith('-') && last is not null)
+            if (!text.StartsWith('-') && pendingFlag is not null)
             {
-                yield return last with
+                yield return pendingFlag with
                 {
                     Value = text,
                 };
-                last = null;
+                pendingFlag = null;
                 continue;
             }
 
-            if (last is not null)
+            if (pendingFlag is not null)
             {
-                yield return last;
+                yield return pendingFlag;
             }
 
             var parts = text.TrimStart('-').Split('=', 2);
             var flag = new ForeignFlag(parts[0], parts.Length > 1 ? parts[1] : "true", item.Location, path);
-            last = parts.Length == 1 ? flag : null;
-            if (last is null)
+            pendingFlag = parts.Length == 1 ? flag : null;
+            if (pendingFlag is null)
             {
                 yield return flag;
             }
         }
 
-        if (last is not null)
+        if (pendingFlag is not null)
         {
-            yield return last;
+            yield return pendingFlag;
         }
     }
 }

@@ -17,19 +17,19 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
     /// <summary>
     /// Adds each flag to the spec as the equivalent option. If a flag is repeated, the last value wins, as it does in etcd.
     /// </summary>
-    public static void Put(TranslatedSpec spec, IEnumerable<ForeignFlag> flags)
+    public static void AddToSpec(TranslatedSpec spec, IEnumerable<ForeignFlag> flags)
     {
-        var given = flags.ToList();
-        foreach (var flag in given.Where(flag => flag.Name is Mode or Retention).Take(1).ToList())
+        var allFlags = flags.ToList();
+        foreach (var flag in allFlags.Where(flag => flag.Name is Mode or Retention).Take(1).ToList())
         {
             // Start with etcd's auto-compaction defaults (server/embed/config.go). The mode is periodic, and the retention is 0, which
             // disables compaction.
-            given.InsertRange(0, [flag with { Name = Mode, Value = "periodic" }, flag with { Name = Retention, Value = "0" }]);
+            allFlags.InsertRange(0, [flag with { Name = Mode, Value = "periodic" }, flag with { Name = Retention, Value = "0" }]);
         }
 
-        foreach (var flag in given)
+        foreach (var flag in allFlags)
         {
-            string[] option = flag.Name switch
+            string[] optionPath = flag.Name switch
             {
                 "quota-backend-bytes" => ["quotaBackendBytes"],
                 Mode or Retention => ["autoCompaction", flag.Name[Compaction.Length..]],
@@ -37,10 +37,10 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
                 _ => ["extraFlags", flag.Name],
             };
             var value =
-                option[0] == "extraFlags"
-                    ? TranslatedSpec.Text(flag.Location, flag.Value)
-                    : TranslatedSpec.Value(flag.Location, flag.Value);
-            spec.Put(value, flag.Origin, ["options", .. option]);
+                optionPath[0] == "extraFlags"
+                    ? TranslatedSpec.CreateText(flag.Location, flag.Value)
+                    : TranslatedSpec.CreateScalar(flag.Location, flag.Value);
+            spec.SetField(value, flag.Origin, ["options", .. optionPath]);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// anti-affinity rules would have no effect.
 /// </summary>
 /// <param name="labels">The other operator's pod labels. Each entry also contains this operator's equivalent label key.</param>
-internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, string Value, string Ours)> labels)
+internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, string Value, string NativeKey)> labels)
 {
     /// <summary>
     /// Returns the affinity with the other operator's pod labels replaced by this operator's labels. Node labels are not changed.
@@ -15,51 +15,54 @@ internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, st
     public YamlNode Translate(YamlNode node) =>
         node switch
         {
-            YamlMapping mapping => With(
+            YamlMapping mapping => WithEntries(
                 mapping,
                 mapping.Entries.Select(entry =>
                     entry with
                     {
                         Value = (entry.Key.Text, entry.Value) switch
                         {
-                            ("nodeAffinity", var ofNodes) => ofNodes,
-                            ("matchLabels", YamlMapping pairs) => MatchLabels(pairs),
-                            ("matchExpressions", YamlSequence expressions) => TranslatedSpec.List(
+                            ("nodeAffinity", var nodeAffinity) => nodeAffinity,
+                            ("matchLabels", YamlMapping pairs) => TranslateLabels(pairs),
+                            ("matchExpressions", YamlSequence expressions) => TranslatedSpec.CreateList(
                                 expressions.Location,
-                                expressions.Items.Select(MatchExpression)
+                                expressions.Items.Select(TranslateExpression)
                             ),
                             var (_, other) => Translate(other),
                         },
                     }
                 )
             ),
-            YamlSequence list => TranslatedSpec.List(list.Location, list.Items.Select(Translate)),
+            YamlSequence list => TranslatedSpec.CreateList(list.Location, list.Items.Select(Translate)),
             _ => node,
         };
 
-    private YamlMapping MatchLabels(YamlMapping pairs) =>
-        With(pairs, pairs.Entries.Select(pair => pair with { Key = Key(pair.Key, [pair.Value]) }).DistinctBy(pair => pair.Key.Text));
+    private YamlMapping TranslateLabels(YamlMapping pairs) =>
+        WithEntries(
+            pairs,
+            pairs.Entries.Select(pair => pair with { Key = TranslateKey(pair.Key, [pair.Value]) }).DistinctBy(pair => pair.Key.Text)
+        );
 
-    private YamlNode MatchExpression(YamlNode node) =>
+    private YamlNode TranslateExpression(YamlNode node) =>
         node is YamlMapping expression && expression["key"] is YamlScalar key && expression["values"] is YamlSequence { Items: { } values }
-            ? With(
+            ? WithEntries(
                 expression,
-                expression.Entries.Select(entry => entry.Key.Text == "key" ? entry with { Value = Key(key, values) } : entry)
+                expression.Entries.Select(entry => entry.Key.Text == "key" ? entry with { Value = TranslateKey(key, values) } : entry)
             )
             : node;
 
-    private YamlScalar Key(YamlScalar key, List<YamlNode> values) =>
+    private YamlScalar TranslateKey(YamlScalar key, List<YamlNode> values) =>
         labels.FirstOrDefault(label =>
             label.Key == key.Text && values.Count > 0 && values.All(value => value is YamlScalar text && text.Text == label.Value)
         )
-            is { Ours: { } ours }
-            ? TranslatedSpec.Text(key.Location, ours)
+            is { NativeKey: { } nativeKey }
+            ? TranslatedSpec.CreateText(key.Location, nativeKey)
             : key;
 
-    private static YamlMapping With(YamlMapping mapping, IEnumerable<YamlEntry> entries)
+    private static YamlMapping WithEntries(YamlMapping mapping, IEnumerable<YamlEntry> entries)
     {
-        var changed = new YamlMapping(mapping.Location) { IsWhole = true };
-        changed.Entries.AddRange(entries);
-        return changed;
+        var copy = new YamlMapping(mapping.Location) { IsComplete = true };
+        copy.Entries.AddRange(entries);
+        return copy;
     }
 }

@@ -34,17 +34,17 @@ internal static class NativeDocumentWriter
                     ["apiVersion"] = kind.ApiVersion,
                     ["kind"] = kind.Name,
                     ["metadata"] = metadata,
-                    ["spec"] = Plain(spec.RootElement),
+                    ["spec"] = ToPlainObject(spec.RootElement),
                 }
             );
     }
 
     /// <summary>Converts JSON to plain dictionaries, lists and scalars for the YAML serializer.</summary>
-    private static object? Plain(JsonElement element) =>
+    private static object? ToPlainObject(JsonElement element) =>
         element.ValueKind switch
         {
-            JsonValueKind.Object => element.EnumerateObject().ToDictionary(field => field.Name, field => Plain(field.Value)),
-            JsonValueKind.Array => element.EnumerateArray().Select(Plain).ToList(),
+            JsonValueKind.Object => element.EnumerateObject().ToDictionary(field => field.Name, field => ToPlainObject(field.Value)),
+            JsonValueKind.Array => element.EnumerateArray().Select(ToPlainObject).ToList(),
             JsonValueKind.String => element.GetString(),
             JsonValueKind.Number => element.TryGetInt64(out var number) ? number : element.GetDouble(),
             JsonValueKind.True => true,

@@ -13,9 +13,9 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// </summary>
 internal abstract class OtherClusterKind : DocumentKind
 {
-    protected static readonly string OwnApiVersion = new EtcdClusterKind().ApiVersion;
+    protected static readonly string NativeApiVersion = new EtcdClusterKind().ApiVersion;
 
-    private static readonly Lazy<FieldTable> Table = new(() => FieldTable.Embedded(typeof(OtherClusterKind), "other-fields.txt"));
+    private static readonly Lazy<FieldTable> Table = new(() => FieldTable.LoadEmbedded(typeof(OtherClusterKind), "other-fields.txt"));
 
     public override string Domain => "etcd";
 
@@ -25,7 +25,7 @@ internal abstract class OtherClusterKind : DocumentKind
     public override ImmutableArray<Rule> Rules => [];
 
     /// <summary>The display name of the other operator.</summary>
-    protected abstract string Project { get; }
+    protected abstract string OperatorName { get; }
 
     /// <summary>The name of the <c>spec</c> type in <c>fields.txt</c>.</summary>
     protected abstract string SpecType { get; }
@@ -34,10 +34,10 @@ internal abstract class OtherClusterKind : DocumentKind
     {
         var translated = new TranslatedSpec(spec);
         var reader = CreateReader(spec.Findings);
-        var theirs = reader.Open(spec, SpecType);
-        Translate(theirs, translated, metadata?.Key.Name ?? "");
-        reader.Close(theirs);
-        return translated.Read(metadata, Project);
+        var foreignSpec = reader.OpenSection(spec, SpecType);
+        Translate(foreignSpec, translated, metadata?.Key.Name ?? "");
+        reader.ValidateRemaining(foreignSpec);
+        return translated.Read(metadata, OperatorName);
     }
 
     protected static SpecReader CreateReader(FindingList findings) => new(findings, Table.Value);
@@ -49,18 +49,19 @@ internal abstract class OtherClusterKind : DocumentKind
     /// Reports an error if the manifest sets the field. Use this method for an unsupported field that cannot be ignored without changing
     /// the cluster's behavior.
     /// </summary>
-    /// <param name="instead">The suggested fix. The text becomes the last clause of the error message.</param>
-    protected static void Refuse(Fields fields, string name, string instead) => ReportIfSet(FindingSeverity.Error, fields, name, instead);
+    /// <param name="fix">The suggested fix. The text becomes the last clause of the error message.</param>
+    protected static void RejectIfSet(Fields fields, string name, string fix) => ReportIfSet(FindingSeverity.Error, fields, name, fix);
 
     /// <summary>Reports a warning if the manifest sets an unsupported field that can safely be ignored.</summary>
-    /// <param name="why">The reason why the field is not needed. The text becomes the last clause of the warning.</param>
-    protected static void PassOver(Fields fields, string name, string why) => ReportIfSet(FindingSeverity.Warning, fields, name, why);
+    /// <param name="reason">The reason why the field is not needed. The text becomes the last clause of the warning.</param>
+    protected static void WarnIfSet(Fields fields, string name, string reason) =>
+        ReportIfSet(FindingSeverity.Warning, fields, name, reason);
 
     private static void ReportIfSet(FindingSeverity severity, Fields fields, string name, string message)
     {
         if (fields.Has(name))
         {
-            fields.Findings.Add(severity, fields.LocationOf(name), fields.PathOf(name), message, EtcdRules.NoCounterpart);
+            fields.Findings.Add(severity, fields.GetLocation(name), fields.GetPath(name), message, EtcdValidationRules.NoCounterpart);
         }
     }
 }

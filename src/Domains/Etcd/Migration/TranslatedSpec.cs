@@ -9,47 +9,47 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// The spec of another operator's manifest, translated to this operator's fields. <c>EtcdClusterKind</c> validates the translated spec, so
 /// the same rules apply to both formats. Errors and warnings refer to the fields of the original manifest.
 /// </summary>
-internal sealed class TranslatedSpec(Fields theirs)
+internal sealed class TranslatedSpec(Fields foreignSpec)
 {
     private const string Root = "spec";
 
-    private static readonly EtcdClusterKind Own = new();
+    private static readonly EtcdClusterKind NativeKind = new();
 
-    private readonly YamlMapping _spec = Mapping(theirs.Location);
+    private readonly YamlMapping _spec = CreateMapping(foreignSpec.Location);
 
     /// <summary>The path of each field in the original manifest, keyed by its translated path.</summary>
     private readonly Dictionary<string, string> _origins = new(StringComparer.Ordinal);
 
     /// <summary>Copies a field that has the same meaning in both formats. A null field counts as absent, as it does in Go.</summary>
     /// <param name="path">The path of the target field, relative to <c>spec</c>.</param>
-    public void Take(Fields fields, string name, params string[] path)
+    public void CopyField(Fields fields, string name, params string[] path)
     {
         if (fields.Has(name))
         {
-            Put(fields.Mapping[name]!, fields.PathOf(name), path);
+            SetField(fields.Mapping[name]!, fields.GetPath(name), path);
         }
     }
 
     /// <param name="origin">The path of the source field in the original manifest.</param>
     /// <param name="path">The path of the target field, relative to <c>spec</c>.</param>
-    public void Put(YamlNode value, string origin, params string[] path)
+    public void SetField(YamlNode value, string origin, params string[] path)
     {
         var mapping = _spec;
-        var below = Root;
+        var parentPath = Root;
         foreach (var name in path[..^1])
         {
-            below = FindingList.Below(below, name);
-            if (mapping[name] is not YamlMapping next)
+            parentPath = FindingList.JoinPath(parentPath, name);
+            if (mapping[name] is not YamlMapping child)
             {
-                next = Mapping(value.Location);
-                Set(mapping, name, next);
+                child = CreateMapping(value.Location);
+                SetEntry(mapping, name, child);
             }
 
-            mapping = next;
+            mapping = child;
         }
 
-        Set(mapping, path[^1], value);
-        SetOriginPath(FindingList.Below(below, path[^1]), origin);
+        SetEntry(mapping, path[^1], value);
+        SetOriginPath(FindingList.JoinPath(parentPath, path[^1]), origin);
     }
 
     /// <summary>
@@ -57,43 +57,43 @@ internal sealed class TranslatedSpec(Fields theirs)
     /// </summary>
     public void SetOriginPath(string path, string origin) => _origins[path] = origin;
 
-    public static YamlMapping Mapping(SourceLocation location, params IEnumerable<(string Key, YamlNode Value)> entries)
+    public static YamlMapping CreateMapping(SourceLocation location, params IEnumerable<(string Key, YamlNode Value)> entries)
     {
-        var mapping = new YamlMapping(location) { IsWhole = true };
-        mapping.Entries.AddRange(entries.Select(entry => new YamlEntry(Text(location, entry.Key), entry.Value)));
+        var mapping = new YamlMapping(location) { IsComplete = true };
+        mapping.Entries.AddRange(entries.Select(entry => new YamlEntry(CreateText(location, entry.Key), entry.Value)));
         return mapping;
     }
 
-    public static YamlSequence List(SourceLocation location, params IEnumerable<YamlNode> items)
+    public static YamlSequence CreateList(SourceLocation location, params IEnumerable<YamlNode> items)
     {
         var list = new YamlSequence(location);
         list.Items.AddRange(items);
         return list;
     }
 
-    public static YamlScalar Text(SourceLocation location, string text) => new(location, text, plain: false);
+    public static YamlScalar CreateText(SourceLocation location, string text) => new(location, text, plain: false);
 
     /// <summary>Creates an unquoted scalar, whose YAML type is inferred from its text.</summary>
-    public static YamlScalar Value(SourceLocation location, string text) => new(location, text, plain: true);
+    public static YamlScalar CreateScalar(SourceLocation location, string text) => new(location, text, plain: true);
 
-    /// <param name="project">The display name of the operator that the manifest was written for.</param>
-    public EtcdClusterDocument? Read(Metadata? metadata, string project)
+    /// <param name="operatorName">The display name of the operator that the manifest was written for.</param>
+    public EtcdClusterDocument? Read(Metadata? metadata, string operatorName)
     {
-        var found = new FindingList();
-        var read = Own.Read(metadata, new(_spec, Root, found)) as EtcdClusterDocument;
-        foreach (var finding in found.Take(null, int.MaxValue))
+        var findings = new FindingList();
+        var manifest = NativeKind.Read(metadata, new(_spec, Root, findings)) as EtcdClusterDocument;
+        foreach (var finding in findings.ListFindings(null, int.MaxValue))
         {
-            theirs.Findings.Add(MapToOriginalField(finding));
+            foreignSpec.Findings.Add(MapToOriginalField(finding));
         }
 
-        return read is null ? null : read with { WrittenFor = project };
+        return manifest is null ? null : manifest with { WrittenFor = operatorName };
     }
 
     private Finding MapToOriginalField(Finding finding)
     {
         var (path, origin) = _origins
-            .Where(known => IsWithin(finding.Field, known.Key))
-            .OrderByDescending(known => known.Key.Length)
+            .Where(entry => IsWithin(finding.Field, entry.Key))
+            .OrderByDescending(entry => entry.Key.Length)
             .FirstOrDefault();
         var field = path is null ? Root : origin + finding.Field[path.Length..];
         return field == finding.Field
@@ -101,16 +101,16 @@ internal sealed class TranslatedSpec(Fields theirs)
             : finding with
             {
                 Field = field,
-                Message = $"{finding.Message} (this field maps to {finding.Field} in {Own.ApiVersion})",
+                Message = $"{finding.Message} (this field maps to {finding.Field} in {NativeKind.ApiVersion})",
             };
     }
 
     private static bool IsWithin(string field, string path) =>
         field.StartsWith(path, StringComparison.Ordinal) && field.AsSpan(path.Length) is [] or ['.' or '[', ..];
 
-    private static void Set(YamlMapping mapping, string name, YamlNode value)
+    private static void SetEntry(YamlMapping mapping, string name, YamlNode value)
     {
         mapping.Entries.RemoveAll(entry => entry.Key.Text == name);
-        mapping.Entries.Add(new(Text(value.Location, name), value));
+        mapping.Entries.Add(new(CreateText(value.Location, name), value));
     }
 }

@@ -13,17 +13,19 @@ internal static class CommonDecisions
     /// Runs the quorum safety checks for <paramref name="step"/>. If all checks pass, returns a decision to run that step. If
     /// <paramref name="preparation"/> is set, it runs instead.
     /// </summary>
-    public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, EtcdStep? preparation = null)
+    public static Decision<EtcdStep> RunIfSafe<TGated>(EtcdPlanningContext context, TGated step, EtcdStep? preparation = null)
         where TGated : EtcdStep, IGatedStep
     {
         var result = context.Gate(context, step);
         var sentence = step.Describe(context.Live).Sentence;
         return result switch
         {
-            { Open: true } => new Act(preparation ?? step),
-            { FirstBlocker: { Passes: true } soon } => new Progress($"safety checks to pass: {soon.Says} (next step: {sentence})"),
+            { IsOpen: true } => new Act(preparation ?? step),
+            { FirstBlocker: { IsTransient: true } transient } => new Progress(
+                $"safety checks to pass: {transient.Message} (next step: {sentence})"
+            ),
             _ when UnrunnableMemberRules.FindBlocker(context) is { } unrunnable => unrunnable,
-            { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"cannot {sentence}: {blocker.Says}", Remediation(blocker)),
+            { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"cannot {sentence}: {blocker.Message}", GetRemediation(blocker)),
             _ => throw new InvalidOperationException("The quorum gate is closed but reports no blocker"),
         };
     }
@@ -32,7 +34,7 @@ internal static class CommonDecisions
     /// Returns the suggested fix for a failed quorum safety check. An etcd alarm remains active until it is disarmed, even if the affected
     /// member has left. Most other conditions clear on their own.
     /// </summary>
-    private static string Remediation(GateCheck blocker) =>
+    private static string GetRemediation(GateCheck blocker) =>
         blocker.Rule switch
         {
             var rule when rule == EtcdBlockers.NoAlarm => "The operator resumes automatically when the corrupt member has been replaced",
@@ -44,10 +46,10 @@ internal static class CommonDecisions
         };
 
     public static Progress AwaitRecreation(EtcdPlanningContext context, MemberLive member) =>
-        new($"StatefulSet {context.Name(member.Index)} to be deleted so that it can be recreated");
+        new($"StatefulSet {context.GetName(member.Index)} to be deleted so that it can be recreated");
 
     /// <summary>Returns the instruction for adding an approval to the cluster's manifest, as part of a sentence.</summary>
-    public static Remedy AddApproval(EtcdPlanningContext context, string digest, params ImmutableArray<string> members) =>
+    public static Remedy DescribeApproval(EtcdPlanningContext context, string digest, params ImmutableArray<string> members) =>
         $"add the annotation {new BlockerFix.Approve(digest) { Members = members }} to the manifest in {context.Desired.Source.Path}";
 
     /// <summary>Deletes a member's PVC and waits for the deletion. Returns null once the PVC is gone.</summary>
@@ -55,16 +57,16 @@ internal static class CommonDecisions
         claim switch
         {
             null => null,
-            { Terminating: true } => new Progress($"PVC {context.Names.Claim(index)} to be deleted"),
+            { Terminating: true } => new Progress($"PVC {context.Names.GetClaimName(index)} to be deleted"),
             _ => new Act(new EtcdStep.DeleteClaim(index, claim.Uid)),
         };
 
     /// <summary>Returns the blocker that pauses a data deletion while the operator cannot read the user's approval from Git.</summary>
-    /// <param name="what">A sentence that describes the approved action. The text has no trailing period.</param>
-    public static Blocked ApprovalUnread(EtcdPlanningContext context, string what) =>
+    /// <param name="description">A sentence that describes the approved action. The text has no trailing period.</param>
+    public static Blocked BlockUnreadApproval(EtcdPlanningContext context, string description) =>
         new(
             EtcdBlockers.ApprovalUnread,
-            $"{what}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been unreadable or invalid "
+            $"{description}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been unreadable or invalid "
                 + "since the operator started. Data deletion is paused",
             "Correct the manifest in Git. If the manifest still has the approval, the deletion continues. Otherwise, the remaining data "
                 + "is kept"
@@ -75,11 +77,16 @@ internal static class CommonDecisions
     /// and the Raft log position. The recorded position never decreases. The write also records whether the current rollout is complete,
     /// and lists the members that do not run the accepted manifest yet.
     /// </summary>
-    public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why, RecordPurpose purpose = default)
+    public static Decision<EtcdStep> WriteRecord(
+        EtcdPlanningContext context,
+        EtcdRecord record,
+        string reason,
+        RecordPurpose purpose = default
+    )
     {
-        if (context.CertainPosition is { } now && (record.Reached is not { } reached || !now.IsBehind(reached)))
+        if (context.CertainPosition is { } position && (record.LastLogPosition is not { } recorded || !position.IsBehind(recorded)))
         {
-            record = record with { Reached = now };
+            record = record with { LastLogPosition = position };
         }
 
         if (record.Suspended is null && context.Desired.IsFromGit)
@@ -89,29 +96,29 @@ internal static class CommonDecisions
 
         if (context.Live.Membership is not null)
         {
-            record = record with { Encrypted = EtcdTransport.Note(context.Live) };
+            record = record with { Encrypted = EtcdTransport.ListEncryptedMembers(context.Live) };
         }
 
-        if (record.HasBegun && context.Live.Membership is not null && !context.IsDisruptionLeft)
+        if (record.HasStarted && context.Live.Membership is not null && !context.HasPendingDisruption)
         {
-            record = record with { HasBegun = false };
+            record = record with { HasStarted = false };
         }
 
-        return new Act(new EtcdStep.WriteRecord(WaitingRules.Note(context, record), why) { Purpose = purpose });
+        return new Act(new EtcdStep.WriteRecord(WaitingRules.WithWaitingMembers(context, record), reason) { Purpose = purpose });
     }
 
-    public static Decision<EtcdStep> WriteIntent(EtcdPlanningContext context, EtcdIntent intent, string why) =>
-        Write(context, context.Record with { Intent = intent }, why);
+    public static Decision<EtcdStep> WriteIntent(EtcdPlanningContext context, EtcdIntent intent, string reason) =>
+        WriteRecord(context, context.Record with { Intent = intent }, reason);
 
-    public static Decision<EtcdStep> ClearIntent(EtcdPlanningContext context, string why) =>
-        Write(context, context.Record with { Intent = null }, why);
+    public static Decision<EtcdStep> ClearIntent(EtcdPlanningContext context, string reason) =>
+        WriteRecord(context, context.Record with { Intent = null }, reason);
 
     /// <summary>
     /// Returns the write that announces the next member change of a rollout. The write marks the rollout as begun, so that the rollout can
     /// finish outside the maintenance window. A repair neither begins the rollout nor waits for the window.
     /// </summary>
-    public static EtcdStep.WriteRecord Announce(EtcdRecord record, EtcdIntent intent, string why) =>
+    public static EtcdStep.WriteRecord AnnounceIntent(EtcdRecord record, EtcdIntent intent, string reason) =>
         intent.IsRepair
-            ? new(record with { Intent = intent }, why)
-            : new(record with { Intent = intent, HasBegun = true }, why) { Purpose = RecordPurpose.PlannedDisruption };
+            ? new(record with { Intent = intent }, reason)
+            : new(record with { Intent = intent, HasStarted = true }, reason) { Purpose = RecordPurpose.PlannedDisruption };
 }

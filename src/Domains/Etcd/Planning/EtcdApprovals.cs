@@ -15,84 +15,99 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
     private EtcdNames Names => new(cluster);
 
     /// <summary>The digest applies to every etcd cluster with a member on the node, but only for the given outage.</summary>
-    public static string AbandonNode(string node, string outage) => ContentDigest.Compute(["node gone for good", node, outage]);
+    public static string HashNodeLoss(string node, string outage) => ContentDigest.Compute(["node gone for good", node, outage]);
 
     /// <summary>The digest is valid only for the member's current volume.</summary>
-    public string DeleteUnlistedMember(string incarnation, MemberLive member) =>
-        Compute([incarnation, VolumeId(member)], ($"delete {Names.Member(member.Index)}", "not listed"));
+    public string HashUnlistedMemberDeletion(string incarnation, MemberLive member) =>
+        ComputeDigest([incarnation, GetVolumeId(member)], ($"delete {Names.GetMemberName(member.Index)}", "not listed"));
 
     /// <summary>
     /// The digest includes the member ID and the volume UID. These IDs are never reused, so the approval works only once.
     /// </summary>
-    public string ReplaceMember(string incarnation, MemberLive member) =>
-        Compute([incarnation, VolumeId(member)], ($"replace {Names.Member(member.Index)}", Invariant($"member {member.Entry!.Id:x}")));
+    public string HashMemberReplacement(string incarnation, MemberLive member) =>
+        ComputeDigest(
+            [incarnation, GetVolumeId(member)],
+            ($"replace {Names.GetMemberName(member.Index)}", Invariant($"member {member.Entry!.Id:x}"))
+        );
 
-    public string ImportWithout(string incarnation, IEnumerable<ulong> memberIds) =>
-        Compute([incarnation], memberIds.Select(id => (Invariant($"go on without {id:x}"), "not listed")));
+    public string HashImportWithout(string incarnation, IEnumerable<ulong> memberIds) =>
+        ComputeDigest([incarnation], memberIds.Select(id => (Invariant($"go on without {id:x}"), "not listed")));
 
-    public string DiscardHistory(string incarnation, DiscardedHistory history)
+    public string HashHistoryDiscard(string incarnation, DiscardedHistory history)
     {
-        var kept = $"kept: {string.Join(' ', history.Kept.Select(id => Invariant($"{id:x}")))}";
-        return Compute(
+        var keptIds = $"kept: {string.Join(' ', history.KeptIds.Select(id => Invariant($"{id:x}")))}";
+        return ComputeDigest(
             [incarnation, .. history.Members.Select(member => member.ClaimUid ?? "ephemeral")],
-            history.Members.Select(member => (Invariant($"discard member {member.Index}"), kept))
+            history.Members.Select(member => (Invariant($"discard member {member.Index}"), keptIds))
         );
     }
 
-    public string AcceptOlderHistory(string incarnation, IEnumerable<MemberLive> voters, LogPosition reached) =>
-        Compute(
-            [incarnation, .. voters.Select(VolumeId)],
-            ("go on with an older history", Invariant($"LogPosition {{ Term = {reached.Term}, Index = {reached.Index} }}"))
+    public string HashOlderHistory(string incarnation, IEnumerable<MemberLive> voters, LogPosition position) =>
+        ComputeDigest(
+            [incarnation, .. voters.Select(GetVolumeId)],
+            ("go on with an older history", Invariant($"LogPosition {{ Term = {position.Term}, Index = {position.Index} }}"))
         );
 
-    public string ReplaceSnapshotVolume(string claimUid) => Compute([claimUid], ($"replace claim {Names.SnapshotClaim}", "snapshots"));
+    public string HashSnapshotVolumeReset(string claimUid) =>
+        ComputeDigest([claimUid], ($"replace claim {Names.SnapshotClaim}", "snapshots"));
 
-    public string DiscardAllData(string incarnation) => Compute([incarnation], ("begin anew", "quorum lost"));
+    public string HashDataDiscard(string incarnation) => ComputeDigest([incarnation], ("begin anew", "quorum lost"));
 
-    public string ReplaceLostCluster(string uid) => Compute([uid], ("found a new cluster", "lost"));
+    public string HashLostClusterReset(string uid) => ComputeDigest([uid], ("found a new cluster", "lost"));
 
-    public string RestoreLostCluster(string uid, EtcdRestore from) =>
-        Compute([uid], ($"found a new cluster from {from.GetStableKey(Names.SnapshotClaim)}", "lost"));
+    public string HashLostClusterRestore(string uid, EtcdRestore source) =>
+        ComputeDigest([uid], ($"found a new cluster from {source.GetStableKey(Names.SnapshotClaim)}", "lost"));
 
-    public string StartWithoutRecord(MemberLive[] members) =>
-        Compute(
-            members.Select(VolumeId),
-            members.Select(member => ($"start {Names.Member(member.Index)} with what its volume holds", "record lost"))
+    public string HashStartWithoutRecord(MemberLive[] members) =>
+        ComputeDigest(
+            members.Select(GetVolumeId),
+            members.Select(member => ($"start {Names.GetMemberName(member.Index)} with what its volume holds", "record lost"))
         );
 
-    public string RebuildRecord(string incarnation, MemberLive[] members) =>
-        Compute(
-            [incarnation, .. members.Select(VolumeId)],
+    public string HashRecordRebuild(string incarnation, MemberLive[] members) =>
+        ComputeDigest(
+            [incarnation, .. members.Select(GetVolumeId)],
             members.Select(member =>
-                ($"write the record of {Names.Member(member.Index)} anew", member.Entry is null ? "not listed" : "listed")
+                ($"write the record of {Names.GetMemberName(member.Index)} anew", member.Entry is null ? "not listed" : "listed")
             )
         );
 
     /// <summary>The digest changes if another member starts to respond, or if the surviving member's applied Raft index changes.</summary>
-    public string RecoverFromMember(string incarnation, int survivor, ulong appliedIndex, IEnumerable<int> unresponsive) =>
-        Compute(
+    public string HashMemberRecovery(string incarnation, int survivor, ulong appliedIndex, IEnumerable<int> unresponsive) =>
+        ComputeDigest(
             [incarnation],
             (
-                Invariant($"go on with {Names.Member(survivor)} at index {appliedIndex}"),
-                $"without {string.Join(", ", unresponsive.Select(Names.Member))}"
+                Invariant($"go on with {Names.GetMemberName(survivor)} at index {appliedIndex}"),
+                $"without {string.Join(", ", unresponsive.Select(Names.GetMemberName))}"
             )
         );
 
-    public string RecoverFromSnapshot(string incarnation, string name, KeptSnapshot snapshot) =>
-        Compute([incarnation], (Invariant($"go on with {name} {snapshot.For} {snapshot.Taken?.ToUnixTimeSeconds()}"), "quorum lost"));
+    public string HashSnapshotRecovery(string incarnation, string name, KeptSnapshot snapshot) =>
+        ComputeDigest(
+            [incarnation],
+            (Invariant($"go on with {name} {snapshot.Purpose} {snapshot.TakenAt?.ToUnixTimeSeconds()}"), "quorum lost")
+        );
 
     /// <param name="snapshot">
     /// The cluster record's entry for the snapshot, if the snapshot is on the cluster's PVC. Snapshot rotation reuses file names, so the
     /// digest includes the snapshot's purpose and time.
     /// </param>
-    public string Restore(string incarnation, EtcdRestore from, KeptSnapshot? snapshot)
+    public string HashRestore(string incarnation, EtcdRestore source, KeptSnapshot? snapshot)
     {
-        var identity = snapshot is { Taken: { } taken } ? Invariant($" {snapshot.For} {taken.ToUnixTimeSeconds()}") : "";
-        return Compute([incarnation], ($"restore {from.GetStableKey(Names.SnapshotClaim)}{identity}", "all that the cluster has stored"));
+        var identity = snapshot is { TakenAt: { } takenAt } ? Invariant($" {snapshot.Purpose} {takenAt.ToUnixTimeSeconds()}") : "";
+        return ComputeDigest(
+            [incarnation],
+            ($"restore {source.GetStableKey(Names.SnapshotClaim)}{identity}", "all that the cluster has stored")
+        );
     }
 
-    private static string VolumeId(MemberLive member) => member.Claim?.Uid ?? "ephemeral";
+    private static string GetVolumeId(MemberLive member) => member.Claim?.Uid ?? "ephemeral";
 
-    private string Compute(IEnumerable<string> storageIds, params IEnumerable<(string Name, string Before)> effects) =>
-        ApprovalDigest.Compute(cluster, storageIds, effects.Select(effect => new DataEffect(effect.Name, effect.Before, "")), used: 0);
+    private string ComputeDigest(IEnumerable<string> storageIds, params IEnumerable<(string Name, string Before)> effects) =>
+        ApprovalDigest.Compute(
+            cluster,
+            storageIds,
+            effects.Select(effect => new DataEffect(effect.Name, effect.Before, "")),
+            usedApprovals: 0
+        );
 }

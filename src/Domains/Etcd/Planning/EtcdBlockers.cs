@@ -100,7 +100,7 @@ internal static class EtcdBlockers
 
     /// <summary>Several members are unresponsive at the same time, which suggests a node or network outage.</summary>
     /// <remarks>Recover the members. The operator replaces a member only while all other members respond.</remarks>
-    public static readonly BlockerRule SeveralMembersSilent = new("several-members-silent");
+    public static readonly BlockerRule SeveralMembersUnresponsive = new("several-members-silent");
 
     /// <summary>
     /// Members with the same cluster ID disagree about the member list. A member was forced to form its own cluster, or runs on an older
@@ -212,7 +212,7 @@ internal static class EtcdBlockers
     /// <remarks>
     /// If you need the data, save a snapshot of a remaining member. Then add the annotation from the message to start a new, empty cluster.
     /// </remarks>
-    public static readonly BlockerRule EphemeralDataGone = new("ephemeral-data-gone");
+    public static readonly BlockerRule EphemeralDataLost = new("ephemeral-data-gone");
 
     /// <summary>The cluster's record ConfigMap cannot be read or has invalid content.</summary>
     /// <remarks>
@@ -277,7 +277,7 @@ internal static class EtcdBlockers
     /// The operator makes no changes, and the members of both clusters keep running.
     /// </summary>
     /// <remarks>Keep <c>importFrom</c> in the manifest until the import is complete, or follow the instructions in the message.</remarks>
-    public static readonly BlockerRule ImportNotAsked = new("import-not-asked");
+    public static readonly BlockerRule ImportNotRequested = new("import-not-asked");
 
     /// <summary><c>importFrom</c> was added or changed for a cluster that already has its own data.</summary>
     /// <remarks>Move the field to the manifest of a new cluster, or remove it.</remarks>
@@ -332,11 +332,11 @@ internal static class EtcdBlockers
 
     /// <summary>The etcd version in the image differs from <c>spec.version</c>.</summary>
     /// <remarks>Set <c>spec.version</c> to the version in the image, or use an image that matches <c>spec.version</c>.</remarks>
-    public static readonly BlockerRule AnotherVersionAnswers = new("another-version-answers");
+    public static readonly BlockerRule VersionMismatch = new("another-version-answers");
 
     /// <summary>A version change cannot be checked, because a member does not report a valid etcd release version.</summary>
     /// <remarks>Run a released version of etcd on that member, or revert <c>spec.version</c>.</remarks>
-    public static readonly BlockerRule VersionUnsaid = new("version-unsaid");
+    public static readonly BlockerRule VersionUnreported = new("version-unsaid");
 
     /// <summary>The etcd release has been withdrawn because it can lose data.</summary>
     /// <remarks>Use a later release of the same minor version.</remarks>
@@ -452,7 +452,7 @@ internal static class EtcdBlockers
 
     /// <summary>A voter is unresponsive, so no other member is added, restarted or removed.</summary>
     /// <remarks>The operator resumes automatically once the voter responds.</remarks>
-    public static readonly BlockerRule VotersAnswer = new("voters-answer");
+    public static readonly BlockerRule VotersRespond = new("voters-answer");
 
     /// <summary>The step would leave too few healthy voters for quorum.</summary>
     /// <remarks>The operator resumes automatically once more voters are healthy.</remarks>

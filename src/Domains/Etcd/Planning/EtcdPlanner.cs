@@ -15,13 +15,14 @@ public static class EtcdPlanner
     /// <summary>The rule IDs in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => [.. PlannerRules.All.Select(rule => rule.Id)];
 
-    public static Decision<EtcdStep> Next(EtcdDesired desired, EtcdLive live) => Decide(desired, live, EtcdHashes.Rendered).Decision;
+    public static Decision<EtcdStep> DecideNextStep(EtcdDesired desired, EtcdLive live) =>
+        Decide(desired, live, EtcdHashes.Rendered).Decision;
 
     /// <summary>
     /// Returns the decision and the ID of the rule that made the decision. The ID is <c>converged</c> if no rule returned a decision.
     /// </summary>
     public static (Decision<EtcdStep> Decision, string Rule) Decide(EtcdDesired desired, EtcdLive live, EtcdHashes hashes) =>
-        Decide(desired, live, hashes, QuorumGateChecks.Check);
+        Decide(desired, live, hashes, QuorumGateChecks.CheckStep);
 
     /// <summary>
     /// Decides the next step, using the quorum safety checks that the caller provides. Tests pass checks that allow every step, to prove
@@ -42,7 +43,9 @@ public static class EtcdPlanner
 
         // A cluster can be blocked for months, and members and clients reject expired certificates.
         var isBlocked = decision is Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused && !rule.HasAny(RuleTraits.StopsRenewal);
-        return isBlocked && CertificateRules.Renewal(context) is { } renewal ? (renewal, PlannerRules.Certificates) : (decision, rule.Id);
+        return isBlocked && CertificateRules.RenewExpiring(context) is { } renewal
+            ? (renewal, PlannerRules.Certificates)
+            : (decision, rule.Id);
     }
 
     /// <summary>
@@ -61,22 +64,22 @@ public static class EtcdPlanner
             return null;
         }
 
-        var context = new EtcdPlanningContext(desired, live, hashes, QuorumGateChecks.Check) { IsPostponed = true };
-        if (CertificateRules.Renewal(context) is { } renewal)
+        var context = new EtcdPlanningContext(desired, live, hashes, QuorumGateChecks.CheckStep) { IsPostponed = true };
+        if (CertificateRules.RenewExpiring(context) is { } renewal)
         {
             return (renewal, PlannerRules.Certificates);
         }
 
-        var mode = SelectionMode.Postponed(context, mayRun);
+        var mode = SelectionMode.ForPostponedStep(context, mayRun);
         var selection = mode.Select(context, PlannerRules.All);
         if (selection is (null, { Traits: RuleTraits.Restores }, _))
         {
-            selection = PendingRestoreRules.Upkeep(context, mode);
+            selection = PendingRestoreRules.SelectMaintenance(context, mode);
         }
 
         return selection is ({ } decision, { } rule, _) ? (decision, rule.Id) : null;
     }
 
-    internal static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live) =>
-        new(desired, live, EtcdHashes.Rendered, QuorumGateChecks.Check);
+    internal static EtcdPlanningContext CreateContext(EtcdDesired desired, EtcdLive live) =>
+        new(desired, live, EtcdHashes.Rendered, QuorumGateChecks.CheckStep);
 }

@@ -16,21 +16,21 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// The number of Raft log entries by which a member may lag the leader and still count as caught up. The margin covers writes that
     /// happen between querying the leader and querying the member.
     /// </summary>
-    private const ulong CaughtUpWithin = 1000;
+    private const ulong MaxCaughtUpLag = 1000;
 
-    private (bool Known, string? Worse) _reviewed;
+    private (bool Known, string? Worse) _cachedRisk;
 
     /// <summary>
     /// A description of how the current plan is riskier than the plan that reviewers saw. Null if the plan is not riskier or the change was
     /// not reviewed. The value is cached, because several rules read it and computing it requires simulating the whole plan.
     /// </summary>
-    public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, ReviewRules.Compare(this))).Worse;
+    public string? AddedRisk => (_cachedRisk = _cachedRisk.Known ? _cachedRisk : (true, ReviewRules.DescribeAddedRisk(this))).Worse;
 
     /// <summary>True if the planner's first choice may not run now, for example because the maintenance window is closed.</summary>
     public bool IsPostponed { get; init; }
 
     /// <summary>True if the rules must repair the cluster without beginning the rollout of the accepted manifest.</summary>
-    public bool DefersRollout => IsPostponed && !Record.HasBegun;
+    public bool DefersRollout => IsPostponed && !Record.HasStarted;
 
     public EtcdNames Names => new(Live.Cluster);
 
@@ -43,7 +43,7 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     public EtcdIntent? Intent => Record.Intent;
 
     /// <summary>The desired state from the last manifest that the operator accepted.</summary>
-    public EtcdTarget Accepted { get; } = Desired.InForce(Live);
+    public EtcdTarget Accepted { get; } = Desired.GetEffectiveTarget(Live);
 
     /// <summary>The spec that members run while they wait for their restart, or the accepted spec if no member is waiting.</summary>
     public EtcdSpec PreviousSpec => Accepted.PreviousSpec;
@@ -52,14 +52,14 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// The target number of voters. The target is zero while an import is being reverted, because the operator's members must then leave
     /// the imported cluster. A tombstone annotation triggers the revert.
     /// </summary>
-    public int Size => ImportRules.IsUndone(this) ? 0 : Accepted.Spec.Size;
+    public int Size => ImportRules.IsReverting(this) ? 0 : Accepted.Spec.Size;
 
-    public ImmutableArray<MemberLive> Voters { get; } = [.. Live.Voters.OrderBy(m => m.Index)];
+    public ImmutableArray<MemberLive> Voters { get; } = [.. Live.Voters.OrderBy(member => member.Index)];
 
     public ImmutableArray<MemberLive> Learners { get; } =
-    [.. Live.Members.Where(m => m.Entry is { IsLearner: true }).OrderBy(m => m.Index)];
+    [.. Live.Members.Where(member => member.Entry is { IsLearner: true }).OrderBy(member => member.Index)];
 
-    public MemberLive[] UnhealthyVoters => [.. Voters.Where(m => !MemberHealth.IsHealthyVoter(m))];
+    public MemberLive[] UnhealthyVoters => [.. Voters.Where(member => !MemberHealth.IsHealthyVoter(member))];
 
     /// <summary>The original voters of the cluster that is being imported.</summary>
     public ImmutableArray<ForeignMemberLive> ForeignVoters => Live.ForeignVoters;
@@ -67,23 +67,23 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// <summary>The total number of voters in etcd, including the original voters of a cluster that is being imported.</summary>
     public int VoterCount => Voters.Length + ForeignVoters.Length;
 
-    public int HealthyCount => Voters.Count(MemberHealth.IsHealthyVoter) + ForeignVoters.Count(m => m.IsHealthy);
+    public int HealthyCount => Voters.Count(MemberHealth.IsHealthyVoter) + ForeignVoters.Count(member => member.IsHealthy);
 
-    public bool HasHealthyQuorum => HealthyCount >= Quorum.Majority(VoterCount);
+    public bool HasHealthyQuorum => HealthyCount >= Quorum.GetMajority(VoterCount);
 
     /// <summary>
     /// The leader that all responding etcd members agree on. Null if the members disagree or no member responds. Also null if the leader is
     /// an original member of a cluster that is being imported.
     /// </summary>
-    public MemberLive? Leader => LeaderId is { } id ? Voters.FirstOrDefault(v => v.Entry?.Id == id) : null;
+    public MemberLive? Leader => LeaderId is { } id ? Voters.FirstOrDefault(voter => voter.Entry?.Id == id) : null;
 
     /// <summary>The current leader, if the leader is an original member of a cluster that is being imported. Otherwise null.</summary>
-    public ForeignMemberLive? ForeignLeader => LeaderId is { } id ? ForeignVoters.FirstOrDefault(v => v.Id == id) : null;
+    public ForeignMemberLive? ForeignLeader => LeaderId is { } id ? ForeignVoters.FirstOrDefault(voter => voter.Id == id) : null;
 
     /// <summary>The status of the leader, which may be an original member of a cluster that is being imported.</summary>
-    public EndpointStatus? LeaderStatus => Leader is { } leader ? MemberHealth.Status(leader) : ForeignLeader?.Status;
+    public EndpointStatus? LeaderStatus => Leader is { } leader ? MemberHealth.GetStatus(leader) : ForeignLeader?.Status;
 
-    private ulong? LeaderId => Statuses.Select(s => s.LeaderId).Distinct().ToArray() is [var id] ? id : null;
+    private ulong? LeaderId => Statuses.Select(status => status.LeaderId).Distinct().ToArray() is [var id] ? id : null;
 
     /// <summary>
     /// The leader's Raft log position. If members report conflicting etcd member lists, the leader is taken from the list that the operator
@@ -95,50 +95,52 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// The leader's <see cref="Position"/>, or null if any member may have diverged. Only a non-null value is safe to store in the cluster
     /// record. Divergence is ruled out if all members report the same etcd member list and that list contains every known member.
     /// </summary>
-    public LogPosition? CertainPosition => Live.OtherLists.IsEmpty && Live.Members.All(m => m.Entry is not null) ? Position : null;
+    public LogPosition? CertainPosition =>
+        Live.OtherLists.IsEmpty && Live.Members.All(member => member.Entry is not null) ? Position : null;
 
     /// <summary>The status responses of the members in the etcd member list.</summary>
     public IEnumerable<EndpointStatus> Statuses =>
         Voters
             .Concat(Learners)
-            .Select(m => m.Endpoint)
-            .Concat(ForeignVoters.Select(m => m.Endpoint))
+            .Select(member => member.Endpoint)
+            .Concat(ForeignVoters.Select(member => member.Endpoint))
             .OfType<EndpointLive.Reachable>()
-            .Select(r => r.Status);
+            .Select(endpoint => endpoint.Status);
 
-    /// <inheritdoc cref="VoterBudget.MinAvailable"/>
-    public int? MinAvailable => VoterBudget.MinAvailable(Accepted, Live, Hashes);
+    /// <inheritdoc cref="VoterBudget.ComputeMinAvailable"/>
+    public int? MinAvailable => VoterBudget.ComputeMinAvailable(Accepted, Live, Hashes);
 
-    public string Name(int index) => Names.Member(index);
+    public string GetName(int index) => Names.GetMemberName(index);
 
-    public BlockerFix DeletePod(string pod, bool isForced = false) => new BlockerFix.DeletePod(Live.Cluster.Namespace, pod, isForced);
+    public BlockerFix SuggestPodDeletion(string pod, bool isForced = false) =>
+        new BlockerFix.DeletePod(Live.Cluster.Namespace, pod, isForced);
 
     public EtcdApprovals Digests => new(Desired.Cluster);
 
     public bool IsApproved(string digest) => Desired.Approvals.Contains(digest);
 
-    public string NamesOf(IEnumerable<MemberLive> members) => string.Join(", ", members.Select(m => Name(m.Index)));
+    public string JoinNames(IEnumerable<MemberLive> members) => string.Join(", ", members.Select(member => GetName(member.Index)));
 
-    public MemberLive? Member(int index) => Live.Members.FirstOrDefault(m => m.Index == index);
+    public MemberLive? FindMember(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
 
     /// <summary>Returns whether the cluster record shows that the operator is removing the member.</summary>
     public bool IsLeaving(MemberLive member) => Intent is EtcdIntent.Remove && Intent.Index == member.Index;
 
     public bool IsDiscarded(MemberLive member) => HistoryChoice.IsDiscarded(Desired, Record, member);
 
-    public MemberTarget Target(MemberLive member) => new(Accepted, Live, member.Index, Hashes);
+    public MemberTarget GetTarget(MemberLive member) => new(Accepted, Live, member.Index, Hashes);
 
-    /// <inheritdoc cref="OutdatedMember.Is"/>
-    public bool IsOutdated(MemberLive member) => OutdatedMember.Is(Accepted, member, Hashes);
+    /// <inheritdoc cref="OutdatedMember.NeedsRestart"/>
+    public bool IsOutdated(MemberLive member) => OutdatedMember.NeedsRestart(Accepted, member, Hashes);
 
     /// <summary>True if applying the accepted manifest still requires restarting, replacing or removing members.</summary>
-    public bool IsDisruptionLeft => Voters.Length > Size || Voters.Any(IsOutdated);
+    public bool HasPendingDisruption => Voters.Length > Size || Voters.Any(IsOutdated);
 
     /// <summary>
     /// Returns whether the member has applied the leader's Raft log. A small lag is allowed, because the two members are queried at
     /// different times.
     /// </summary>
-    public bool IsCaughtUp(MemberLive member) => MemberHealth.Status(member)?.AppliedIndex + CaughtUpWithin >= LeaderStatus?.RaftIndex;
+    public bool IsCaughtUp(MemberLive member) => MemberHealth.GetStatus(member)?.AppliedIndex + MaxCaughtUpLag >= LeaderStatus?.RaftIndex;
 
     /// <summary>
     /// Chooses the next leader among the given voters. Prefers the caught-up voter with the lowest member index, because scaling down
@@ -148,8 +150,8 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     public MemberLive? ChooseNextLeader(IEnumerable<MemberLive> voters) =>
         voters
             .Where(MemberHealth.IsHealthyVoter)
-            .OrderByDescending(m => IsCaughtUp(m) ? ulong.MaxValue : MemberHealth.Status(m)!.RaftIndex)
-            .ThenBy(m => m.Index)
+            .OrderByDescending(member => IsCaughtUp(member) ? ulong.MaxValue : MemberHealth.GetStatus(member)!.RaftIndex)
+            .ThenBy(member => member.Index)
             .FirstOrDefault();
 
     /// <summary>
@@ -157,7 +159,9 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// voter is unhealthy for a different reason. The result is also empty if several voters are down and quorum is lost.
     /// </summary>
     public MemberLive[] UnrunnableVoters =>
-        UnhealthyVoters is var down && down.All(MemberHealth.IsUnrunnable) && (down.Length == 1 || HasHealthyQuorum) ? down : [];
+        UnhealthyVoters is var unhealthy && unhealthy.All(MemberHealth.IsUnrunnable) && (unhealthy.Length == 1 || HasHealthyQuorum)
+            ? unhealthy
+            : [];
 
     /// <summary>
     /// The voters that have been unresponsive for a long time and have no running process. If the etcd member list is unavailable, every
@@ -165,7 +169,7 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// </summary>
     public IEnumerable<MemberLive> StoppedVoters =>
         Live
-            .Members.Where(m => Live.Membership is null ? m.Boot is { Sealed: true } : m.Entry is { IsLearner: false })
+            .Members.Where(member => Live.Membership is null ? member.Boot is { Sealed: true } : member.Entry is { IsLearner: false })
             .Where(MemberHealth.IsStopped);
 
     /// <summary>
@@ -174,13 +178,13 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// always be canceled, because the operator detects the need for it again from the live state. The same applies to deleting the objects
     /// of a member that has left.
     /// </summary>
-    public bool IntentIsUntouched =>
+    public bool CanCancelIntent =>
         Intent switch
         {
             null => true,
-            EtcdIntent.Add add => Member(add.Index) is not { } member || (member.Entry is null && !MemberHealth.HasObjects(member)),
+            EtcdIntent.Add add => FindMember(add.Index) is not { } member || (member.Entry is null && !MemberHealth.HasObjects(member)),
             EtcdIntent.Remove { Reason: RemovalReason.Departed } => true,
-            EtcdIntent.Remove remove => Member(remove.Index)?.Entry?.Id == remove.MemberId,
+            EtcdIntent.Remove remove => FindMember(remove.Index)?.Entry?.Id == remove.MemberId,
             EtcdIntent.Update => true,
             _ => false,
         };

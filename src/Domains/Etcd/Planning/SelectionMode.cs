@@ -18,7 +18,7 @@ internal sealed record SelectionMode(
     /// withheld steps, such as the replacement of a member, end the search.
     /// </summary>
     /// <param name="isRestarting">Whether a rolling restart may run.</param>
-    public static SelectionMode Report(bool isRestarting) =>
+    public static SelectionMode ForReportMode(bool isRestarting) =>
         new(
             (rule, _) => rule.HasAny(RuleTraits.Routine) || (isRestarting && rule.HasAny(RuleTraits.Restarts)),
             (mode, rule) => rule.HasAny(RuleTraits.RevertsDrift) ? mode : null
@@ -29,23 +29,23 @@ internal sealed record SelectionMode(
     /// overtake the postponed step, unless a member change or a restore is in progress.
     /// </summary>
     /// <param name="mayRun">Returns whether a step may run now.</param>
-    public static SelectionMode Postponed(EtcdPlanningContext context, Func<EtcdStep, bool> mayRun)
+    public static SelectionMode ForPostponedStep(EtcdPlanningContext context, Func<EtcdStep, bool> mayRun)
     {
         // After a failed join, another attempt could delay the restarts when the window opens. Only a lost member justifies that.
         var record = context.Record;
         var mayGrow = record.FailedJoins == 0 || context.Voters.Length < record.Voters;
-        var independent = mayGrow ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
-        var overtaking = record is { Intent: null, Successor: null }
-            ? new SelectionMode((rule, step) => rule.HasAny(independent) && mayRun(step), (mode, _) => mode)
+        var allowedTraits = mayGrow ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
+        var fallbackMode = record is { Intent: null, Successor: null }
+            ? new SelectionMode((rule, step) => rule.HasAny(allowedTraits) && mayRun(step), (mode, _) => mode)
             : null;
-        return new((_, step) => mayRun(step), (mode, rule) => rule.HasAny(RuleTraits.StopsCluster) ? mode : overtaking);
+        return new((_, step) => mayRun(step), (mode, rule) => rule.HasAny(RuleTraits.StopsCluster) ? mode : fallbackMode);
     }
 
     /// <summary>Evaluates the rules in order, until a rule waits, blocks or returns a step that this mode allows.</summary>
     public Selection Select(EtcdPlanningContext context, IEnumerable<PlannerRule> rules)
     {
         var mode = this;
-        EtcdStep? withheld = null;
+        EtcdStep? withheldStep = null;
         foreach (var rule in rules)
         {
             if (rule.Decide(context) is not { } decision)
@@ -55,19 +55,19 @@ internal sealed record SelectionMode(
 
             if (decision is not Decision<EtcdStep>.Act { Step: var step } || mode.Allows(rule, step))
             {
-                return new(AddedSettingRules.BlockStart(context, decision) ?? decision, rule, withheld);
+                return new(AddedSettingRules.BlockStart(context, decision) ?? decision, rule, withheldStep);
             }
 
-            withheld ??= step;
-            if (mode.AfterWithholding(mode, rule) is not { } next)
+            withheldStep ??= step;
+            if (mode.AfterWithholding(mode, rule) is not { } nextMode)
             {
-                return new(null, rule, withheld);
+                return new(null, rule, withheldStep);
             }
 
-            mode = next;
+            mode = nextMode;
         }
 
-        return new(null, null, withheld);
+        return new(null, null, withheldStep);
     }
 }
 

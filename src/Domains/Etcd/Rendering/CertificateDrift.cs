@@ -32,27 +32,33 @@ internal static class CertificateDrift
             .Where(name => name != EtcdAuth.Client && live.Auth?.FindUser(name) is not null);
         return
         [
-            .. tls.Outside is null && authority.Fault is not null
+            .. tls.ExternalSecret is null && authority.Error is not null
                 ?
                 [
-                    ObjectDrift.Missing($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate") with
+                    ObjectDrift.DescribeMissing($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate") with
                     {
                         Live = "missing or unusable",
                     },
                 ]
                 : Array.Empty<DriftFact>(),
-            .. Compare(names.OperatorCertificate, certificates.Operator, isClient: true),
-            .. Compare(names.ClientCertificate, certificates.Clients, isClient: true),
-            .. users.SelectMany(user => Compare(names.UserCertificate(user), certificates.Users.GetValueOrDefault(user), isClient: true)),
+            .. CompareSecret(names.OperatorCertificate, certificates.Operator, isClient: true),
+            .. CompareSecret(names.ClientCertificate, certificates.Clients, isClient: true),
+            .. users.SelectMany(user =>
+                CompareSecret(names.GetUserSecretName(user), certificates.Users.GetValueOrDefault(user), isClient: true)
+            ),
             .. members.SelectMany(member =>
-                Compare(names.MemberCertificate(member.Index), certificates.Members.GetValueOrDefault(member.Index), isClient: false)
+                CompareSecret(
+                    names.GetMemberSecretName(member.Index),
+                    certificates.Members.GetValueOrDefault(member.Index),
+                    isClient: false
+                )
             ),
         ];
 
-        IEnumerable<DriftFact> Compare(string name, CertificateLive? certificate, bool isClient) =>
+        IEnumerable<DriftFact> CompareSecret(string name, CertificateLive? certificate, bool isClient) =>
             certificate is not null && view.Secrets?.Find(live.Cluster.Namespace, name) is { } secret
                 ? FindEditedKeys(secret, ListSuspectKeys(certificate, authority, isClient))
-                : [ObjectDrift.Missing($"Secret/{name}", Reissued)];
+                : [ObjectDrift.DescribeMissing($"Secret/{name}", Reissued)];
     }
 
     /// <summary>A member does not use its Secret's trust bundle, so the operator does not keep that copy current.</summary>
@@ -69,15 +75,15 @@ internal static class CertificateDrift
     private static IEnumerable<DriftFact> FindEditedKeys(V1Secret secret, string[] suspectKeys) =>
         from key in suspectKeys
         let owners = new FieldOwners(secret.Metadata)
-        let path = FieldPath.Root.Below("data").Below(key)
-        where !owners.IsOurs(path)
+        let path = FieldPath.Root.WithField("data").WithField(key)
+        where !owners.IsOwned(path)
         select new DriftFact(
             $"Secret/{secret.Name()}",
             $"{path}",
             DriftClass.Drift,
             "issued",
             "edited",
-            owners.Other(path),
+            owners.FindOtherManager(path),
             Reverts: false,
             Reissued
         );

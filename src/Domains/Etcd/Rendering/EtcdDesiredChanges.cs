@@ -9,27 +9,27 @@ internal static class EtcdDesiredChanges
     /// <summary>Returns the differences between the latest manifest in Git and the manifest that the operator last accepted.</summary>
     public static IEnumerable<DriftFact> Find(EtcdDesired desired, AcceptedSpec accepted)
     {
-        var was = accepted.Spec;
+        var previous = accepted.Spec;
         var spec = desired.Spec;
         return
         [
-            .. DesiredChange("spec.size", $"{was.Size}", $"{spec.Size}"),
-            .. DesiredChange("spec.version", $"{was.Version}", $"{spec.Version}"),
-            .. DesiredChange("spec.image.repository", was.ImageRepository, spec.ImageRepository),
-            .. DesiredChange("spec.storage", Storage(was.Storage), Storage(spec.Storage)),
+            .. CompareField("spec.size", $"{previous.Size}", $"{spec.Size}"),
+            .. CompareField("spec.version", $"{previous.Version}", $"{spec.Version}"),
+            .. CompareField("spec.image.repository", previous.ImageRepository, spec.ImageRepository),
+            .. CompareField("spec.storage", DescribeStorage(previous.Storage), DescribeStorage(spec.Storage)),
         ];
 
-        IEnumerable<DriftFact> DesiredChange(string path, string old, string @new)
+        IEnumerable<DriftFact> CompareField(string path, string oldValue, string @new)
         {
-            if (old == @new)
+            if (oldValue == @new)
             {
                 return [];
             }
 
-            return [new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "applied as planned")];
+            return [new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, oldValue, null, false, "applied as planned")];
         }
     }
 
-    private static string Storage(EtcdStorage storage) =>
+    private static string DescribeStorage(EtcdStorage storage) =>
         storage is EtcdStorage.Persistent persistent ? $"{persistent.Size} {persistent.StorageClassName}".TrimEnd() : "ephemeral";
 }

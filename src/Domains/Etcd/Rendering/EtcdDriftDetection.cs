@@ -34,10 +34,10 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
         if (live.Record is not { ClusterId: not null, Accepted: { } accepted } record || !live.Foreign.IsEmpty)
         {
             var reason = live.Foreign.IsEmpty ? "the operator has no record of a running cluster" : "some objects have another owner";
-            return [DriftFact.NotChecked(DriftFact.AllTargets, "", reason)];
+            return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
         }
 
-        var target = desired.InForce(live);
+        var target = desired.GetEffectiveTarget(live);
         var names = new EtcdNames(live.Cluster);
         var cache = RenderCache.For(desired);
         DriftFact[] facts =
@@ -45,46 +45,46 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
             .. EtcdDesiredChanges.Find(desired, accepted),
             .. Shared(target, live, names, cache),
             .. record.Import is { } import && !desired.RequestsImport(import)
-                ? [DriftFact.NotChecked($"NetworkPolicy/{names.NetworkPolicy}", "", "Git does not request the current import")]
+                ? [DriftFact.CreateNotChecked($"NetworkPolicy/{names.NetworkPolicy}", "", "Git does not request the current import")]
                 : NetworkPolicy(target, names, cache),
             .. live.Members.SelectMany(member =>
                 new MemberDrift(view, new(target, live, member.Index, cache.Hashes), member, cache).Detect(memory, startedAt)
             ),
             .. CertificateDrift.Detect(view, target, live),
             .. FindSurplusClaims(target),
-            .. record.Hibernates ? [] : EtcdStateDrift.Membership(target, live, names, record),
+            .. record.Hibernates ? [] : EtcdStateDrift.CompareMembership(target, live, names, record),
             .. record.Hibernates
                 ? []
-                : memory.AttributeAuthChanges(target.Spec.Auth, live, [.. EtcdStateDrift.Authentication(target, live)]),
+                : memory.AttributeAuthChanges(target.Spec.Auth, live, [.. EtcdStateDrift.CompareAuthentication(target, live)]),
         ];
         // An import knows the cluster's ID before the operator has created any object.
         var isImportStarting = record.Import is not null && live.Members.All(member => member.StatefulSet is null);
         return
         [
             .. from fact in facts
-            where !PruneProtection.Concerns(fact.Path)
-            select isImportStarting ? MemberDrift.DoubtMissingObject(fact) : fact,
+            where !PruneProtection.IsProtectionPath(fact.Path)
+            select isImportStarting ? MemberDrift.MarkMissingAsUnchecked(fact) : fact,
         ];
     }
 
     private ImmutableArray<DriftFact> Shared(EtcdTarget target, EtcdLive live, EtcdNames names, RenderCache cache)
     {
-        var minAvailable = VoterBudget.MinAvailable(target, live, cache.Hashes);
+        var minAvailable = VoterBudget.ComputeMinAvailable(target, live, cache.Hashes);
         var @namespace = names.Cluster.Namespace;
-        var peers = view.Services.Find(@namespace, names.PeerService);
-        var clients = view.Services.Find(@namespace, names.ClientService);
+        var peerService = view.Services.Find(@namespace, names.PeerService);
+        var clientService = view.Services.Find(@namespace, names.ClientService);
         var budget = view.DisruptionBudgets.Find(@namespace, names.DisruptionBudget);
         return cache.Compare(
             nameof(Shared),
             index: null,
             target,
-            (peers, clients, budget, minAvailable),
+            (peerService, clientService, budget, minAvailable),
             () =>
                 [
-                    .. ObjectDrift.DetectDrift(EtcdRendering.PeerService(target), peers, Reapplied),
-                    .. ObjectDrift.DetectDrift(EtcdRendering.ClientService(target), clients, Reapplied),
-                    .. minAvailable is { } least
-                        ? ObjectDrift.DetectDrift(EtcdRendering.DisruptionBudget(target, least), budget, Reapplied)
+                    .. ObjectDrift.DetectDrift(EtcdRendering.RenderPeerService(target), peerService, Reapplied),
+                    .. ObjectDrift.DetectDrift(EtcdRendering.RenderClientService(target), clientService, Reapplied),
+                    .. minAvailable is { } minimum
+                        ? ObjectDrift.DetectDrift(EtcdRendering.RenderDisruptionBudget(target, minimum), budget, Reapplied)
                         : [],
                 ]
         );
@@ -103,15 +103,17 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
             index: null,
             target,
             policy,
-            () => ObjectDrift.DetectDrift(EtcdRendering.NetworkPolicy(target), policy, Reapplied)
+            () => ObjectDrift.DetectDrift(EtcdRendering.RenderNetworkPolicy(target), policy, Reapplied)
         );
     }
 
     /// <summary>Scaling a member's StatefulSet above one replica creates PVCs that outlive both the edit and the member.</summary>
     private IEnumerable<DriftFact> FindSurplusClaims(EtcdTarget target) =>
-        from claim in view.Claims.Objects.Beginning(target.Cluster.Namespace, $"data-{target.Cluster.Name}-").Select(entry => entry.Value)
+        from claim in view
+            .Claims.Objects.ListByPrefix(target.Cluster.Namespace, $"data-{target.Cluster.Name}-")
+            .Select(entry => entry.Value)
         where !claim.Name().EndsWith("-0", StringComparison.Ordinal) && claim.GetLabel(ObjectLabels.Member) is not null
-        where claim.GetLabel(ObjectLabels.Cluster) == target.Cluster.Name && Ownership.IsOurs(claim.Metadata, target.Owner)
+        where claim.GetLabel(ObjectLabels.Cluster) == target.Cluster.Name && Ownership.IsOwned(claim.Metadata, target.Owner)
         let action = $"kept, although no member uses it. To delete it, run: kubectl -n {claim.Namespace()} delete pvc {claim.Name()}"
         select new DriftFact($"PersistentVolumeClaim/{claim.Name()}", "", DriftClass.Drift, null, "present", null, Reverts: false, action)
         {

@@ -23,47 +23,57 @@ public sealed record EtcdHashes(
     Func<EtcdTarget, int?, SharedObjectsLive> Shared
 )
 {
-    public static readonly EtcdHashes Rendered = new(EtcdRendering.StatefulSetHash, EtcdRendering.DesiredHash, EtcdRendering.SharedHashes);
+    public static readonly EtcdHashes Rendered = new(
+        EtcdRendering.HashStatefulSet,
+        EtcdRendering.HashMemberSettings,
+        EtcdRendering.HashSharedObjects
+    );
 
     /// <summary>The maximum number of cached hashes of each kind. A long-lived cache would otherwise grow with every new member.</summary>
     private const int MaxCached = 64;
 
     /// <summary>Returns the hash of the NetworkPolicy.</summary>
-    public Func<EtcdTarget, string> NetworkPolicy { get; init; } = EtcdRendering.NetworkPolicyHash;
+    public Func<EtcdTarget, string> NetworkPolicy { get; init; } = EtcdRendering.HashNetworkPolicy;
 
     /// <summary>Returns a thread-safe copy that caches each hash.</summary>
-    public EtcdHashes Remembering()
+    public EtcdHashes WithCache()
     {
-        var sets = new Dictionary<MemberInputs, string>();
+        var statefulSets = new Dictionary<MemberInputs, string>();
         var desired = new Dictionary<MemberInputs, string>();
         var shared = new Dictionary<SharedInputs, SharedObjectsLive>();
         var policies = new Dictionary<PolicyInputs, string>();
         return new(
-            (of, index) => Once(sets, MemberInputs.Create(of, index), () => StatefulSet(of, index)),
-            (of, index) => Once(desired, MemberInputs.Create(of, index) with { Index = null }, () => Desired(of, index)),
-            (of, least) => Once(shared, new(of.Cluster, of.Owner, of.Spec.ClientService, least), () => Shared(of, least))
+            (target, index) => GetOrCompute(statefulSets, MemberInputs.Create(target, index), () => StatefulSet(target, index)),
+            (target, index) =>
+                GetOrCompute(desired, MemberInputs.Create(target, index) with { Index = null }, () => Desired(target, index)),
+            (target, minAvailable) =>
+                GetOrCompute(
+                    shared,
+                    new(target.Cluster, target.Owner, target.Spec.ClientService, minAvailable),
+                    () => Shared(target, minAvailable)
+                )
         )
         {
-            NetworkPolicy = of => Once(policies, PolicyInputs.Create(of), () => NetworkPolicy(of)),
+            NetworkPolicy = target => GetOrCompute(policies, PolicyInputs.Create(target), () => NetworkPolicy(target)),
         };
     }
 
-    private static T Once<TInputs, T>(Dictionary<TInputs, T> known, TInputs inputs, Func<T> render)
+    private static T GetOrCompute<TInputs, T>(Dictionary<TInputs, T> cache, TInputs inputs, Func<T> render)
         where TInputs : notnull
     {
-        lock (known)
+        lock (cache)
         {
-            if (known.TryGetValue(inputs, out var rendered))
+            if (cache.TryGetValue(inputs, out var cached))
             {
-                return rendered;
+                return cached;
             }
 
-            if (known.Count >= MaxCached)
+            if (cache.Count >= MaxCached)
             {
-                known.Clear();
+                cache.Clear();
             }
 
-            return known[inputs] = render();
+            return cache[inputs] = render();
         }
     }
 

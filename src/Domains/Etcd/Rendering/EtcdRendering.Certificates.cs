@@ -20,21 +20,21 @@ public static partial class EtcdRendering
     /// Returns the certificate request for a member. The member's own host name is listed first. etcd rejects a peer unless a name in the
     /// peer's certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
     /// </summary>
-    internal static LeafRequest MemberCertificate(EtcdTarget desired, int index)
+    internal static LeafRequest CreateMemberRequest(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         var tls = desired.Spec.Tls ?? new EtcdTls();
         var service = $"{names.ClientService}.{desired.Cluster.Namespace}";
-        var peers = $"{names.PeerService}.{desired.Cluster.Namespace}";
+        var peerService = $"{names.PeerService}.{desired.Cluster.Namespace}";
         return new(
             // The common name is empty, so that a member certificate cannot authenticate as an etcd user. The HTTP gateway
             // presents this certificate to its own member, and etcd would apply a name to requests that have no Accept header.
             CommonName: "",
             [
-                .. NamesOfMember(desired, index),
+                .. ListHostNames(desired, index),
                 names.ClientService,
                 service,
-                .. FullName(desired, $"{service}.svc"),
+                .. QualifyHostName(desired, $"{service}.svc"),
                 "localhost",
                 "127.0.0.1",
                 "::1",
@@ -42,46 +42,51 @@ public static partial class EtcdRendering
             ]
         )
         {
-            Further =
+            OptionalNames =
             [
-                $"{names.Pod(index)}.{names.PeerService}",
-                $"{names.Pod(index)}.{peers}",
+                $"{names.GetPodName(index)}.{names.PeerService}",
+                $"{names.GetPodName(index)}.{peerService}",
                 names.PeerService,
-                peers,
-                .. FullName(desired, $"{peers}.svc").Prepend($"{peers}.svc"),
-                .. FullName(desired, $"*.{peers}.svc").Prepend($"*.{peers}.svc"),
+                peerService,
+                .. QualifyHostName(desired, $"{peerService}.svc").Prepend($"{peerService}.svc"),
+                .. QualifyHostName(desired, $"*.{peerService}.svc").Prepend($"*.{peerService}.svc"),
             ],
         };
     }
 
     /// <summary>Returns the host names that every member certificate must cover, including externally issued certificates.</summary>
-    internal static ImmutableArray<string> NamesOfMember(EtcdTarget desired, int index)
+    internal static ImmutableArray<string> ListHostNames(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
-        return [names.PodHost(index), .. FullName(desired, names.PodHost(index)), $"{names.ClientService}.{desired.Cluster.Namespace}.svc"];
+        return
+        [
+            names.GetPodHost(index),
+            .. QualifyHostName(desired, names.GetPodHost(index)),
+            $"{names.ClientService}.{desired.Cluster.Namespace}.svc",
+        ];
     }
 
     /// <summary>Returns the fully qualified host name, or an empty sequence if that name is too long for a certificate.</summary>
-    private static IEnumerable<string> FullName(EtcdTarget desired, string host)
+    private static IEnumerable<string> QualifyHostName(EtcdTarget desired, string host)
     {
         var name = $"{host}.{(desired.Spec.Tls ?? new EtcdTls()).ClusterDomain}";
-        return name.Length <= HostName.Longest ? [name] : [];
+        return name.Length <= HostName.MaxLength ? [name] : [];
     }
 
     /// <summary>
     /// Returns the certificate request for an etcd user. While authentication is disabled, etcd ignores the user name and checks only the
     /// issuing CA.
     /// </summary>
-    internal static LeafRequest UserCertificate(string user) => new(user, ImmutableArray<string>.Empty);
+    internal static LeafRequest CreateUserRequest(string user) => new(user, ImmutableArray<string>.Empty);
 
     /// <summary>
     /// Returns the certificate request for a user with a password. The certificate grants no access to keys. It has no common name,
     /// because etcd's HTTP gateway rejects such certificates while authentication is enabled.
     /// </summary>
-    internal static LeafRequest AnonymousCertificate(string user) => new(CommonName: "", ImmutableArray<string>.Empty) { Unit = user };
+    internal static LeafRequest CreateAnonymousRequest(string user) => new(CommonName: "", ImmutableArray<string>.Empty) { Unit = user };
 
     /// <param name="member">The member's index, or null if the Secret does not belong to a member.</param>
-    internal static V1Secret CertificateSecretOf(
+    internal static V1Secret RenderCertificateSecret(
         EtcdTarget desired,
         string name,
         int? member,
@@ -90,21 +95,21 @@ public static partial class EtcdRendering
         TrustHistory history
     )
     {
-        var secret = SecretOf(desired, name, member is { } index ? MemberLabels(desired, index) : ClusterLabels(desired));
+        var secret = RenderSecret(desired, name, member is { } index ? GetMemberLabels(desired, index) : GetClusterLabels(desired));
         secret.Metadata.Annotations[EtcdNames.TrustHistoryAnnotation] = history.ToString();
-        secret.Data = CertificateSecret.DataOf(pair, trust);
+        secret.Data = CertificateSecret.CreateData(pair, trust);
         return secret;
     }
 
     /// <summary>Renders the Secret that holds the CA. No member pod mounts this Secret.</summary>
-    /// <param name="former">
+    /// <param name="previous">
     /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
     /// </param>
     /// <param name="rotation">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if the field was not set.</param>
-    internal static V1Secret AuthoritySecret(EtcdTarget desired, KeyPair pair, string trust, KeyPair? former, string? rotation)
+    internal static V1Secret RenderAuthoritySecret(EtcdTarget desired, KeyPair pair, string trust, KeyPair? previous, string? rotation)
     {
-        var secret = SecretOf(desired, new EtcdNames(desired.Cluster).Authority, ClusterLabels(desired));
-        secret.Data = CertificateSecret.DataOf(pair, trust, former);
+        var secret = RenderSecret(desired, new EtcdNames(desired.Cluster).Authority, GetClusterLabels(desired));
+        secret.Data = CertificateSecret.CreateData(pair, trust, previous);
         if (rotation is not null)
         {
             secret.Metadata.Annotations[EtcdNames.RotationAnnotation] = rotation;
@@ -113,26 +118,26 @@ public static partial class EtcdRendering
         return secret;
     }
 
-    private static V1Secret SecretOf(EtcdTarget desired, string name, Dictionary<string, string> labels) =>
+    private static V1Secret RenderSecret(EtcdTarget desired, string name, Dictionary<string, string> labels) =>
         new()
         {
             ApiVersion = "v1",
             Kind = "Secret",
-            Metadata = Metadata(desired, name, labels),
+            Metadata = RenderMetadata(desired, name, labels),
             Type = CertificateSecret.Type,
         };
 
     private static bool HasCertificates(EtcdTarget desired) => desired.Transport.Trust is not null;
 
-    private static IEnumerable<string> CertificateFlags(EtcdTransport transport) =>
-        [.. transport.Clients == TlsMode.Disabled ? [] : Flags(""), .. transport.HasPeerCertificates ? Flags("peer-") : []];
+    private static IEnumerable<string> ListCertificateFlags(EtcdTransport transport) =>
+        [.. transport.Clients == TlsMode.Disabled ? [] : ListTlsFlags(""), .. transport.HasPeerCertificates ? ListTlsFlags("peer-") : []];
 
-    private static string[] Flags(string side) =>
+    private static string[] ListTlsFlags(string prefix) =>
         [
-            $"--{side}cert-file={CertificatesMount}/{CertificateSecret.CertificateKey}",
-            $"--{side}key-file={CertificatesMount}/{CertificateSecret.PrivateKey}",
-            $"--{side}trusted-ca-file={CertificatesMount}/{CertificateSecret.TrustKey}",
-            $"--{side}client-cert-auth=true",
+            $"--{prefix}cert-file={CertificatesMount}/{CertificateSecret.CertificateKey}",
+            $"--{prefix}key-file={CertificatesMount}/{CertificateSecret.PrivateKey}",
+            $"--{prefix}trusted-ca-file={CertificatesMount}/{CertificateSecret.TrustKey}",
+            $"--{prefix}client-cert-auth=true",
         ];
 
     /// <summary>
@@ -140,7 +145,7 @@ public static partial class EtcdRendering
     /// volume therefore takes the trust bundle from a pod annotation instead of the Secret. As a result, a pod always starts with the trust
     /// bundle from its own pod template.
     /// </summary>
-    private static V1Volume Certificates(string secret) =>
+    private static V1Volume RenderCertificateVolume(string secret) =>
         new()
         {
             Name = CertificatesVolume,
@@ -154,7 +159,7 @@ public static partial class EtcdRendering
                         Secret = new V1SecretProjection
                         {
                             Name = secret,
-                            Items = [File(CertificateSecret.CertificateKey), File(CertificateSecret.PrivateKey)],
+                            Items = [MapKeyToFile(CertificateSecret.CertificateKey), MapKeyToFile(CertificateSecret.PrivateKey)],
                         },
                     },
                     new V1VolumeProjection
@@ -196,21 +201,21 @@ public static partial class EtcdRendering
         $"--key={CertificatesMount}/{CertificateSecret.PrivateKey}",
     ];
 
-    private static V1Volume OperatorCertificate(EtcdNames names) => SecretAt(names.OperatorCertificate);
+    private static V1Volume RenderOperatorTlsVolume(EtcdNames names) => RenderSecretVolume(names.OperatorCertificate);
 
     /// <summary>
     /// Renders a volume that mounts a Secret. The volume provides the certificate files that <see cref="ClientFlags"/> refers to.
     /// </summary>
-    private static V1Volume SecretAt(string secret) =>
+    private static V1Volume RenderSecretVolume(string secret) =>
         new()
         {
             Name = CertificatesVolume,
             Secret = new V1SecretVolumeSource { SecretName = secret, DefaultMode = CertificatesMode },
         };
 
-    private static V1KeyToPath File(string key) => new() { Key = key, Path = key };
+    private static V1KeyToPath MapKeyToFile(string key) => new() { Key = key, Path = key };
 
-    private static V1VolumeMount CertificatesAt() =>
+    private static V1VolumeMount MountCertificates() =>
         new()
         {
             Name = CertificatesVolume,

@@ -11,19 +11,19 @@ public static partial class EtcdRendering
     /// maxUnavailable would depend on the current number of pods. With either of those settings, a node drain could break quorum during a
     /// member replacement.
     /// </summary>
-    public static V1PodDisruptionBudget DisruptionBudget(EtcdTarget desired, int minAvailable) =>
-        WithHash(BareDisruptionBudget(desired, minAvailable));
+    public static V1PodDisruptionBudget RenderDisruptionBudget(EtcdTarget desired, int minAvailable) =>
+        WithHash(RenderBareBudget(desired, minAvailable));
 
-    private static V1PodDisruptionBudget BareDisruptionBudget(EtcdTarget desired, int minAvailable) =>
+    private static V1PodDisruptionBudget RenderBareBudget(EtcdTarget desired, int minAvailable) =>
         new()
         {
             ApiVersion = "policy/v1",
             Kind = "PodDisruptionBudget",
-            Metadata = Metadata(desired, new EtcdNames(desired.Cluster).DisruptionBudget, ClusterLabels(desired)),
+            Metadata = RenderMetadata(desired, new EtcdNames(desired.Cluster).DisruptionBudget, GetClusterLabels(desired)),
             Spec = new V1PodDisruptionBudgetSpec
             {
                 MinAvailable = minAvailable,
-                Selector = new V1LabelSelector { MatchLabels = VoterSelector(desired) },
+                Selector = new V1LabelSelector { MatchLabels = GetVoterSelector(desired) },
             },
         };
 }

@@ -14,53 +14,55 @@ public static partial class EtcdRendering
     /// all, because the imported members lack the cluster's labels. The client port accepts the clients that the manifest lists, or all
     /// clients by default. The metrics port is always open for kubelets and Prometheus.
     /// </summary>
-    public static V1NetworkPolicy NetworkPolicy(EtcdTarget desired) => WithHash(BareNetworkPolicy(desired));
+    public static V1NetworkPolicy RenderNetworkPolicy(EtcdTarget desired) => WithHash(RenderBareNetworkPolicy(desired));
 
-    public static string NetworkPolicyHash(EtcdTarget desired) => HashOf(BareNetworkPolicy(desired));
+    public static string HashNetworkPolicy(EtcdTarget desired) => ComputeHash(RenderBareNetworkPolicy(desired));
 
-    private static V1NetworkPolicy BareNetworkPolicy(EtcdTarget desired)
+    private static V1NetworkPolicy RenderBareNetworkPolicy(EtcdTarget desired)
     {
         // The cluster label selects both the members and the snapshot pod.
-        var own = Pods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
-        var ofOperator = Pods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
-        ofOperator.NamespaceSelector = new();
-        if (desired.OperatorNamespace is { Length: > 0 } its)
+        var clusterPods = SelectPods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
+        var operatorPods = SelectPods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
+        operatorPods.NamespaceSelector = new();
+        if (desired.OperatorNamespace is { Length: > 0 } namespaceName)
         {
-            ofOperator.NamespaceSelector.MatchLabels = new Dictionary<string, string> { [NamespaceLabels.Name] = its };
+            operatorPods.NamespaceSelector.MatchLabels = new Dictionary<string, string> { [NamespaceLabels.Name] = namespaceName };
         }
 
         return new()
         {
             ApiVersion = "networking.k8s.io/v1",
             Kind = "NetworkPolicy",
-            Metadata = Metadata(desired, new EtcdNames(desired.Cluster).NetworkPolicy, ClusterLabels(desired)),
+            Metadata = RenderMetadata(desired, new EtcdNames(desired.Cluster).NetworkPolicy, GetClusterLabels(desired)),
             Spec = new V1NetworkPolicySpec
             {
-                PodSelector = new V1LabelSelector { MatchLabels = ClusterSelector(desired) },
+                PodSelector = new V1LabelSelector { MatchLabels = GetClusterSelector(desired) },
                 PolicyTypes = ["Ingress"],
                 Ingress =
                 [
-                    Allow(EtcdNames.PeerPort, desired.HasForeignPeers ? null : [own]),
-                    Allow(
+                    AllowPort(EtcdNames.PeerPort, desired.HasForeignPeers ? null : [clusterPods]),
+                    AllowPort(
                         EtcdNames.ClientPort,
-                        desired.Spec.Clients is { } clients ? [own, ofOperator, .. SnapshotPeers(desired), .. Peers(clients)] : null
+                        desired.Spec.Clients is { } clients
+                            ? [clusterPods, operatorPods, .. ListSnapshotPeers(desired), .. ParsePeers(clients)]
+                            : null
                     ),
-                    Allow(EtcdNames.MetricsPort, from: null),
+                    AllowPort(EtcdNames.MetricsPort, sources: null),
                 ],
             },
         };
     }
 
-    /// <summary>Selects the snapshot pod by its name if the pod may lack the cluster label (see <see cref="SchedulableLabels"/>).</summary>
-    private static V1NetworkPolicyPeer[] SnapshotPeers(EtcdTarget desired) =>
-        MayOmitClusterLabel(desired) ? [Pods(new() { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).SnapshotPod })] : [];
+    /// <summary>Selects the snapshot pod by its name if the pod may lack the cluster label (see <see cref="GetSchedulableLabels"/>).</summary>
+    private static V1NetworkPolicyPeer[] ListSnapshotPeers(EtcdTarget desired) =>
+        MayOmitClusterLabel(desired) ? [SelectPods(new() { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).SnapshotPod })] : [];
 
-    private static V1NetworkPolicyPeer[] Peers(string clients) => KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(clients);
+    private static V1NetworkPolicyPeer[] ParsePeers(string clients) => KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(clients);
 
-    private static V1NetworkPolicyPeer Pods(Dictionary<string, string> labels) =>
+    private static V1NetworkPolicyPeer SelectPods(Dictionary<string, string> labels) =>
         new() { PodSelector = new V1LabelSelector { MatchLabels = labels } };
 
-    /// <param name="from">The allowed sources, or null to allow all sources.</param>
-    private static V1NetworkPolicyIngressRule Allow(int port, V1NetworkPolicyPeer[]? from) =>
-        new() { Ports = [new V1NetworkPolicyPort { Port = port, Protocol = "TCP" }], FromProperty = from };
+    /// <param name="sources">The allowed sources, or null to allow all sources.</param>
+    private static V1NetworkPolicyIngressRule AllowPort(int port, V1NetworkPolicyPeer[]? sources) =>
+        new() { Ports = [new V1NetworkPolicyPort { Port = port, Protocol = "TCP" }], FromProperty = sources };
 }

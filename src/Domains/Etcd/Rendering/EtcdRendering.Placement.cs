@@ -17,23 +17,23 @@ public static partial class EtcdRendering
     /// Renders the default pod anti-affinity. The rule is preferred rather than required, so that all members can be scheduled even if
     /// there are fewer nodes than members.
     /// </summary>
-    private static V1Affinity ApartFromEachOther(EtcdTarget desired) =>
+    private static V1Affinity RenderAntiAffinity(EtcdTarget desired) =>
         new()
         {
             PodAntiAffinity = new V1PodAntiAffinity
             {
-                PreferredDuringSchedulingIgnoredDuringExecution = [PreferApart(desired, "kubernetes.io/hostname", HostWeight)],
+                PreferredDuringSchedulingIgnoredDuringExecution = [RenderSpreadTerm(desired, "kubernetes.io/hostname", HostWeight)],
             },
         };
 
-    private static V1WeightedPodAffinityTerm PreferApart(EtcdTarget desired, string topologyKey, int weight) =>
+    private static V1WeightedPodAffinityTerm RenderSpreadTerm(EtcdTarget desired, string topologyKey, int weight) =>
         new()
         {
             Weight = weight,
             PodAffinityTerm = new V1PodAffinityTerm
             {
                 TopologyKey = topologyKey,
-                LabelSelector = new V1LabelSelector { MatchLabels = ClusterSelector(desired) },
+                LabelSelector = new V1LabelSelector { MatchLabels = GetClusterSelector(desired) },
             },
         };
 
@@ -43,16 +43,16 @@ public static partial class EtcdRendering
     /// </summary>
     private static void SpreadAcrossZones(EtcdTarget desired, V1PodSpec pod)
     {
-        var apart = ListAntiAffinityTerms(pod).ToArray();
-        var near = pod.Affinity?.PodAffinity;
+        var antiAffinityTerms = ListAntiAffinityTerms(pod).ToArray();
+        var affinity = pod.Affinity?.PodAffinity;
         var topologyKeys = ListTerms(
-                near?.RequiredDuringSchedulingIgnoredDuringExecution,
-                near?.PreferredDuringSchedulingIgnoredDuringExecution
+                affinity?.RequiredDuringSchedulingIgnoredDuringExecution,
+                affinity?.PreferredDuringSchedulingIgnoredDuringExecution
             )
-            .Concat(apart)
+            .Concat(antiAffinityTerms)
             .Select(term => term.TopologyKey)
             .Concat((pod.TopologySpreadConstraints ?? []).Select(spread => spread.TopologyKey));
-        if (apart.Length == 0 || topologyKeys.Any(key => key?.EndsWith("/zone", StringComparison.Ordinal) == true))
+        if (antiAffinityTerms.Length == 0 || topologyKeys.Any(key => key?.EndsWith("/zone", StringComparison.Ordinal) == true))
         {
             return;
         }
@@ -61,7 +61,7 @@ public static partial class EtcdRendering
         rules.PreferredDuringSchedulingIgnoredDuringExecution =
         [
             .. rules.PreferredDuringSchedulingIgnoredDuringExecution ?? [],
-            PreferApart(desired, NodeStates.ZoneLabel, ZoneWeight),
+            RenderSpreadTerm(desired, NodeStates.ZoneLabel, ZoneWeight),
         ];
     }
 
@@ -71,14 +71,14 @@ public static partial class EtcdRendering
     /// </summary>
     private static void IgnoreToolPods(EtcdTarget desired, V1PodSpec pod)
     {
-        var tool = ToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
+        var toolLabels = GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
         var rules = ListAntiAffinityTerms(pod)
             .Select(term => (term.LabelSelector, term.MatchLabelKeys))
             .Concat((pod.TopologySpreadConstraints ?? []).Select(spread => (spread.LabelSelector, spread.MatchLabelKeys)));
-        foreach (var (selector, ownKeys) in rules)
+        foreach (var (selector, matchKeys) in rules)
         {
             // Kubernetes rejects a key that is in both the selector and matchLabelKeys. Such a rule already selects only members.
-            if (EtcdLabels.Matches(selector, tool) && ownKeys?.Contains(ObjectLabels.Application) != true)
+            if (EtcdLabels.Matches(selector, toolLabels) && matchKeys?.Contains(ObjectLabels.Application) != true)
             {
                 selector.MatchExpressions =
                 [
@@ -98,19 +98,25 @@ public static partial class EtcdRendering
     /// Returns the labels with which a snapshot or restore pod can be scheduled beside the running members. Members from an earlier
     /// operator release have selectors that were not narrowed, so the pod omits the labels that those selectors match.
     /// </summary>
-    private static Dictionary<string, string> SchedulableLabels(EtcdTarget desired, string name, ToolPodContext context)
+    private static Dictionary<string, string> GetSchedulableLabels(EtcdTarget desired, string name, ToolPodContext context)
     {
-        var selectors = context.Pods.SelectMany(pod => EtcdLabels.ListRepelling(pod.Spec, desired.Cluster.Namespace));
+        var selectors = context.Pods.SelectMany(pod => EtcdLabels.ListAntiAffinitySelectors(pod.Spec, desired.Cluster.Namespace));
         var needsClusterLabel = desired.Spec.Clients is not null && !MayOmitClusterLabel(desired);
-        return EtcdLabels.Avoid(ToolPodLabels(desired, name), selectors, kept: needsClusterLabel ? ObjectLabels.Cluster : null);
+        return EtcdLabels.AvoidSelectors(
+            GetToolPodLabels(desired, name),
+            selectors,
+            requiredKey: needsClusterLabel ? ObjectLabels.Cluster : null
+        );
     }
 
     /// <summary>Returns true if the manifest has a rule because of which the snapshot pod may lack the cluster label.</summary>
     private static bool MayOmitClusterLabel(EtcdTarget desired) =>
         !EtcdLabels
-            .Avoid(
-                ToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod),
-                desired.Spec.Pods.ListParts().SelectMany(part => EtcdLabels.ListRepelling(part.Pod, desired.Cluster.Namespace))
+            .AvoidSelectors(
+                GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod),
+                desired
+                    .Spec.Pods.ListPartialPods()
+                    .SelectMany(part => EtcdLabels.ListAntiAffinitySelectors(part.Pod, desired.Cluster.Namespace))
             )
             .ContainsKey(ObjectLabels.Cluster);
 

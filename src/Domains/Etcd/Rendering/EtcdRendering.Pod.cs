@@ -15,15 +15,15 @@ public static partial class EtcdRendering
     /// <summary>
     /// The user and group ID for etcd, which is "nonroot" in distroless images. The pod's fsGroup grants this group access to the volume.
     /// </summary>
-    private const long NonRoot = 65532;
+    private const long NonRootId = 65532;
 
     private const string EtcdContainer = "etcd";
 
     private const string DataMount = "/var/lib/etcd";
 
-    private static V1PodSpec PodSpec(EtcdTarget desired, EtcdNames names, int index)
+    private static V1PodSpec RenderPodSpec(EtcdTarget desired, EtcdNames names, int index)
     {
-        var pod = RequestedPodSpec(desired, names, index);
+        var pod = RenderRequestedPodSpec(desired, names, index);
         if (desired.Defaults.HasZonePlacement)
         {
             IgnoreToolPods(desired, pod);
@@ -34,17 +34,17 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Renders the pod with the manifest's pod settings and pod template.</summary>
-    private static V1PodSpec RequestedPodSpec(EtcdTarget desired, EtcdNames names, int index)
+    private static V1PodSpec RenderRequestedPodSpec(EtcdTarget desired, EtcdNames names, int index)
     {
         // The manifest uses the PodSpec field names, so its pod settings deserialize as a partial PodSpec.
-        var given = KubernetesJson.Deserialize<V1PodSpec>(desired.Spec.Pods.Spec);
-        var spec = BarePodSpec(desired, names, index);
-        spec.NodeSelector = given.NodeSelector;
-        spec.Tolerations = given.Tolerations;
-        spec.TopologySpreadConstraints = given.TopologySpreadConstraints;
-        spec.PriorityClassName = given.PriorityClassName;
-        spec.ImagePullSecrets = given.ImagePullSecrets;
-        if (given.Affinity is { } affinity)
+        var settings = KubernetesJson.Deserialize<V1PodSpec>(desired.Spec.Pods.Spec);
+        var spec = RenderBarePodSpec(desired, names, index);
+        spec.NodeSelector = settings.NodeSelector;
+        spec.Tolerations = settings.Tolerations;
+        spec.TopologySpreadConstraints = settings.TopologySpreadConstraints;
+        spec.PriorityClassName = settings.PriorityClassName;
+        spec.ImagePullSecrets = settings.ImagePullSecrets;
+        if (settings.Affinity is { } affinity)
         {
             // Keep the default pod anti-affinity unless the manifest sets podAntiAffinity.
             affinity.PodAntiAffinity ??= spec.Affinity.PodAntiAffinity;
@@ -60,7 +60,7 @@ public static partial class EtcdRendering
             );
     }
 
-    private static V1PodSpec BarePodSpec(EtcdTarget desired, EtcdNames names, int index) =>
+    private static V1PodSpec RenderBarePodSpec(EtcdTarget desired, EtcdNames names, int index) =>
         new()
         {
             AutomountServiceAccountToken = false,
@@ -69,48 +69,48 @@ public static partial class EtcdRendering
             SecurityContext = new V1PodSecurityContext
             {
                 RunAsNonRoot = true,
-                RunAsUser = UserId(desired),
-                RunAsGroup = UserId(desired),
-                FsGroup = UserId(desired),
+                RunAsUser = GetUserId(desired),
+                RunAsGroup = GetUserId(desired),
+                FsGroup = GetUserId(desired),
                 SeccompProfile = new V1SeccompProfile { Type = "RuntimeDefault" },
             },
-            Affinity = ApartFromEachOther(desired),
-            Containers = [Container(desired, names, index)],
-            Volumes = Volumes(desired, names, index) is { Count: > 0 } volumes ? volumes : null,
+            Affinity = RenderAntiAffinity(desired),
+            Containers = [RenderContainer(desired, names, index)],
+            Volumes = RenderVolumes(desired, names, index) is { Count: > 0 } volumes ? volumes : null,
         };
 
     /// <summary>Returns null if the platform assigns the IDs. OpenShift rejects any ID outside the range of the namespace.</summary>
-    private static long? UserId(EtcdTarget desired) => desired.Defaults.AssignsUserIds ? NonRoot : null;
+    private static long? GetUserId(EtcdTarget desired) => desired.Defaults.AssignsUserIds ? NonRootId : null;
 
-    private static List<V1Volume> Volumes(EtcdTarget desired, EtcdNames names, int index) =>
+    private static List<V1Volume> RenderVolumes(EtcdTarget desired, EtcdNames names, int index) =>
         [
             .. desired.Spec.Storage is EtcdStorage.Ephemeral
                 ? [new V1Volume { Name = DataVolume, EmptyDir = new V1EmptyDirVolumeSource() }]
                 : Array.Empty<V1Volume>(),
-            .. HasCertificates(desired) ? [Certificates(names.MemberCertificate(index))] : Array.Empty<V1Volume>(),
+            .. HasCertificates(desired) ? [RenderCertificateVolume(names.GetMemberSecretName(index))] : Array.Empty<V1Volume>(),
         ];
 
-    private static string Programs(EtcdTarget desired) => (desired.Spec.ImageDetails ?? EtcdImage.Own).Programs;
+    private static string GetBinaryFolder(EtcdTarget desired) => (desired.Spec.ImageDetails ?? EtcdImage.Official).BinaryDirectory;
 
-    private static V1Container Container(EtcdTarget desired, EtcdNames names, int index) =>
+    private static V1Container RenderContainer(EtcdTarget desired, EtcdNames names, int index) =>
         new()
         {
             Name = EtcdContainer,
             Image = desired.Spec.Image,
-            Command = [$"{Programs(desired)}/etcd"],
-            Args = Arguments(desired, names, index),
+            Command = [$"{GetBinaryFolder(desired)}/etcd"],
+            Args = ListArguments(desired, names, index),
             Env = desired.Transport.Clients == TlsMode.Disabled ? null : ToolVariables,
-            EnvFrom = [new V1EnvFromSource { ConfigMapRef = new V1ConfigMapEnvSource { Name = names.Boot(index) } }],
+            EnvFrom = [new V1EnvFromSource { ConfigMapRef = new V1ConfigMapEnvSource { Name = names.GetBootName(index) } }],
             Ports =
             [
-                ContainerPort("client", EtcdNames.ClientPort),
-                ContainerPort("peer", EtcdNames.PeerPort),
-                ContainerPort("metrics", EtcdNames.MetricsPort),
+                RenderContainerPort("client", EtcdNames.ClientPort),
+                RenderContainerPort("peer", EtcdNames.PeerPort),
+                RenderContainerPort("metrics", EtcdNames.MetricsPort),
             ],
             Resources = new V1ResourceRequirements
             {
-                Requests = Quantities(desired.Spec.Resources.Requests),
-                Limits = Quantities(desired.Spec.Resources.Limits),
+                Requests = ToResourceQuantities(desired.Spec.Resources.Requests),
+                Limits = ToResourceQuantities(desired.Spec.Resources.Limits),
             },
             SecurityContext = new V1SecurityContext
             {
@@ -118,15 +118,15 @@ public static partial class EtcdRendering
                 ReadOnlyRootFilesystem = true,
                 Capabilities = new V1Capabilities { Drop = ["ALL"] },
             },
-            ReadinessProbe = Readiness(),
-            LivenessProbe = Liveness(),
+            ReadinessProbe = RenderReadinessProbe(),
+            LivenessProbe = RenderLivenessProbe(),
 
             // The operator uses the termination message to distinguish a lost data directory from other failures.
             TerminationMessagePolicy = "FallbackToLogsOnError",
             VolumeMounts =
             [
                 new V1VolumeMount { Name = DataVolume, MountPath = DataMount },
-                .. HasCertificates(desired) ? [CertificatesAt()] : Array.Empty<V1VolumeMount>(),
+                .. HasCertificates(desired) ? [MountCertificates()] : Array.Empty<V1VolumeMount>(),
             ],
         };
 
@@ -135,25 +135,25 @@ public static partial class EtcdRendering
     /// <c>--snapshot-count</c> is always set, because its default differs between etcd versions. The data directory is a subdirectory of
     /// the volume, because etcd requires mode 0700 and the volume's root may contain lost+found.
     /// </summary>
-    private static string[] Arguments(EtcdTarget desired, EtcdNames names, int index)
+    private static string[] ListArguments(EtcdTarget desired, EtcdNames names, int index)
     {
         var spec = desired.Spec;
         var transport = desired.Transport;
         return
         [
-            $"--name={names.Member(index)}",
+            $"--name={names.GetMemberName(index)}",
             $"--data-dir={DataMount}/data",
-            $"--listen-peer-urls={Anywhere(EtcdNames.PeerPort, transport.IsEncrypted(index))}",
-            $"{EtcdPod.ListenClients}={ForClients(transport.Clients)}",
-            $"--listen-metrics-urls={Anywhere(EtcdNames.MetricsPort)}",
-            $"--initial-advertise-peer-urls={names.PeerUrl(index, transport.IsEncrypted(index))}",
-            $"--advertise-client-urls={names.ClientUrl(index, transport.Clients == TlsMode.Required)}",
+            $"--listen-peer-urls={GetListenUrl(EtcdNames.PeerPort, transport.IsEncrypted(index))}",
+            $"{EtcdPod.ListenClients}={GetClientListenUrls(transport.Clients)}",
+            $"--listen-metrics-urls={GetListenUrl(EtcdNames.MetricsPort)}",
+            $"--initial-advertise-peer-urls={names.GetPeerUrl(index, transport.IsEncrypted(index))}",
+            $"--advertise-client-urls={names.GetClientUrl(index, transport.Clients == TlsMode.Required)}",
             string.Create(CultureInfo.InvariantCulture, $"--snapshot-count={spec.Options.SnapshotCount ?? 10000}"),
             "--logger=zap",
-            .. EtcdVolumeSizing.AutomaticQuota(spec, desired.Defaults.FitsQuota) is { } quota
+            .. EtcdVolumeSizing.ComputeAutomaticQuota(spec, desired.Defaults.FitsQuota) is { } quota
                 ? [string.Create(CultureInfo.InvariantCulture, $"--quota-backend-bytes={quota}")]
                 : Array.Empty<string>(),
-            .. CertificateFlags(transport),
+            .. ListCertificateFlags(transport),
             .. spec.Options.Flags,
         ];
     }
@@ -162,15 +162,15 @@ public static partial class EtcdRendering
     /// Returns the client listen URLs. Plaintext and TLS connections can share one port, and only TLS connections require a client
     /// certificate.
     /// </summary>
-    private static string ForClients(TlsMode mode) =>
+    private static string GetClientListenUrls(TlsMode mode) =>
         mode switch
         {
-            TlsMode.Disabled => Anywhere(EtcdNames.ClientPort),
-            TlsMode.Required => Anywhere(EtcdNames.ClientPort, encrypted: true),
-            _ => $"{Anywhere(EtcdNames.ClientPort)},{Anywhere(EtcdNames.ClientPort, encrypted: true)}",
+            TlsMode.Disabled => GetListenUrl(EtcdNames.ClientPort),
+            TlsMode.Required => GetListenUrl(EtcdNames.ClientPort, encrypted: true),
+            _ => $"{GetListenUrl(EtcdNames.ClientPort)},{GetListenUrl(EtcdNames.ClientPort, encrypted: true)}",
         };
 
-    private static string Anywhere(int port, bool encrypted = false) =>
+    private static string GetListenUrl(int port, bool encrypted = false) =>
         string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? "https" : "http")}://0.0.0.0:{port}");
 
     /// <summary>
@@ -180,7 +180,7 @@ public static partial class EtcdRendering
     /// able to read and delete keys to free space. The probe runs every second, as in kubeadm, so that a restarted member serves clients
     /// sooner and rollouts finish faster.
     /// </summary>
-    private static V1Probe Readiness() =>
+    private static V1Probe RenderReadinessProbe() =>
         new()
         {
             HttpGet = new V1HTTPGetAction
@@ -198,7 +198,7 @@ public static partial class EtcdRendering
     /// <summary>
     /// Renders the liveness probe. It must not depend on quorum, because restarting members after a quorum loss would prevent recovery.
     /// </summary>
-    private static V1Probe Liveness() =>
+    private static V1Probe RenderLivenessProbe() =>
         new()
         {
             TcpSocket = new V1TCPSocketAction { Port = EtcdNames.PeerPort },
@@ -209,7 +209,7 @@ public static partial class EtcdRendering
             SuccessThreshold = 1,
         };
 
-    private static V1ContainerPort ContainerPort(string name, int port) =>
+    private static V1ContainerPort RenderContainerPort(string name, int port) =>
         new()
         {
             Name = name,
@@ -217,6 +217,6 @@ public static partial class EtcdRendering
             Protocol = "TCP",
         };
 
-    private static Dictionary<string, ResourceQuantity>? Quantities(ImmutableSortedDictionary<string, Quantity> quantities) =>
+    private static Dictionary<string, ResourceQuantity>? ToResourceQuantities(ImmutableSortedDictionary<string, Quantity> quantities) =>
         quantities.Count == 0 ? null : quantities.ToDictionary(pair => pair.Key, pair => new ResourceQuantity(pair.Value.ToString()));
 }

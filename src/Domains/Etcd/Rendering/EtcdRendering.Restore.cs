@@ -15,7 +15,7 @@ public static partial class EtcdRendering
     /// The flags that raise the etcd revision of a restored cluster. The increase must exceed the number of revisions that were written
     /// after the snapshot was taken. One billion is enough for a day of writes at 10,000 revisions per second.
     /// </summary>
-    private static readonly string[] RaisedRevisions = ["--bump-revision=1000000000", "--mark-compacted"];
+    private static readonly string[] BumpRevisionFlags = ["--bump-revision=1000000000", "--mark-compacted"];
 
     /// <summary>
     /// Returns whether the peer URL in the restored data uses TLS. The restored member starts alone, so the result depends only on the
@@ -24,20 +24,20 @@ public static partial class EtcdRendering
     private static bool IsSeedEncrypted(EtcdTarget desired) => desired.Spec.Tls?.Peers == TlsMode.Required;
 
     /// <summary>Returns whether the release's restore tool supports <c>--bump-revision</c>.</summary>
-    private static bool RaisesRevisions(EtcdVersion version) =>
+    private static bool CanBumpRevision(EtcdVersion version) =>
         version >= new EtcdVersion(3, 5, 10) || (version.Minor == 4 && version >= new EtcdVersion(3, 4, 27));
 
     /// <summary>
     /// Renders the PVC for the first member of a restored cluster. The PVC is identical to the one that the member's StatefulSet would
     /// create.
     /// </summary>
-    public static V1PersistentVolumeClaim RestoredClaim(EtcdTarget desired, int index)
+    public static V1PersistentVolumeClaim RenderRestoredClaim(EtcdTarget desired, int index)
     {
         var storage =
             desired.Spec.Storage as EtcdStorage.Persistent
             ?? throw new InvalidOperationException($"{desired.Cluster}: cannot restore a snapshot without persistent storage");
-        var claim = ClaimTemplate(desired, index, storage);
-        claim.Metadata = Metadata(desired, new EtcdNames(desired.Cluster).Claim(index), MemberLabels(desired, index));
+        var claim = RenderClaimTemplate(desired, index, storage);
+        claim.Metadata = RenderMetadata(desired, new EtcdNames(desired.Cluster).GetClaimName(index), GetMemberLabels(desired, index));
         return claim;
     }
 
@@ -47,42 +47,51 @@ public static partial class EtcdRendering
     /// resynchronize (see "Disaster recovery" in the etcd documentation).
     /// </summary>
     /// <param name="incarnation">The initial cluster token of the new cluster.</param>
-    /// <param name="own">
+    /// <param name="operatorImage">
     /// The operator's image, or null if the image is unknown. The pod uses this image to download the snapshot from an object store. If the
     /// cluster does not require client certificates, the pod also uses this image to disable etcd authentication.
     /// </param>
-    public static V1Pod RestorePod(
+    public static V1Pod RenderRestorePod(
         EtcdTarget desired,
         int index,
         string incarnation,
-        EtcdRestore from,
-        string? own = null,
+        EtcdRestore source,
+        string? operatorImage = null,
         ToolPodContext? context = null
     )
     {
         context ??= ToolPodContext.Empty;
         var names = new EtcdNames(desired.Cluster);
-        var store = own is null ? null : from.Store;
-        var opened = own is not null && desired.Spec.Tls is not { Clients: TlsMode.Required };
-        var isThere = store is null && from.Etcd is null;
-        var path = $"{SnapshotsMount}/{(isThere ? from.File : "fetched.db")}";
+        var store = operatorImage is null ? null : source.Store;
+        var disablesAuth = operatorImage is not null && desired.Spec.Tls is not { Clients: TlsMode.Required };
+        var isOnClaim = store is null && source.Etcd is null;
+        var path = $"{SnapshotsMount}/{(isOnClaim ? source.File : "fetched.db")}";
         var image = desired.Spec.Image;
-        var tool = SnapshotTool(desired, desired.Spec.Image, desired.Spec.Version);
-        var snapshots = ReadOnlySnapshots();
-        var pod = ToolPod(
+        var tool = GetSnapshotToolPath(desired, desired.Spec.Image, desired.Spec.Version);
+        var snapshotMount = MountSnapshotsReadOnly();
+        var pod = RenderToolPod(
             desired,
             names.RestorePod,
             index,
             [
                 .. store is null
                     ? Array.Empty<V1Container>()
-                    : [OwnTool("fetch", own!, store, ["fetch-snapshot", from.File, path], Snapshots())],
-                .. from.Etcd is { } other ? [Copy(desired, other, path)] : Array.Empty<V1Container>(),
-                Tool("status", image, [tool, "snapshot", "status", path], snapshots),
-                .. own is null
+                    : [RenderOperatorTool("fetch", operatorImage!, store, ["fetch-snapshot", source.File, path], MountSnapshots())],
+                .. source.Etcd is { } external ? [RenderCopyContainer(desired, external, path)] : Array.Empty<V1Container>(),
+                RenderTool("status", image, [tool, "snapshot", "status", path], snapshotMount),
+                .. operatorImage is null
                     ? Array.Empty<V1Container>()
-                    : [OwnTool("check", own, null, ["check-snapshot", path, $"{desired.Spec.Version}"], snapshots)],
-                Tool(
+                    :
+                    [
+                        RenderOperatorTool(
+                            "check",
+                            operatorImage,
+                            null,
+                            ["check-snapshot", path, $"{desired.Spec.Version}"],
+                            snapshotMount
+                        ),
+                    ],
+                RenderTool(
                     "restore",
                     image,
                     [
@@ -91,27 +100,27 @@ public static partial class EtcdRendering
                         "restore",
                         path,
                         $"--data-dir={DataMount}/data",
-                        $"--name={names.Member(index)}",
-                        $"--initial-cluster={EtcdBoot.Alone(names, index, IsSeedEncrypted(desired))}",
+                        $"--name={names.GetMemberName(index)}",
+                        $"--initial-cluster={EtcdBoot.FormatSingleMember(names, index, IsSeedEncrypted(desired))}",
                         $"--initial-cluster-token={incarnation}",
-                        $"--initial-advertise-peer-urls={names.PeerUrl(index, IsSeedEncrypted(desired))}",
-                        .. RaisesRevisions(desired.Spec.Version) ? RaisedRevisions : [],
+                        $"--initial-advertise-peer-urls={names.GetPeerUrl(index, IsSeedEncrypted(desired))}",
+                        .. CanBumpRevision(desired.Spec.Version) ? BumpRevisionFlags : [],
                     ],
-                    snapshots,
-                    Data()
+                    snapshotMount,
+                    MountData()
                 ),
-                .. opened
-                    ? [OwnTool("keys", own!, null, ["make-loopback-keys", LoopbackKeysMount], KeysMount())]
+                .. disablesAuth
+                    ? [RenderOperatorTool("keys", operatorImage!, null, ["make-loopback-keys", LoopbackKeysMount], MountKeys())]
                     : Array.Empty<V1Container>(),
             ],
-            atLast: opened ? [ServeRestored(desired, index), Open(own!)] : [],
+            finalContainers: disablesAuth ? [RenderRestoredServer(desired, index), RenderDisableAuth(operatorImage!)] : [],
             [
-                isThere
-                    ? Claimed("snapshots", from.Claim ?? names.SnapshotClaim)
+                isOnClaim
+                    ? RenderClaimVolume("snapshots", source.Claim ?? names.SnapshotClaim)
                     : new V1Volume { Name = "snapshots", EmptyDir = new V1EmptyDirVolumeSource() },
-                Claimed(DataVolume, names.Claim(index)),
-                .. from.Etcd is { Secret: { } secret } ? [SecretAt(secret)] : Array.Empty<V1Volume>(),
-                .. opened
+                RenderClaimVolume(DataVolume, names.GetClaimName(index)),
+                .. source.Etcd is { Secret: { } secret } ? [RenderSecretVolume(secret)] : Array.Empty<V1Volume>(),
+                .. disablesAuth
                     ?
                     [
                         new V1Volume
@@ -127,33 +136,33 @@ public static partial class EtcdRendering
 
         // A request in the manifest takes precedence, because the user may know the size of the snapshot.
         var hasRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) == true;
-        if (!isThere && !hasRequest && context.DatabaseBytes is { } estimate)
+        if (!isOnClaim && !hasRequest && context.DatabaseBytes is { } estimate)
         {
             RequestScratchSpace(pod, estimate);
             pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";
         }
 
-        pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = RestoredAs(desired.Cluster, index, from);
+        pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = GetRestoreKey(desired.Cluster, index, source);
         pod.Metadata.Annotations[SnapshotLive.ImageAnnotation] = image;
         pod.Metadata.Annotations[SnapshotLive.CommitAnnotation] = desired.Source.Commit;
         return pod;
     }
 
-    private static V1VolumeMount Data() => new() { Name = DataVolume, MountPath = DataMount };
+    private static V1VolumeMount MountData() => new() { Name = DataVolume, MountPath = DataMount };
 
-    private static V1VolumeMount KeysMount() => new() { Name = LoopbackKeysVolume, MountPath = LoopbackKeysMount };
+    private static V1VolumeMount MountKeys() => new() { Name = LoopbackKeysVolume, MountPath = LoopbackKeysMount };
 
     /// <summary>
     /// Renders a container that runs a temporary etcd server on the restored data. The server listens only on the loopback interface and
     /// authenticates clients by certificate.
     /// </summary>
-    private static V1Container ServeRestored(EtcdTarget desired, int index) =>
-        Tool(
+    private static V1Container RenderRestoredServer(EtcdTarget desired, int index) =>
+        RenderTool(
             SnapshotLive.ServingContainer,
             desired.Spec.Image,
             [
-                $"{Programs(desired)}/etcd",
-                $"--name={new EtcdNames(desired.Cluster).Member(index)}",
+                $"{GetBinaryFolder(desired)}/etcd",
+                $"--name={new EtcdNames(desired.Cluster).GetMemberName(index)}",
                 $"--data-dir={DataMount}/data",
                 $"--listen-client-urls={LoopbackUrl}",
                 $"--advertise-client-urls={LoopbackUrl}",
@@ -162,35 +171,41 @@ public static partial class EtcdRendering
                 $"--key-file={LoopbackKeysMount}/{LoopbackKeys.Key}",
                 $"--trusted-ca-file={LoopbackKeysMount}/{LoopbackKeys.Authority}",
                 "--client-cert-auth",
-                .. FlagsOfTrial(desired.Spec),
+                .. ListTrialFlags(desired.Spec),
             ],
-            Data(),
-            KeysMount()
+            MountData(),
+            MountKeys()
         );
 
-    private static V1Container Open(string own) =>
-        OwnTool(SnapshotLive.ProvingContainer, own, null, ["open-restored", LoopbackUrl, LoopbackKeysMount], KeysMount());
+    private static V1Container RenderDisableAuth(string operatorImage) =>
+        RenderOperatorTool(
+            SnapshotLive.VerifyingContainer,
+            operatorImage,
+            null,
+            ["open-restored", LoopbackUrl, LoopbackKeysMount],
+            MountKeys()
+        );
 
-    private static V1Container Copy(EtcdTarget desired, ExternalEtcd other, string path) =>
-        Tool(
+    private static V1Container RenderCopyContainer(EtcdTarget desired, ExternalEtcd external, string path) =>
+        RenderTool(
             "copy",
             desired.Spec.Image,
             [
-                $"{Programs(desired)}/etcdctl",
-                $"--endpoints={other.Endpoint}",
-                .. other.Secret is null ? [] : ClientFlags,
-                SaveLimit(desired),
+                $"{GetBinaryFolder(desired)}/etcdctl",
+                $"--endpoints={external.Endpoint}",
+                .. external.Secret is null ? [] : ClientFlags,
+                GetSaveTimeoutFlag(desired),
                 "snapshot",
                 "save",
                 path,
             ],
-            [Snapshots(), .. other.Secret is null ? Array.Empty<V1VolumeMount>() : [CertificatesAt()]]
+            [MountSnapshots(), .. external.Secret is null ? Array.Empty<V1VolumeMount>() : [MountCertificates()]]
         );
 
     /// <summary>Returns a string that identifies a restore by its source and its target PVC.</summary>
-    public static string RestoredAs(ClusterKey cluster, int index, EtcdRestore from)
+    public static string GetRestoreKey(ClusterKey cluster, int index, EtcdRestore source)
     {
         var names = new EtcdNames(cluster);
-        return $"{from.GetStableKey(names.SnapshotClaim)} to {names.Claim(index)}";
+        return $"{source.GetStableKey(names.SnapshotClaim)} to {names.GetClaimName(index)}";
     }
 }

@@ -12,67 +12,74 @@ public static partial class EtcdRendering
     /// Renders the headless Service that gives each member a DNS name. It includes unready pods, because a member cannot become ready until
     /// its peers can reach it.
     /// </summary>
-    public static V1Service PeerService(EtcdTarget desired) => WithHash(BarePeerService(desired));
+    public static V1Service RenderPeerService(EtcdTarget desired) => WithHash(RenderBarePeerService(desired));
 
     /// <summary>Renders the client Service. It selects only voters, because a learner rejects client requests.</summary>
-    public static V1Service ClientService(EtcdTarget desired)
+    public static V1Service RenderClientService(EtcdTarget desired)
     {
-        var rendered = BareClientService(desired);
-        rendered.Metadata = Metadata(desired, rendered.Metadata.Name, ClusterLabels(desired), Clients(desired).Annotations);
-        rendered.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = ClientServiceHash(desired);
-        return rendered;
+        var service = RenderBareClientService(desired);
+        service.Metadata = RenderMetadata(
+            desired,
+            service.Metadata.Name,
+            GetClusterLabels(desired),
+            GetServiceSettings(desired).Annotations
+        );
+        service.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = HashClientService(desired);
+        return service;
     }
 
-    private static EtcdClientService Clients(EtcdTarget desired) => desired.Spec.ClientService ?? EtcdClientService.Default;
+    private static EtcdClientService GetServiceSettings(EtcdTarget desired) => desired.Spec.ClientService ?? EtcdClientService.Default;
 
-    /// <remarks><c>HashOf</c> ignores annotations, so any annotations from the manifest are added to the hash separately.</remarks>
-    private static string ClientServiceHash(EtcdTarget desired)
+    /// <remarks><c>ComputeHash</c> ignores annotations, so any annotations from the manifest are added to the hash separately.</remarks>
+    private static string HashClientService(EtcdTarget desired)
     {
-        var hash = HashOf(BareClientService(desired));
-        return Clients(desired).Annotations == EtcdPodSettings.Nothing ? hash : Hash($"{hash} {Clients(desired).Annotations}");
+        var hash = ComputeHash(RenderBareClientService(desired));
+        return GetServiceSettings(desired).Annotations == EtcdPodSettings.EmptyJson
+            ? hash
+            : Hash($"{hash} {GetServiceSettings(desired).Annotations}");
     }
 
-    private static V1Service BarePeerService(EtcdTarget desired)
+    private static V1Service RenderBarePeerService(EtcdTarget desired)
     {
         var names = new EtcdNames(desired.Cluster);
-        return Service(
+        return RenderService(
             desired,
             names.PeerService,
             new V1ServiceSpec
             {
                 ClusterIP = "None",
                 PublishNotReadyAddresses = true,
-                Selector = ClusterSelector(desired),
-                Ports = [Port("client", EtcdNames.ClientPort), Port("peer", EtcdNames.PeerPort)],
+                Selector = GetClusterSelector(desired),
+                Ports = [RenderPort("client", EtcdNames.ClientPort), RenderPort("peer", EtcdNames.PeerPort)],
             }
         );
     }
 
-    private static V1Service BareClientService(EtcdTarget desired)
+    private static V1Service RenderBareClientService(EtcdTarget desired)
     {
         var names = new EtcdNames(desired.Cluster);
-        return Service(
+        return RenderService(
             desired,
             names.ClientService,
             new V1ServiceSpec
             {
-                Type = Clients(desired).Type,
-                Selector = VoterSelector(desired),
-                Ports = [Port("client", EtcdNames.ClientPort)],
+                Type = GetServiceSettings(desired).Type,
+                Selector = GetVoterSelector(desired),
+                Ports = [RenderPort("client", EtcdNames.ClientPort)],
             }
         );
     }
 
-    private static V1Service Service(EtcdTarget desired, string name, V1ServiceSpec spec) =>
+    private static V1Service RenderService(EtcdTarget desired, string name, V1ServiceSpec spec) =>
         new()
         {
             ApiVersion = "v1",
             Kind = "Service",
-            Metadata = Metadata(desired, name, ClusterLabels(desired)),
+            Metadata = RenderMetadata(desired, name, GetClusterLabels(desired)),
             Spec = spec,
         };
 
-    private static V1ServicePort Port(string name, int port) =>
+    private static V1ServicePort RenderPort(string name, int port) =>
         new()
         {
             Name = name,

@@ -17,7 +17,7 @@ public static partial class EtcdRendering
     /// Renders the snapshot PVC, or returns null for ephemeral storage. The snapshot PVC is at least as large as a member's PVC. It has
     /// room for all retained snapshots plus a new one, even if the database reaches its quota.
     /// </summary>
-    public static V1PersistentVolumeClaim? SnapshotClaim(EtcdTarget desired)
+    public static V1PersistentVolumeClaim? RenderSnapshotClaim(EtcdTarget desired)
     {
         if (desired.Spec.Storage is not EtcdStorage.Persistent storage)
         {
@@ -25,17 +25,17 @@ public static partial class EtcdRendering
         }
 
         var names = new EtcdNames(desired.Cluster);
-        var claim = ClaimTemplate(desired, 0, storage with { Size = SnapshotRoom(desired, storage) });
-        claim.Metadata = Metadata(desired, names.SnapshotClaim, ToolLabels(desired, names.SnapshotPod));
+        var claim = RenderClaimTemplate(desired, 0, storage with { Size = ComputeSnapshotCapacity(desired, storage) });
+        claim.Metadata = RenderMetadata(desired, names.SnapshotClaim, GetToolLabels(desired, names.SnapshotPod));
         return claim;
     }
 
-    private static Quantity SnapshotRoom(EtcdTarget desired, EtcdStorage.Persistent storage)
+    private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, EtcdStorage.Persistent storage)
     {
-        var needed = Quantity.FromMebibytes(
+        var minSize = Quantity.FromMebibytes(
             ((desired.Spec.KeptSnapshots + 1) * desired.Quota + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte
         );
-        return storage.Size < needed ? needed : storage.Size;
+        return storage.Size < minSize ? minSize : storage.Size;
     }
 
     /// <summary>
@@ -44,66 +44,73 @@ public static partial class EtcdRendering
     /// backup is usable.
     /// </summary>
     /// <param name="file">The logical name of the snapshot, which describes why the snapshot is taken.</param>
-    /// <param name="place">The name of the snapshot file on the PVC.</param>
+    /// <param name="storedFile">The name of the snapshot file on the PVC.</param>
     /// <param name="index">The index of the member to take the snapshot from.</param>
-    /// <param name="of">The etcd version of the member to take the snapshot from.</param>
+    /// <param name="version">The etcd version of the member to take the snapshot from.</param>
     /// <param name="image">The image that contains the etcd binaries.</param>
     /// <param name="encrypted">True if the pod connects to the member over TLS with the operator's certificate.</param>
-    /// <param name="prover">
+    /// <param name="verifier">
     /// The verification settings, or null if the operator's image is unknown. If null, the pod restores the snapshot but does not start a
     /// temporary etcd server.
     /// </param>
-    public static V1Pod SnapshotPod(
+    public static V1Pod RenderSnapshotPod(
         EtcdTarget desired,
         string file,
-        string place,
+        string storedFile,
         int index,
-        EtcdVersion of,
+        EtcdVersion version,
         string image,
         bool encrypted = false,
-        SnapshotVerifierSettings? prover = null,
+        SnapshotVerifierSettings? verifier = null,
         ToolPodContext? context = null
     )
     {
         context ??= ToolPodContext.Empty;
         var names = new EtcdNames(desired.Cluster);
-        var path = $"{SnapshotsMount}/{place}";
+        var path = $"{SnapshotsMount}/{storedFile}";
 
         // If the member's image has no snapshot tool, try the image of the etcd version that the cluster is changing to.
-        var opener = EtcdImage.SnapshotTool(image, of) is null && prover is not null ? prover.Etcd : image;
-        var tool = SnapshotTool(desired, opener, of);
+        var toolImage = EtcdImage.FindSnapshotTool(image, version) is null && verifier is not null ? verifier.Etcd : image;
+        var tool = GetSnapshotToolPath(desired, toolImage, version);
         var scratch = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
-        V1VolumeMount[] mounts = [Snapshots(), scratch];
+        V1VolumeMount[] mounts = [MountSnapshots(), scratch];
         V1Container[] steps =
         [
-            Tool(
+            RenderTool(
                 "save",
                 image,
                 [
-                    $"{Programs(desired)}/etcdctl",
-                    $"--endpoints={names.ClientUrl(index, encrypted)}",
+                    $"{GetBinaryFolder(desired)}/etcdctl",
+                    $"--endpoints={names.GetClientUrl(index, encrypted)}",
                     .. encrypted ? ClientFlags : [],
-                    SaveLimit(desired),
+                    GetSaveTimeoutFlag(desired),
                     "snapshot",
                     "save",
                     path,
                 ],
-                [.. mounts, .. encrypted ? [CertificatesAt()] : Array.Empty<V1VolumeMount>()]
+                [.. mounts, .. encrypted ? [MountCertificates()] : Array.Empty<V1VolumeMount>()]
             ),
-            Tool("status", opener, [tool, "snapshot", "status", path], mounts),
-            Tool(SnapshotLive.RestoringContainer, opener, [tool, "snapshot", "restore", path, $"--data-dir={RestoredFolder}"], mounts),
+            RenderTool("status", toolImage, [tool, "snapshot", "status", path], mounts),
+            RenderTool(
+                SnapshotLive.RestoringContainer,
+                toolImage,
+                [tool, "snapshot", "restore", path, $"--data-dir={RestoredFolder}"],
+                mounts
+            ),
         ];
-        V1Container[] atLast = prover is null ? [] : [Serve(desired, prover, scratch), RenderVerifyContainer(desired, prover, path, file)];
-        var pod = ToolPod(
+        V1Container[] finalContainers = verifier is null
+            ? []
+            : [RenderTestServer(desired, verifier, scratch), RenderVerifyContainer(desired, verifier, path, file)];
+        var pod = RenderToolPod(
             desired,
             names.SnapshotPod,
             index,
             steps,
-            atLast,
+            finalContainers,
             [
-                Claimed("snapshots", names.SnapshotClaim),
+                RenderClaimVolume("snapshots", names.SnapshotClaim),
                 new V1Volume { Name = "scratch", EmptyDir = new V1EmptyDirVolumeSource() },
-                .. encrypted ? [OperatorCertificate(names)] : Array.Empty<V1Volume>(),
+                .. encrypted ? [RenderOperatorTlsVolume(names)] : Array.Empty<V1Volume>(),
             ],
             context
         );
@@ -114,7 +121,7 @@ public static partial class EtcdRendering
         }
 
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = file;
-        pod.Metadata.Annotations[SnapshotLive.PlaceAnnotation] = place;
+        pod.Metadata.Annotations[SnapshotLive.PathAnnotation] = storedFile;
         return pod;
     }
 
@@ -122,43 +129,43 @@ public static partial class EtcdRendering
     /// Renders a container that runs a temporary etcd server on the restored snapshot. The server exposes all of the cluster's data, so it
     /// has no peers and listens only on the loopback interface.
     /// </summary>
-    private static V1Container Serve(EtcdTarget desired, SnapshotVerifierSettings prover, V1VolumeMount scratch) =>
-        Tool(
+    private static V1Container RenderTestServer(EtcdTarget desired, SnapshotVerifierSettings verifier, V1VolumeMount scratch) =>
+        RenderTool(
             SnapshotLive.ServingContainer,
-            prover.Etcd,
+            verifier.Etcd,
             [
-                $"{Programs(desired)}/etcd",
+                $"{GetBinaryFolder(desired)}/etcd",
                 $"--data-dir={RestoredFolder}",
                 $"--listen-client-urls={CopyUrl}",
                 $"--advertise-client-urls={CopyUrl}",
                 $"--listen-peer-urls=http://127.0.0.1:{EtcdNames.PeerPort}",
-                .. prover.IsTrial ? FlagsOfTrial(desired.Spec) : [],
+                .. verifier.IsTrial ? ListTrialFlags(desired.Spec) : [],
             ],
             scratch
         );
 
-    private static V1Container RenderVerifyContainer(EtcdTarget desired, SnapshotVerifierSettings prover, string path, string purpose)
+    private static V1Container RenderVerifyContainer(EtcdTarget desired, SnapshotVerifierSettings verifier, string path, string purpose)
     {
-        string[] stored = desired.Spec.Backup is { Store: not null } backup
+        string[] uploadArguments = desired.Spec.Backup is { Store: not null } backup
             ?
             [
                 "--file",
                 path,
                 "--folder",
-                $"{desired.Cluster.Namespace}/{desired.Cluster.Name}/{prover.Incarnation}",
+                $"{desired.Cluster.Namespace}/{desired.Cluster.Name}/{verifier.Incarnation}",
                 "--purpose",
                 purpose,
                 "--keep",
                 backup.Keep.ToString(CultureInfo.InvariantCulture),
-                .. backup.Retain is { } retain ? ["--retain", JsonSerializer.Serialize(retain)] : Array.Empty<string>(),
+                .. backup.Retain is { } retention ? ["--retain", JsonSerializer.Serialize(retention)] : Array.Empty<string>(),
             ]
             : [];
-        return OwnTool(
-            SnapshotLive.ProvingContainer,
-            prover.Image,
+        return RenderOperatorTool(
+            SnapshotLive.VerifyingContainer,
+            verifier.Image,
             desired.Spec.Backup?.Store,
-            ["prove-snapshot", CopyUrl, .. stored],
-            ReadOnlySnapshots()
+            ["prove-snapshot", CopyUrl, .. uploadArguments],
+            MountSnapshotsReadOnly()
         );
     }
 }

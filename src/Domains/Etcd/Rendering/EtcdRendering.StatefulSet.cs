@@ -15,42 +15,42 @@ public static partial class EtcdRendering
     /// its own spec. Kubernetes still recreates pods while the operator is down. The OnDelete update strategy ensures that a template
     /// change does not restart the pod until the operator decides to.
     /// </summary>
-    public static V1StatefulSet StatefulSet(EtcdTarget desired, int index, bool voter)
+    public static V1StatefulSet RenderStatefulSet(EtcdTarget desired, int index, bool voter)
     {
-        var rendered = BareStatefulSet(desired, index);
-        var hash = StatefulSetHash(desired, rendered);
-        var asked = DesiredHash(desired, index);
+        var statefulSet = RenderBareStatefulSet(desired, index);
+        var hash = HashStatefulSet(desired, statefulSet);
+        var desiredHash = HashMemberSettings(desired, index);
         if (voter)
         {
-            rendered.Spec.Template.Metadata.Labels[ObjectLabels.Role] = EtcdNames.VoterRole;
+            statefulSet.Spec.Template.Metadata.Labels[ObjectLabels.Role] = EtcdNames.VoterRole;
         }
 
-        rendered.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = hash;
-        rendered.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = asked;
-        rendered.Spec.Template.Metadata.Annotations = new Dictionary<string, string>(
-            PruneProtection.AddTo(Mapping(desired.Spec.Pods.Annotations))
+        statefulSet.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = hash;
+        statefulSet.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = desiredHash;
+        statefulSet.Spec.Template.Metadata.Annotations = new Dictionary<string, string>(
+            PruneProtection.AddTo(ParseMap(desired.Spec.Pods.Annotations))
         )
         {
             [ObjectLabels.SpecHashAnnotation] = hash,
-            [ObjectLabels.DesiredHashAnnotation] = asked,
+            [ObjectLabels.DesiredHashAnnotation] = desiredHash,
         };
         if (desired.Transport.Trust is { } trust)
         {
-            rendered.Spec.Template.Metadata.Annotations[EtcdNames.TrustAnnotation] = trust;
-            rendered.Spec.Template.Metadata.Annotations[EtcdNames.TrustedKeysAnnotation] = desired.Transport.TrustedKeys?.ToString();
+            statefulSet.Spec.Template.Metadata.Annotations[EtcdNames.TrustAnnotation] = trust;
+            statefulSet.Spec.Template.Metadata.Annotations[EtcdNames.TrustedKeysAnnotation] = desired.Transport.TrustedKeys?.ToString();
         }
 
-        return rendered;
+        return statefulSet;
     }
 
-    private static V1StatefulSet BareStatefulSet(EtcdTarget desired, int index)
+    private static V1StatefulSet RenderBareStatefulSet(EtcdTarget desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         return new()
         {
             ApiVersion = "apps/v1",
             Kind = "StatefulSet",
-            Metadata = Metadata(desired, names.Member(index), MemberLabels(desired, index)),
+            Metadata = RenderMetadata(desired, names.GetMemberName(index), GetMemberLabels(desired, index)),
             Spec = new V1StatefulSetSpec
             {
                 Replicas = 1,
@@ -60,28 +60,31 @@ public static partial class EtcdRendering
                 RevisionHistoryLimit = 2,
                 Selector = new V1LabelSelector
                 {
-                    MatchLabels = new Dictionary<string, string>(ClusterSelector(desired)) { [ObjectLabels.Member] = names.Member(index) },
+                    MatchLabels = new Dictionary<string, string>(GetClusterSelector(desired))
+                    {
+                        [ObjectLabels.Member] = names.GetMemberName(index),
+                    },
                 },
                 Template = new V1PodTemplateSpec
                 {
-                    Metadata = new V1ObjectMeta { Labels = EtcdLabels.WithPodLabels(desired.Spec, MemberLabels(desired, index)) },
-                    Spec = PodSpec(desired, names, index),
+                    Metadata = new V1ObjectMeta { Labels = EtcdLabels.WithPodLabels(desired.Spec, GetMemberLabels(desired, index)) },
+                    Spec = RenderPodSpec(desired, names, index),
                 },
                 VolumeClaimTemplates = desired.Spec.Storage is EtcdStorage.Persistent persistent
-                    ? [ClaimTemplate(desired, index, persistent)]
+                    ? [RenderClaimTemplate(desired, index, persistent)]
                     : null,
             },
         };
     }
 
-    private static Dictionary<string, string> Mapping(string json) => KubernetesJson.Deserialize<Dictionary<string, string>>(json);
+    private static Dictionary<string, string> ParseMap(string json) => KubernetesJson.Deserialize<Dictionary<string, string>>(json);
 
-    private static V1PersistentVolumeClaim ClaimTemplate(EtcdTarget desired, int index, EtcdStorage.Persistent storage) =>
+    private static V1PersistentVolumeClaim RenderClaimTemplate(EtcdTarget desired, int index, EtcdStorage.Persistent storage) =>
         new()
         {
             ApiVersion = "v1",
             Kind = "PersistentVolumeClaim",
-            Metadata = new V1ObjectMeta { Name = DataVolume, Labels = MemberLabels(desired, index) },
+            Metadata = new V1ObjectMeta { Name = DataVolume, Labels = GetMemberLabels(desired, index) },
             Spec = new V1PersistentVolumeClaimSpec
             {
                 AccessModes = ["ReadWriteOnce"],

@@ -13,16 +13,16 @@ public static partial class EtcdRendering
 
     private const string SnapshotsMount = "/snapshots";
 
-    private static V1VolumeMount ReadOnlySnapshots()
+    private static V1VolumeMount MountSnapshotsReadOnly()
     {
-        var mount = Snapshots();
+        var mount = MountSnapshots();
         mount.ReadOnlyProperty = true;
         return mount;
     }
 
-    private static V1VolumeMount Snapshots() => new() { Name = "snapshots", MountPath = SnapshotsMount };
+    private static V1VolumeMount MountSnapshots() => new() { Name = "snapshots", MountPath = SnapshotsMount };
 
-    private static V1Volume Claimed(string name, string claim) =>
+    private static V1Volume RenderClaimVolume(string name, string claim) =>
         new()
         {
             Name = name,
@@ -33,14 +33,14 @@ public static partial class EtcdRendering
     /// Returns the path of the tool that inspects and restores snapshots. If the image is known to lack the tool, the pod still tries
     /// etcdutl and reports the failure.
     /// </summary>
-    private static string SnapshotTool(EtcdTarget desired, string image, EtcdVersion version) =>
-        $"{Programs(desired)}/{EtcdImage.SnapshotTool(image, version) ?? "etcdutl"}";
+    private static string GetSnapshotToolPath(EtcdTarget desired, string image, EtcdVersion version) =>
+        $"{GetBinaryFolder(desired)}/{EtcdImage.FindSnapshotTool(image, version) ?? "etcdutl"}";
 
     /// <summary>
     /// Returns the timeout flag for saving a snapshot. Without this flag, etcdctl waits forever for an unreachable member. The timeout
     /// assumes a transfer rate of 10 MiB per second and a database that has reached its quota.
     /// </summary>
-    private static string SaveLimit(EtcdTarget desired)
+    private static string GetSaveTimeoutFlag(EtcdTarget desired)
     {
         const long BytesPerMinute = 600 * EtcdVolumeSizing.Mebibyte;
         return string.Create(CultureInfo.InvariantCulture, $"--command-timeout={5 + (desired.Quota / BytesPerMinute)}m");
@@ -50,13 +50,13 @@ public static partial class EtcdRendering
     /// Returns the manifest's extra etcd flags, so that a temporary etcd server can test whether the flags are valid. Flags with file paths
     /// are omitted, because snapshot and restore pods do not mount the volumes from <c>spec.podTemplate</c>.
     /// </summary>
-    private static IEnumerable<string> FlagsOfTrial(EtcdSpec spec) =>
+    private static IEnumerable<string> ListTrialFlags(EtcdSpec spec) =>
         spec
             .Options.ExtraFlags.Where(flag => !flag.Value.StartsWith('/') && !flag.Value.Contains("=/", StringComparison.Ordinal))
             .Select(flag => $"--{flag.Key}={flag.Value}");
 
     /// <summary>Renders a container that runs a binary from the etcd image.</summary>
-    private static V1Container Tool(string name, string image, string[] command, params V1VolumeMount[] mounts) =>
+    private static V1Container RenderTool(string name, string image, string[] command, params V1VolumeMount[] mounts) =>
         new()
         {
             Name = name,
@@ -71,7 +71,13 @@ public static partial class EtcdRendering
     /// container's requirements.
     /// </summary>
     /// <param name="store">The object store that the command accesses, or null if the command needs no store.</param>
-    private static V1Container OwnTool(string name, string image, EtcdObjectStore? store, string[] arguments, V1VolumeMount mount) =>
+    private static V1Container RenderOperatorTool(
+        string name,
+        string image,
+        EtcdObjectStore? store,
+        string[] arguments,
+        V1VolumeMount mount
+    ) =>
         new()
         {
             Resources = new V1ResourceRequirements
@@ -98,28 +104,28 @@ public static partial class EtcdRendering
     /// <param name="index">
     /// The index of the member whose scheduling settings the pod inherits. Pod affinity and anti-affinity are not inherited.
     /// </param>
-    /// <param name="atLast">
+    /// <param name="finalContainers">
     /// The containers that run concurrently after all other containers finish. If this list is empty, the last container in
-    /// <paramref name="programs"/> becomes the pod's main container.
+    /// <paramref name="containers"/> becomes the pod's main container.
     /// </param>
-    private static V1Pod ToolPod(
+    private static V1Pod RenderToolPod(
         EtcdTarget desired,
         string name,
         int index,
-        V1Container[] programs,
-        V1Container[] atLast,
+        V1Container[] containers,
+        V1Container[] finalContainers,
         List<V1Volume> volumes,
         ToolPodContext context
     )
     {
-        var metadata = Metadata(desired, name, SchedulableLabels(desired, name, context), desired.Spec.Pods.Annotations);
-        var member = PodSpec(desired, new EtcdNames(desired.Cluster), index);
-        var etcd = member.Containers.First(container => container.Name == EtcdContainer);
-        foreach (var program in programs.Concat(atLast))
+        var metadata = RenderMetadata(desired, name, GetSchedulableLabels(desired, name, context), desired.Spec.Pods.Annotations);
+        var memberPod = RenderPodSpec(desired, new EtcdNames(desired.Cluster), index);
+        var etcd = memberPod.Containers.First(container => container.Name == EtcdContainer);
+        foreach (var tool in containers.Concat(finalContainers))
         {
-            program.Resources ??= etcd.Resources;
-            program.SecurityContext = etcd.SecurityContext;
-            program.TerminationMessagePolicy = "FallbackToLogsOnError";
+            tool.Resources ??= etcd.Resources;
+            tool.SecurityContext = etcd.SecurityContext;
+            tool.TerminationMessagePolicy = "FallbackToLogsOnError";
         }
 
         return new()
@@ -132,20 +138,20 @@ public static partial class EtcdRendering
                 RestartPolicy = "Never",
                 AutomountServiceAccountToken = false,
                 EnableServiceLinks = false,
-                ServiceAccountName = member.ServiceAccountName,
-                RuntimeClassName = member.RuntimeClassName,
-                SchedulerName = member.SchedulerName,
-                DnsPolicy = member.DnsPolicy,
-                DnsConfig = member.DnsConfig,
-                HostAliases = member.HostAliases,
-                SecurityContext = member.SecurityContext,
-                NodeSelector = member.NodeSelector,
-                Tolerations = member.Tolerations,
-                Affinity = member.Affinity?.NodeAffinity is { } nodes ? new V1Affinity { NodeAffinity = nodes } : null,
-                PriorityClassName = member.PriorityClassName,
-                ImagePullSecrets = member.ImagePullSecrets,
-                InitContainers = atLast.Length == 0 ? programs[..^1] : programs,
-                Containers = atLast.Length == 0 ? [programs[^1]] : atLast,
+                ServiceAccountName = memberPod.ServiceAccountName,
+                RuntimeClassName = memberPod.RuntimeClassName,
+                SchedulerName = memberPod.SchedulerName,
+                DnsPolicy = memberPod.DnsPolicy,
+                DnsConfig = memberPod.DnsConfig,
+                HostAliases = memberPod.HostAliases,
+                SecurityContext = memberPod.SecurityContext,
+                NodeSelector = memberPod.NodeSelector,
+                Tolerations = memberPod.Tolerations,
+                Affinity = memberPod.Affinity?.NodeAffinity is { } nodeAffinity ? new V1Affinity { NodeAffinity = nodeAffinity } : null,
+                PriorityClassName = memberPod.PriorityClassName,
+                ImagePullSecrets = memberPod.ImagePullSecrets,
+                InitContainers = finalContainers.Length == 0 ? containers[..^1] : containers,
+                Containers = finalContainers.Length == 0 ? [containers[^1]] : finalContainers,
                 Volumes = volumes,
             },
         };
@@ -160,7 +166,7 @@ public static partial class EtcdRendering
     {
         const long Reserve = 256;
         var mebibytes = (bytes / EtcdVolumeSizing.Mebibyte) + Reserve;
-        var needed = new ResourceQuantity(Quantity.FromMebibytes(mebibytes).ToString());
+        var minSize = new ResourceQuantity(Quantity.FromMebibytes(mebibytes).ToString());
 
         // Kubernetes counts an emptyDir volume against the whole pod, so one container can request the space for all containers.
         var container = pod.Spec.Containers[0];
@@ -171,28 +177,28 @@ public static partial class EtcdRendering
         }
 
         // A LimitRange adds its default limit regardless of the request, and Kubernetes rejects a request that exceeds the limit.
-        container.Resources = new V1ResourceRequirements { Requests = Raised(requests), Limits = Raised(limits) };
+        container.Resources = new V1ResourceRequirements { Requests = WithScratchSpace(requests), Limits = WithScratchSpace(limits) };
 
         bool IsEnough(IDictionary<string, ResourceQuantity>? quantities) =>
             quantities is not null
-            && quantities.TryGetValue(EphemeralStorage, out var given)
-            && given.ToDecimal() >= (decimal)mebibytes * EtcdVolumeSizing.Mebibyte;
+            && quantities.TryGetValue(EphemeralStorage, out var quantity)
+            && quantity.ToDecimal() >= (decimal)mebibytes * EtcdVolumeSizing.Mebibyte;
 
-        Dictionary<string, ResourceQuantity> Raised(IDictionary<string, ResourceQuantity>? quantities)
+        Dictionary<string, ResourceQuantity> WithScratchSpace(IDictionary<string, ResourceQuantity>? quantities)
         {
-            var raised = quantities?.ToDictionary() ?? [];
+            var result = quantities?.ToDictionary() ?? [];
             if (!IsEnough(quantities))
             {
-                raised[EphemeralStorage] = needed;
+                result[EphemeralStorage] = minSize;
             }
 
-            return raised;
+            return result;
         }
     }
 
-    private static Dictionary<string, string> ToolLabels(EtcdTarget desired, string name) =>
-        EtcdLabels.OfTool(desired.Cluster.Name, desired.Owner.Label, name);
+    private static Dictionary<string, string> GetToolLabels(EtcdTarget desired, string name) =>
+        EtcdLabels.CreateToolLabels(desired.Cluster.Name, desired.Owner.Label, name);
 
-    private static Dictionary<string, string> ToolPodLabels(EtcdTarget desired, string name) =>
-        EtcdLabels.WithPodLabels(desired.Spec, ToolLabels(desired, name));
+    private static Dictionary<string, string> GetToolPodLabels(EtcdTarget desired, string name) =>
+        EtcdLabels.WithPodLabels(desired.Spec, GetToolLabels(desired, name));
 }

@@ -36,13 +36,13 @@ public static partial class EtcdRendering
     ];
 
     /// <summary>Returns the hash of a member's StatefulSet, which is independent of the voter label.</summary>
-    /// <remarks><c>HashOf</c> ignores annotations, so any pod annotations from the manifest are added to the hash separately.</remarks>
-    public static string StatefulSetHash(EtcdTarget desired, int index) => StatefulSetHash(desired, BareStatefulSet(desired, index));
+    /// <remarks><c>ComputeHash</c> ignores annotations, so any pod annotations from the manifest are added to the hash separately.</remarks>
+    public static string HashStatefulSet(EtcdTarget desired, int index) => HashStatefulSet(desired, RenderBareStatefulSet(desired, index));
 
-    private static string StatefulSetHash(EtcdTarget desired, V1StatefulSet bare)
+    private static string HashStatefulSet(EtcdTarget desired, V1StatefulSet statefulSet)
     {
-        var hash = HashOf(bare);
-        hash = desired.Spec.Pods.Annotations is EtcdPodSettings.Nothing or "" ? hash : Hash($"{hash} {desired.Spec.Pods.Annotations}");
+        var hash = ComputeHash(statefulSet);
+        hash = desired.Spec.Pods.Annotations is EtcdPodSettings.EmptyJson or "" ? hash : Hash($"{hash} {desired.Spec.Pods.Annotations}");
         return desired.Transport.Trust is { } trust ? Hash($"{hash} {trust}") : hash;
     }
 
@@ -54,7 +54,7 @@ public static partial class EtcdRendering
     /// During a migration to or from TLS, members can have different hashes for the same manifest. The hash includes the trust bundle. The
     /// hash excludes certificate lifetimes and subject alternative names, because changing them does not require a restart.
     /// </remarks>
-    public static string DesiredHash(EtcdTarget desired, int index)
+    public static string HashMemberSettings(EtcdTarget desired, int index)
     {
         var fields = JsonNode.Parse(EtcdSpecFields.Write(desired.Spec))!.AsObject();
         foreach (var name in ClusterWideFields)
@@ -72,40 +72,45 @@ public static partial class EtcdRendering
     }
 
     /// <param name="minAvailable">The minAvailable of the PodDisruptionBudget, or null to omit the budget.</param>
-    public static SharedObjectsLive SharedHashes(EtcdTarget desired, int? minAvailable) =>
+    public static SharedObjectsLive HashSharedObjects(EtcdTarget desired, int? minAvailable) =>
         new(
-            HashOf(BarePeerService(desired)),
-            ClientServiceHash(desired),
-            minAvailable is { } least ? HashOf(BareDisruptionBudget(desired, least)) : null
+            ComputeHash(RenderBarePeerService(desired)),
+            HashClientService(desired),
+            minAvailable is { } minimum ? ComputeHash(RenderBareBudget(desired, minimum)) : null
         );
 
-    private static Dictionary<string, string> ClusterLabels(EtcdTarget desired) =>
-        EtcdLabels.OfCluster(desired.Cluster.Name, desired.Owner.Label);
+    private static Dictionary<string, string> GetClusterLabels(EtcdTarget desired) =>
+        EtcdLabels.CreateClusterLabels(desired.Cluster.Name, desired.Owner.Label);
 
-    private static Dictionary<string, string> MemberLabels(EtcdTarget desired, int index) =>
-        new(ClusterLabels(desired)) { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).Member(index) };
+    private static Dictionary<string, string> GetMemberLabels(EtcdTarget desired, int index) =>
+        new(GetClusterLabels(desired)) { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).GetMemberName(index) };
 
     /// <summary>
     /// Returns the selector for a cluster's pods. It contains only identifying labels, because a StatefulSet's selector is immutable.
     /// </summary>
-    private static Dictionary<string, string> ClusterSelector(EtcdTarget desired) =>
+    private static Dictionary<string, string> GetClusterSelector(EtcdTarget desired) =>
         new() { [ObjectLabels.Application] = EtcdLabels.Application, [ObjectLabels.Cluster] = desired.Cluster.Name };
 
-    private static Dictionary<string, string> VoterSelector(EtcdTarget desired) =>
-        new(ClusterSelector(desired)) { [ObjectLabels.Role] = EtcdNames.VoterRole };
+    private static Dictionary<string, string> GetVoterSelector(EtcdTarget desired) =>
+        new(GetClusterSelector(desired)) { [ObjectLabels.Role] = EtcdNames.VoterRole };
 
     /// <param name="annotations">Additional annotations from the manifest, as a JSON object.</param>
-    private static V1ObjectMeta Metadata(EtcdTarget desired, string name, Dictionary<string, string> labels, string? annotations = null)
+    private static V1ObjectMeta RenderMetadata(
+        EtcdTarget desired,
+        string name,
+        Dictionary<string, string> labels,
+        string? annotations = null
+    )
     {
-        var all = annotations is null ? [] : Mapping(annotations);
-        all[ObjectLabels.PathAnnotation] = desired.Source.Path;
-        all[ObjectLabels.RepositoryAnnotation] = desired.Repository;
+        var allAnnotations = annotations is null ? [] : ParseMap(annotations);
+        allAnnotations[ObjectLabels.PathAnnotation] = desired.Source.Path;
+        allAnnotations[ObjectLabels.RepositoryAnnotation] = desired.Repository;
         return new()
         {
             Name = name,
             NamespaceProperty = desired.Cluster.Namespace,
             Labels = labels,
-            Annotations = PruneProtection.AddTo(all),
+            Annotations = PruneProtection.AddTo(allAnnotations),
         };
     }
 }

@@ -10,14 +10,14 @@ internal static class EtcdStateDrift
     private const string Members = "etcd/members";
     private const string Users = "etcd/authentication";
 
-    public static DriftFact SkipProcess(string member, string reason) => DriftFact.NotChecked(Members, member, reason);
+    public static DriftFact SkipProcess(string member, string reason) => DriftFact.CreateNotChecked(Members, member, reason);
 
-    public static IEnumerable<DriftFact> Member(EtcdTarget inForce, MemberLive member, EtcdNames names, EtcdHashes hashes)
+    public static IEnumerable<DriftFact> CompareMember(EtcdTarget effective, MemberLive member, EtcdNames names, EtcdHashes hashes)
     {
-        var version = inForce.Spec.Version.ToString();
-        if (MemberHealth.Status(member) is not { } status)
+        var version = effective.Spec.Version.ToString();
+        if (MemberHealth.GetStatus(member) is not { } status)
         {
-            yield return SkipProcess(names.Member(member.Index), "cannot read the member's status");
+            yield return SkipProcess(names.GetMemberName(member.Index), "cannot read the member's status");
         }
         else if (status.Version != version)
         {
@@ -25,8 +25,8 @@ internal static class EtcdStateDrift
             // reached the member yet or is blocked.
             yield return new(
                 Members,
-                $"{names.Member(member.Index)}.version",
-                OutdatedMember.Is(inForce, member, hashes) ? DriftClass.Intent : DriftClass.Domain,
+                $"{names.GetMemberName(member.Index)}.version",
+                OutdatedMember.NeedsRestart(effective, member, hashes) ? DriftClass.Intent : DriftClass.Domain,
                 version,
                 status.Version,
                 null,
@@ -35,17 +35,17 @@ internal static class EtcdStateDrift
             );
         }
 
-        if (VolumeHealth.FaultOf(member) is { } fault)
+        if (VolumeHealth.FindProblem(member) is { } error)
         {
-            var claim = $"PersistentVolumeClaim/{names.Claim(member.Index)}";
-            yield return new(claim, "", DriftClass.Domain, "present", VolumeHealth.Describe(fault), null, false, "the member is replaced");
+            var claim = $"PersistentVolumeClaim/{names.GetClaimName(member.Index)}";
+            yield return new(claim, "", DriftClass.Domain, "present", VolumeHealth.Describe(error), null, false, "the member is replaced");
         }
 
         if (MemberHealth.IsWiped(member))
         {
             yield return new(
                 Members,
-                $"{names.Member(member.Index)}.data",
+                $"{names.GetMemberName(member.Index)}.data",
                 DriftClass.Domain,
                 "present",
                 "missing",
@@ -56,32 +56,34 @@ internal static class EtcdStateDrift
         }
     }
 
-    public static IEnumerable<DriftFact> Membership(EtcdTarget inForce, EtcdLive live, EtcdNames names, EtcdRecord record)
+    public static IEnumerable<DriftFact> CompareMembership(EtcdTarget effective, EtcdLive live, EtcdNames names, EtcdRecord record)
     {
         if (live.Membership is not { } membership)
         {
-            yield return DriftFact.NotChecked(Members, "", "cannot read the member list");
+            yield return DriftFact.CreateNotChecked(Members, "", "cannot read the member list");
             yield break;
         }
 
-        foreach (var unknown in live.UnknownEntries)
+        foreach (var unknownEntry in live.UnknownEntries)
         {
             yield return new(
                 Members,
-                $"{unknown.Id:x}",
+                $"{unknownEntry.Id:x}",
                 DriftClass.Domain,
                 null,
-                $"{(unknown.IsLearner ? "learner" : "voter")} at {unknown.PeerUrl}",
+                $"{(unknownEntry.IsLearner ? "learner" : "voter")} at {unknownEntry.PeerUrl}",
                 null,
                 false,
-                unknown.Started ? "not removed automatically, because the member has started" : "removed, because the member never started"
+                unknownEntry.Started
+                    ? "not removed automatically, because the member has started"
+                    : "removed, because the member never started"
             );
         }
 
         foreach (
             var member in live.Members.Where(member =>
                 !MemberExpectation.IsStopped(record, member)
-                && !IsMoving(record.Intent, member)
+                && !IsJoiningOrLeaving(record.Intent, member)
                 && !IsRestarting(record.Intent, member)
                 && MemberHealth.IsUnlisted(member)
             )
@@ -89,7 +91,7 @@ internal static class EtcdStateDrift
         {
             yield return new(
                 Members,
-                names.Member(member.Index),
+                names.GetMemberName(member.Index),
                 DriftClass.Domain,
                 "listed",
                 null,
@@ -103,13 +105,13 @@ internal static class EtcdStateDrift
             membership.Entries.Count(entry => !entry.IsLearner)
             - live.UnknownEntries.Count(entry => !entry.IsLearner)
             - live.ForeignVoters.Length;
-        if (voters != inForce.Spec.Size && record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove)
+        if (voters != effective.Spec.Size && record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove)
         {
             yield return new(
                 Members,
                 "voters",
                 DriftClass.Intent,
-                $"{inForce.Spec.Size}",
+                $"{effective.Spec.Size}",
                 $"{voters}",
                 null,
                 false,
@@ -122,62 +124,68 @@ internal static class EtcdStateDrift
     /// Returns the differences between the users and roles in the manifest and those in etcd. The comparison runs only after the operator
     /// has enabled authentication.
     /// </summary>
-    public static IEnumerable<DriftFact> Authentication(EtcdTarget inForce, EtcdLive live)
+    public static IEnumerable<DriftFact> CompareAuthentication(EtcdTarget effective, EtcdLive live)
     {
-        if (inForce.Spec.Auth is not { } wanted || live.Record is not { HasAuth: true } record)
+        if (effective.Spec.Auth is not { } desired || live.Record is not { HasAuth: true } record)
         {
             return [];
         }
 
         if (live.Auth is not { } auth)
         {
-            return [DriftFact.NotChecked(Users, "", "cannot read the users and roles")];
+            return [DriftFact.CreateNotChecked(Users, "", "cannot read the users and roles")];
         }
 
         return
         [
-            .. auth.IsOn ? [] : new[] { Fact("", "on", "off", "re-enabled") },
-            .. Differences("user", auth.ListApplicableUsers(wanted).ToArray(), auth.Granted.Users, user => user.Name, Describe),
-            .. Differences(
+            .. auth.IsOn ? [] : new[] { CreateFact("", "on", "off", "re-enabled") },
+            .. ListDifferences("user", auth.ListApplicableUsers(desired).ToArray(), auth.Granted.Users, user => user.Name, DescribeUser),
+            .. ListDifferences(
                 "role",
-                wanted.Roles,
+                desired.Roles,
                 auth.Granted.Roles,
                 role => role.Name,
                 role => string.Join(", ", role.Permissions.Select(permission => $"{permission.Type} {permission.Keys.Display}"))
             ),
         ];
 
-        static string Describe(EtcdUser user) =>
+        static string DescribeUser(EtcdUser user) =>
             string.Join(", ", user.Roles)
             + user.Password switch
             {
                 null => "",
-                var password when password == EtcdPassword.Other => " (a different password)",
+                var password when password == EtcdPassword.Unverified => " (a different password)",
                 var password => $" (password from Secret {password.Secret})",
             };
 
-        static IEnumerable<DriftFact> Differences<T>(
+        static IEnumerable<DriftFact> ListDifferences<T>(
             string kind,
             IReadOnlyList<T> git,
             IReadOnlyList<T> etcd,
-            Func<T, string> name,
-            Func<T, string> rights
+            Func<T, string> getName,
+            Func<T, string> describe
         ) =>
             git.Concat(etcd)
-                .Select(name)
+                .Select(getName)
                 .Distinct()
-                .Select(one => (Name: one, Git: git.FirstOrDefault(x => name(x) == one), Etcd: etcd.FirstOrDefault(x => name(x) == one)))
+                .Select(key =>
+                    (
+                        Name: key,
+                        Git: git.FirstOrDefault(item => getName(item) == key),
+                        Etcd: etcd.FirstOrDefault(item => getName(item) == key)
+                    )
+                )
                 .Where(pair => !Equals(pair.Git, pair.Etcd))
                 .Select(pair =>
-                    Fact(
+                    CreateFact(
                         $"{kind} {pair.Name}",
-                        pair.Git is { } asked ? rights(asked) : null,
-                        pair.Etcd is { } there ? rights(there) : null,
+                        pair.Git is { } gitItem ? describe(gitItem) : null,
+                        pair.Etcd is { } liveItem ? describe(liveItem) : null,
                         pair.Git is null ? "deleted" : "updated to match Git"
                     )
                 );
 
-        static DriftFact Fact(string path, string? git, string? etcd, string action) =>
+        static DriftFact CreateFact(string path, string? git, string? etcd, string action) =>
             new(Users, path, DriftClass.Domain, git, etcd, null, Reverts: false, action);
     }
 
@@ -185,7 +193,7 @@ internal static class EtcdStateDrift
     /// Returns true if the operator is adding or removing the member. Returns false if another etcd client removed the member, so that the
     /// removal is reported as drift.
     /// </summary>
-    public static bool IsMoving(EtcdIntent? intent, MemberLive member) =>
+    public static bool IsJoiningOrLeaving(EtcdIntent? intent, MemberLive member) =>
         intent?.Index == member.Index && intent is not (EtcdIntent.Update or EtcdIntent.Remove { Reason: RemovalReason.Departed });
 
     public static bool IsRestarting(EtcdIntent? intent, MemberLive member) =>

@@ -20,9 +20,9 @@ internal static class MemberDefaults
     /// <summary>Renders a member's StatefulSet with the defaults and the trusted CAs with which the operator last applied it.</summary>
     public static V1StatefulSet RenderAsApplied(EtcdTarget desired, int index, bool voter, V1StatefulSet live)
     {
-        var trusting = desired.Trusting(live);
-        var applied = Find(trusting, index, live.GetAnnotation(ObjectLabels.SpecHashAnnotation), EtcdHashes.Rendered);
-        return EtcdRendering.StatefulSet(applied ?? trusting, index, voter);
+        var withLiveTrust = desired.WithTrustFrom(live);
+        var applied = Find(withLiveTrust, index, live.GetAnnotation(ObjectLabels.SpecHashAnnotation), EtcdHashes.Rendered);
+        return EtcdRendering.RenderStatefulSet(applied ?? withLiveTrust, index, voter);
     }
 
     /// <summary>Returns true if a changed default is the only possible reason why the hash differs from the current hash.</summary>
@@ -30,17 +30,17 @@ internal static class MemberDefaults
         desired
             .Defaults.ListKnown()
             // A pod template can also remove the user IDs. A commit that deletes such a template must restart the members.
-            .Where(known => known.AssignsUserIds || !desired.Defaults.AssignsUserIds)
-            .Any(known => hashes.StatefulSet(desired.WithDefaults(known), index) == specHash);
+            .Where(defaults => defaults.AssignsUserIds || !desired.Defaults.AssignsUserIds)
+            .Any(defaults => hashes.StatefulSet(desired.WithDefaults(defaults), index) == specHash);
 
     /// <summary>Infers <see cref="EtcdRecord.FitsQuota"/> from the members, for a cluster whose record must be rebuilt.</summary>
     public static bool HaveFittedQuota(EtcdTarget desired, IEnumerable<MemberLive> members, EtcdHashes hashes)
     {
-        var fitted = desired.WithDefaults(desired.Defaults with { FitsQuota = true });
+        var withFittedQuota = desired.WithDefaults(desired.Defaults with { FitsQuota = true });
         return members.Any(member =>
-            member.StatefulSet is { } set
-            && Find(fitted.WithVolumesOf(set), member.Index, set.SpecHash, hashes) is { } found
-            && found.Defaults.HasZonePlacement
+            member.StatefulSet is { } statefulSet
+            && Find(withFittedQuota.WithStorageFrom(statefulSet), member.Index, statefulSet.SpecHash, hashes) is { } match
+            && match.Defaults.HasZonePlacement
         );
     }
 }

@@ -23,79 +23,89 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
 
     private bool IsRestarting => EtcdStateDrift.IsRestarting(_record.Intent, member);
 
-    private V1StatefulSet Rendered => field ??= EtcdRendering.StatefulSet(_current, member.Index, _isVoter);
+    private V1StatefulSet Rendered => field ??= EtcdRendering.RenderStatefulSet(_current, member.Index, _isVoter);
 
     /// <param name="startedAt">Pods with manual edits from before this time are not restarted.</param>
     public IEnumerable<DriftFact> Detect(DriftMemory memory, DateTimeOffset startedAt)
     {
-        var volume = CompareVolume(_current, target.Accepted, member, _names);
+        var volumeFacts = CompareVolume(_current, target.Accepted, member, _names);
         if (!IsExpectedToRun())
         {
-            return member is { StatefulSet: null, Boot: null, Pod: null } ? volume : SkipMember(_names, member.Index);
+            return member is { StatefulSet: null, Boot: null, Pod: null } ? volumeFacts : SkipMember(_names, member.Index);
         }
 
-        var set = view.StatefulSets.Find(Namespace, _names.Member(member.Index));
-        var pod = view.Pods.Find(Namespace, _names.Pod(member.Index));
+        var set = view.StatefulSets.Find(Namespace, _names.GetMemberName(member.Index));
+        var pod = view.Pods.Find(Namespace, _names.GetPodName(member.Index));
         var setFacts = CompareStatefulSet(set);
         DriftFact[] facts =
         [
             .. setFacts,
             .. memory.AddLoadedSettings(member.Index, pod, CompareBoot()),
-            .. volume,
+            .. volumeFacts,
             .. ComparePodMetadata(set, pod),
             .. ComparePodSpec(set, setFacts, pod, startedAt),
             .. IsRestarting
-                ? [EtcdStateDrift.SkipProcess(_names.Member(member.Index), "the member is restarting")]
-                : EtcdStateDrift.Member(target.Accepted, member, _names, cache.Hashes),
+                ? [EtcdStateDrift.SkipProcess(_names.GetMemberName(member.Index), "the member is restarting")]
+                : EtcdStateDrift.CompareMember(target.Accepted, member, _names, cache.Hashes),
         ];
         if (target.Live.Membership is not null)
         {
-            return memory.IsResuming ? facts.Select(DoubtMissingObject) : facts;
+            return memory.IsResuming ? facts.Select(MarkMissingAsUnchecked) : facts;
         }
 
-        var explained = memory.HasServed ? facts : facts.Select(DoubtMissingObject);
-        return MemberExpectation.CanHoldData(member) ? explained : facts.Select(WithholdRevert);
+        var checkedFacts = memory.HasServed ? facts : facts.Select(MarkMissingAsUnchecked);
+        return MemberExpectation.CanHoldData(member) ? checkedFacts : facts.Select(WithholdRevert);
     }
 
     private bool IsExpectedToRun()
     {
         // Without a member list, a joining or leaving member may be a voter that quorum depends on.
         var isMoving =
-            EtcdStateDrift.IsMoving(_record.Intent, member)
+            EtcdStateDrift.IsJoiningOrLeaving(_record.Intent, member)
             && (target.Live.Membership is not null || _record.Intent is EtcdIntent.Bootstrap);
-        var isDiscarded = _record.Discarded?.Members.Any(volume => volume.IsOf(member)) == true;
-        return !isMoving && !isDiscarded && MemberExpectation.IsKept(target, member);
+        var isDiscarded = _record.Discarded?.Members.Any(volume => volume.BelongsTo(member)) == true;
+        return !isMoving && !isDiscarded && MemberExpectation.ShouldRun(target, member);
     }
 
     private ImmutableArray<DriftFact> CompareStatefulSet(V1StatefulSet? set) =>
         IsRecreatedForExpansion(target.Accepted, member, _record)
-            ? [DriftFact.NotChecked($"StatefulSet/{_names.Member(member.Index)}", "", "it is being recreated for a larger volume")]
+            ?
+            [
+                DriftFact.CreateNotChecked(
+                    $"StatefulSet/{_names.GetMemberName(member.Index)}",
+                    "",
+                    "it is being recreated for a larger volume"
+                ),
+            ]
             : cache.Compare(
                 nameof(CompareStatefulSet),
                 member.Index,
                 _current,
                 (set, _isVoter),
-                () => CompareStatefulSet(PlacementHint.Keep(Rendered, set), set)
+                () => CompareStatefulSet(PlacementHint.CopyFromLive(Rendered, set), set)
             );
 
     private ImmutableArray<DriftFact> CompareBoot()
     {
-        var boot = view.ConfigMaps.Find(Namespace, _names.Boot(member.Index));
+        var boot = view.ConfigMaps.Find(Namespace, _names.GetBootName(member.Index));
         return cache.Compare(
             nameof(CompareBoot),
             member.Index,
             target.Accepted,
             (boot, _record.Incarnation),
-            () => CompareBoot(EtcdRendering.SealedBoot(target.Accepted, member.Index, _record.Incarnation), boot)
+            () => CompareBoot(EtcdRendering.RenderSealedBoot(target.Accepted, member.Index, _record.Incarnation), boot)
         );
     }
 
     private ImmutableArray<DriftFact> ComparePodMetadata(V1StatefulSet? set, V1Pod? pod)
     {
-        var name = _names.Pod(member.Index);
+        var name = _names.GetPodName(member.Index);
         if (member.StatefulSet is null || IsRestarting)
         {
-            return [DriftFact.NotChecked($"Pod/{name}", "", IsRestarting ? "the member is restarting" : "its StatefulSet is missing")];
+            return
+            [
+                DriftFact.CreateNotChecked($"Pod/{name}", "", IsRestarting ? "the member is restarting" : "its StatefulSet is missing"),
+            ];
         }
 
         // A deleted pod is recreated quickly, so the watch cache may already hold the replacement of the pod that was observed.
@@ -135,14 +145,14 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         const string Reason = "the member is joining, leaving or stopping";
         string[] objects =
         [
-            $"StatefulSet/{names.Member(index)}",
-            $"ConfigMap/{names.Boot(index)}",
-            $"Pod/{names.Pod(index)}",
-            $"PersistentVolumeClaim/{names.Claim(index)}",
+            $"StatefulSet/{names.GetMemberName(index)}",
+            $"ConfigMap/{names.GetBootName(index)}",
+            $"Pod/{names.GetPodName(index)}",
+            $"PersistentVolumeClaim/{names.GetClaimName(index)}",
         ];
         return objects
-            .Select(target => DriftFact.NotChecked(target, "", Reason))
-            .Append(EtcdStateDrift.SkipProcess(names.Member(index), Reason));
+            .Select(target => DriftFact.CreateNotChecked(target, "", Reason))
+            .Append(EtcdStateDrift.SkipProcess(names.GetMemberName(index), Reason));
     }
 
     /// <summary>A user may be restoring the volume. Scaling the member up would make Kubernetes create an empty PVC in its place.</summary>
@@ -150,9 +160,9 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         fact.Reverts ? fact with { Reverts = false, Action = "not reverted until the member's volume or the quorum is restored" } : fact;
 
     /// <summary>The record does not distinguish a cluster that is still starting from one whose objects were deleted.</summary>
-    public static DriftFact DoubtMissingObject(DriftFact fact) =>
+    public static DriftFact MarkMissingAsUnchecked(DriftFact fact) =>
         fact is { Class: DriftClass.Drift, Path: "", Live: null }
-            ? DriftFact.NotChecked(fact.Target, "", "the object was either deleted or has not been created yet")
+            ? DriftFact.CreateNotChecked(fact.Target, "", "the object was either deleted or has not been created yet")
             : fact;
 
     private static ImmutableArray<DriftFact> CompareStatefulSet(V1StatefulSet rendered, V1StatefulSet? live) =>
@@ -166,7 +176,7 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         );
 
     private static ImmutableArray<DriftFact> CompareBoot(V1ConfigMap sealedBoot, V1ConfigMap? live) =>
-        IsUnsealedByUs(sealedBoot, live) ? [] : ObjectDrift.DetectDrift(sealedBoot, live, "recreated and sealed");
+        IsAwaitingSeal(sealedBoot, live) ? [] : ObjectDrift.DetectDrift(sealedBoot, live, "recreated and sealed");
 
     /// <summary>Returns whether the operator has deleted the member's StatefulSet in order to change its immutable PVC template.</summary>
     private static bool IsRecreatedForExpansion(EtcdTarget accepted, MemberLive member, EtcdRecord record) =>
@@ -190,7 +200,7 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         )
         {
             yield return new(
-                $"PersistentVolumeClaim/{names.Claim(member.Index)}",
+                $"PersistentVolumeClaim/{names.GetClaimName(member.Index)}",
                 "spec.resources.requests.storage",
                 DriftClass.Immutable,
                 $"{acceptedSize}",
@@ -206,16 +216,16 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
     /// Returns true if the operator has not yet replaced the member's initial boot ConfigMap with the sealed version, which lists no peers.
     /// A joining member's ConfigMap lists the peers until the member has started.
     /// </summary>
-    private static bool IsUnsealedByUs(V1ConfigMap sealedBoot, V1ConfigMap? live) =>
+    private static bool IsAwaitingSeal(V1ConfigMap sealedBoot, V1ConfigMap? live) =>
         live is not null
-        && ObjectDrift.HashIsOurs(live.Metadata)
+        && ObjectDrift.IsHashOwned(live.Metadata)
         && live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != sealedBoot.GetAnnotation(ObjectLabels.SpecHashAnnotation);
 
     /// <param name="set">The rendered StatefulSet.</param>
-    /// <param name="applied">The live StatefulSet.</param>
+    /// <param name="liveSet">The live StatefulSet.</param>
     private static IEnumerable<DriftFact> CompareLabels(
         V1StatefulSet set,
-        V1StatefulSet? applied,
+        V1StatefulSet? liveSet,
         string name,
         V1Pod? pod,
         bool wasTerminating
@@ -228,15 +238,15 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
 
         if (pod is null)
         {
-            return [ObjectDrift.Missing($"Pod/{name}", RecreatedByController)];
+            return [ObjectDrift.DescribeMissing($"Pod/{name}", RecreatedByController)];
         }
 
         // A dedicated planner rule restores the role label, after checking that the member can serve clients.
         var facts = ObjectDrift
-            .Compare(ObjectDrift.PodOf(set, name), pod)
+            .Compare(ObjectDrift.CreateExpectedPod(set, name), pod)
             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })
             .ToArray();
-        return WithoutChangesOfGit(facts, applied, pod)
+        return ExcludePendingChanges(facts, liveSet, pod)
             .Select(fact =>
                 fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal)
                     ? fact with
@@ -252,17 +262,17 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
     /// Omits differences that result from a Git change that has not been rolled out yet. A pod field has not drifted if it matches the pod
     /// template of the live StatefulSet.
     /// </summary>
-    private static IEnumerable<DriftFact> WithoutChangesOfGit(DriftFact[] facts, V1StatefulSet? applied, V1Pod pod)
+    private static IEnumerable<DriftFact> ExcludePendingChanges(DriftFact[] facts, V1StatefulSet? liveSet, V1Pod pod)
     {
-        if (applied is null || !Array.Exists(facts, fact => fact.Class == DriftClass.Drift))
+        if (liveSet is null || !Array.Exists(facts, fact => fact.Class == DriftClass.Drift))
         {
             return facts;
         }
 
-        var changed = ObjectDrift
-            .Compare(ObjectDrift.PodOf(applied, pod.Metadata.Name), pod)
+        var changedPaths = ObjectDrift
+            .Compare(ObjectDrift.CreateExpectedPod(liveSet, pod.Metadata.Name), pod)
             .Select(fact => fact.Path)
             .ToHashSet(StringComparer.Ordinal);
-        return facts.Where(fact => fact.Class != DriftClass.Drift || changed.Contains(fact.Path));
+        return facts.Where(fact => fact.Class != DriftClass.Drift || changedPaths.Contains(fact.Path));
     }
 }

@@ -14,7 +14,7 @@ internal static class MemberExpectation
     /// joining members are kept, because they may be voters that quorum depends on. However, a joining member counts as never started if
     /// its boot ConfigMap is not written or not sealed yet.
     /// </summary>
-    public static bool IsKept(MemberTarget target, MemberLive member)
+    public static bool ShouldRun(MemberTarget target, MemberLive member)
     {
         var record = target.Live.Record!;
         var intent = record.Intent?.Index == member.Index ? record.Intent : null;
@@ -31,7 +31,7 @@ internal static class MemberExpectation
         return intent switch
         {
             EtcdIntent.Add => member.Boot is not { Sealed: false } && !AwaitsFirstBoot(member),
-            EtcdIntent.Remove => !IsLeftBehind(target),
+            EtcdIntent.Remove => !HasLeftCluster(target),
             _ => true,
         };
     }
@@ -54,9 +54,9 @@ internal static class MemberExpectation
     /// list. etcd cannot raise the storage version while any member runs an older minor release. If another member's storage version is
     /// newer than this member's release, this member must have left.
     /// </summary>
-    private static bool IsLeftBehind(MemberTarget target)
+    private static bool HasLeftCluster(MemberTarget target)
     {
         var version = target.OnCreation.Spec.Version;
-        return target.Live.Members.Any(other => MemberHealth.Status(other)?.StorageVersion?.IsOfNewerMinorThan(version) == true);
+        return target.Live.Members.Any(other => MemberHealth.GetStatus(other)?.StorageVersion?.HasNewerMinorThan(version) == true);
     }
 }

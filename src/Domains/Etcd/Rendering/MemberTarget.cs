@@ -26,8 +26,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
             }
 
             // Volume claim templates are immutable, so a difference in them is never drift.
-            var own = (Waiting is null ? null : FindSetManifest(set, trust: null)) ?? Accepted.WithVolumesOf(set);
-            return MemberDefaults.Find(own, Index, set.SpecHash, Hashes) ?? own;
+            var manifest = (Waiting is null ? null : FindSetManifest(set, trust: null)) ?? Accepted.WithStorageFrom(set);
+            return MemberDefaults.Find(manifest, Index, set.SpecHash, Hashes) ?? manifest;
         }
     }
 
@@ -35,11 +35,11 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// The manifest from which the member's StatefulSet was rendered, or its pod if the StatefulSet is missing. Null if that is unknown.
     /// The trusted CAs change without a commit, so they may differ from the current ones.
     /// </summary>
-    public AcceptedSpec? Known => Member.StatefulSet is { } set ? FindSetManifest(set, set.Trust)?.Source : FindPodManifest();
+    public AcceptedSpec? KnownManifest => Member.StatefulSet is { } set ? FindSetManifest(set, set.Trust)?.Source : FindPodManifest();
 
     /// <summary>The spec that the member's pod runs, or that its next pod will run if it has none. Null if that is unknown.</summary>
-    public EtcdSpec? Running =>
-        (Member.Pod is { } pod && pod.DesiredHash != Member.StatefulSet?.DesiredHash ? FindPodManifest() : Known)?.Spec;
+    public EtcdSpec? RunningSpec =>
+        (Member.Pod is { } pod && pod.DesiredHash != Member.StatefulSet?.DesiredHash ? FindPodManifest() : KnownManifest)?.Spec;
 
     /// <summary>The manifest from which the operator creates the member's StatefulSet if the StatefulSet is missing.</summary>
     public EtcdTarget OnCreation => WithoutDowngrade(Intent is { IsRepair: true } ? Repaired : Planned);
@@ -55,7 +55,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     {
         get
         {
-            var repaired = Waiting is { } waiting ? Cured(waiting) : Accepted;
+            var repaired = Waiting is { } waiting ? GetRepairedTarget(waiting) : Accepted;
             return repaired with { Transport = repaired.Transport with { Moving = [] } };
         }
     }
@@ -66,14 +66,15 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// </summary>
     public bool IsRepairable =>
         Member.StatefulSet is { } set
-        && OutdatedMember.Is(Accepted, Member, Hashes)
-        && (Member.Pod?.Image is not { } image || image == set.Image || VersionOf(image) == LastVersion)
+        && OutdatedMember.NeedsRestart(Accepted, Member, Hashes)
+        && (Member.Pod?.Image is not { } image || image == set.Image || GetImageVersion(image) == LastVersion)
         && Repaired is var repaired
         && repaired.Spec.Version == LastVersion
-        && OutdatedMember.Is(repaired.WithVolumesOf(set), Member, Hashes);
+        && OutdatedMember.NeedsRestart(repaired.WithStorageFrom(set), Member, Hashes);
 
     /// <summary>The etcd version that the member reports, or else the version of its image. Null if both are unknown.</summary>
-    public EtcdVersion? LastVersion => MemberHealth.VersionOf(Member) ?? (Member.StatefulSet?.Image is { } image ? VersionOf(image) : null);
+    public EtcdVersion? LastVersion =>
+        MemberHealth.GetVersion(Member) ?? (Member.StatefulSet?.Image is { } image ? GetImageVersion(image) : null);
 
     /// <summary>
     /// The etcd version that last wrote the member's data, or null if it is unknown. For a member that is restarting and does not respond
@@ -84,9 +85,9 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     {
         get
         {
-            if (MemberHealth.VersionOf(Member) is { } running)
+            if (MemberHealth.GetVersion(Member) is { } version)
             {
-                return running;
+                return version;
             }
 
             // Hibernation begins only when all members run the accepted version, and no commit is accepted until it ends.
@@ -95,13 +96,15 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
                 return Accepted.Spec.Version;
             }
 
-            if (Intent is not EtcdIntent.Update { From: { } from })
+            if (Intent is not EtcdIntent.Update { From: { } oldVersion })
             {
                 return null;
             }
 
-            var hasBeenBack = Live.Members.Any(member => MemberHealth.Status(member)?.StorageVersion?.IsOfNewerMinorThan(from) == true);
-            return hasBeenBack ? Accepted.Spec.Version : from;
+            var hasRestarted = Live.Members.Any(member =>
+                MemberHealth.GetStatus(member)?.StorageVersion?.HasNewerMinorThan(oldVersion) == true
+            );
+            return hasRestarted ? Accepted.Spec.Version : oldVersion;
         }
     }
 
@@ -125,7 +128,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
 
             if (IsNew(waiting))
             {
-                return IsReleaseToCome() ? WithPreviousRelease() : Accepted;
+                return IsUpgradePending() ? WithPreviousRelease() : Accepted;
             }
 
             if (Intent is EtcdIntent.Update { Pod: null })
@@ -134,7 +137,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
             }
 
             var source = FindPodManifest() ?? ChoosePrevious(waiting);
-            var previous = WithCures(source, QuotaCure(source));
+            var previous = WithRepairs(source, GetQuotaRepair(source));
 
             // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
             return Member.IsSetRefused ? WithPreviousRelease().WithStorage(previous.Spec.Storage) : previous;
@@ -146,7 +149,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// <param name="trust">The CA certificates with which to compare the hashes, or null for the current certificates.</param>
     private EtcdTarget? FindSetManifest(StatefulSetLive set, string? trust)
     {
-        foreach (var candidate in ListCandidates().Prepend(Accepted).Select(desired => desired.WithVolumesOf(set)))
+        foreach (var candidate in ListCandidates().Prepend(Accepted).Select(desired => desired.WithStorageFrom(set)))
         {
             var isOtherTrust = trust is not null && candidate.Transport.Trust is not null;
             var compared = isOtherTrust ? candidate with { Transport = candidate.Transport with { Trust = trust } } : candidate;
@@ -187,9 +190,9 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     {
         foreach (var earlier in Waiting is { } waiting ? ListEarlier(waiting) : [])
         {
-            foreach (var cures in PendingCures.Combinations)
+            foreach (var repairs in PendingRepairs.Combinations)
             {
-                yield return WithCures(earlier, cures);
+                yield return WithRepairs(earlier, repairs);
             }
         }
     }
@@ -198,33 +201,33 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// Returns an earlier manifest with the given cures. New storage settings apply immediately if they do not require a new volume, so
     /// that the volume can be expanded before the restart.
     /// </summary>
-    private EtcdTarget WithCures(AcceptedSpec earlier, Cures cures)
+    private EtcdTarget WithRepairs(AcceptedSpec earlier, RepairSettings repairs)
     {
-        var spec = PendingCures.Apply(earlier.Spec, Accepted.Spec, cures);
-        var storage = EtcdVolume.Keeps(Member.Claim, spec.Storage, Accepted.Spec.Storage) ? Accepted.Spec.Storage : spec.Storage;
+        var spec = PendingRepairs.Apply(earlier.Spec, Accepted.Spec, repairs);
+        var storage = EtcdVolume.CanKeep(Member.Claim, spec.Storage, Accepted.Spec.Storage) ? Accepted.Spec.Storage : spec.Storage;
         return Accepted.WithManifest(earlier with { Spec = spec with { Storage = storage } }, Live);
     }
 
     /// <summary>Returns the member's manifest with the cures that the member needs now.</summary>
-    private EtcdTarget Cured(WaitingMembers waiting)
+    private EtcdTarget GetRepairedTarget(WaitingMembers waiting)
     {
-        var known = Known is { } own && own.Spec.Version == LastVersion ? own : null;
-        var source = known ?? ChoosePrevious(waiting);
+        var knownManifest = KnownManifest is { } manifest && manifest.Spec.Version == LastVersion ? manifest : null;
+        var source = knownManifest ?? ChoosePrevious(waiting);
         if (LastVersion is { } version && version != source.Spec.Version)
         {
             return Accepted;
         }
 
         // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
-        var isUnknown = known is null && Member.StatefulSet is not null;
+        var isUnknown = knownManifest is null && Member.StatefulSet is not null;
         var isJoining = IsNew(waiting) && Member.Entry is not { IsLearner: false };
-        var pod = isUnknown || (isJoining && Live.Record!.FailedJoins > 0) ? Cures.Pod : Cures.None;
-        var cures = pod | PendingCures.NeededBy(Member) | QuotaCure(source);
-        var cured = WithCures(source, cures);
-        return isJoining && cures.HasFlag(Cures.Pod) ? cured.WithStorage(Accepted.Spec.Storage) : cured;
+        var podRepair = isUnknown || (isJoining && Live.Record!.FailedJoins > 0) ? RepairSettings.Pod : RepairSettings.None;
+        var repairs = podRepair | PendingRepairs.FindNeeded(Member) | GetQuotaRepair(source);
+        var repaired = WithRepairs(source, repairs);
+        return isJoining && repairs.HasFlag(RepairSettings.Pod) ? repaired.WithStorage(Accepted.Spec.Storage) : repaired;
     }
 
-    private Cures QuotaCure(AcceptedSpec earlier) => PendingCures.NeededBy(Live, earlier.Spec, Accepted);
+    private RepairSettings GetQuotaRepair(AcceptedSpec earlier) => PendingRepairs.FindNeeded(Live, earlier.Spec, Accepted);
 
     /// <summary>Returns the previous manifest. If the data has outgrown its quota, prefers a quota that other members use.</summary>
     private AcceptedSpec ChoosePrevious(WaitingMembers waiting)
@@ -232,7 +235,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         var previous = ListPrevious(waiting);
         foreach (var source in previous)
         {
-            if (QuotaCure(source) == Cures.None)
+            if (GetQuotaRepair(source) == RepairSettings.None)
             {
                 return source;
             }
@@ -244,11 +247,11 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// <summary>Lists the previous manifest, first with its own quota and then with the quota of each intermediate manifest.</summary>
     private List<AcceptedSpec> ListPrevious(WaitingMembers waiting)
     {
-        var (accepted, ran) = (Accepted, Accepted.PreviousSpec);
-        var raised = (waiting.Intermediate ?? [])
-            .Select(other => PendingCures.Apply(ran, other.Spec, Cures.Quota))
-            .Where(spec => accepted.QuotaOf(spec) <= accepted.Quota);
-        return [.. raised.Prepend(ran).Select(spec => waiting.Run with { Spec = spec })];
+        var (accepted, previousSpec) = (Accepted, Accepted.PreviousSpec);
+        var quotaVariants = (waiting.Intermediate ?? [])
+            .Select(other => PendingRepairs.Apply(previousSpec, other.Spec, RepairSettings.Quota))
+            .Where(spec => accepted.ComputeQuota(spec) <= accepted.Quota);
+        return [.. quotaVariants.Prepend(previousSpec).Select(spec => waiting.Previous with { Spec = spec })];
     }
 
     /// <summary>Lists every manifest other than the accepted one that a member may have been created from, without later cures.</summary>
@@ -260,41 +263,43 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// with ephemeral storage are upgraded by replacing them, so their replacements use the new release. A member with the previous release
     /// may also be unable to join once a voter runs a newer minor release.
     /// </summary>
-    private bool IsReleaseToCome()
+    private bool IsUpgradePending()
     {
         var (spec, previous) = (Accepted.Spec, Accepted.PreviousSpec.Version);
-        var running = Live.Voters.Select(MemberHealth.VersionOf).ToArray();
-        var isGrowing = spec.Storage is EtcdStorage.Persistent && running.Length < spec.Size && !running.Contains(spec.Version);
-        return (Live.Record!.SnapshotDue || isGrowing) && !running.Any(version => version?.IsOfNewerMinorThan(previous) == true);
+        var versions = Live.Voters.Select(MemberHealth.GetVersion).ToArray();
+        var isGrowing = spec.Storage is EtcdStorage.Persistent && versions.Length < spec.Size && !versions.Contains(spec.Version);
+        return (Live.Record!.SnapshotDue || isGrowing) && !versions.Any(version => version?.HasNewerMinorThan(previous) == true);
     }
 
     private EtcdTarget WithPreviousRelease() =>
-        Accepted.PreviousSpec is var ran && ran.Version == Accepted.Spec.Version ? Accepted : With(Accepted, FormerRelease.FromSpec(ran));
+        Accepted.PreviousSpec is var previousSpec && previousSpec.Version == Accepted.Spec.Version
+            ? Accepted
+            : WithRelease(Accepted, FormerRelease.FromSpec(previousSpec));
 
     /// <summary>
     /// Keeps the newer release if a downgrade is pending and no voter has been downgraded yet. At that stage, the older release could
     /// neither open a member's data nor join the cluster.
     /// </summary>
     private EtcdTarget WithoutDowngrade(EtcdTarget desired) =>
-        Live.Record?.DowngradedFrom is { } former
-        && !Live.Voters.Any(voter => MemberHealth.VersionOf(voter) is { } runs && former.Version.IsOfNewerMinorThan(runs))
-            ? With(desired, former)
+        Live.Record?.DowngradedFrom is { } release
+        && !Live.Voters.Any(voter => MemberHealth.GetVersion(voter) is { } version && release.Version.HasNewerMinorThan(version))
+            ? WithRelease(desired, release)
             : desired;
 
-    private static EtcdTarget With(EtcdTarget desired, FormerRelease release) =>
+    private static EtcdTarget WithRelease(EtcdTarget desired, FormerRelease release) =>
         desired with
         {
-            Source = desired.Source with { Spec = release.In(desired.Spec) },
+            Source = desired.Source with { Spec = release.ApplyTo(desired.Spec) },
         };
 
-    private EtcdVersion? VersionOf(string image) => EtcdImage.VersionOf(image) ?? VersionInManifest(image);
+    private EtcdVersion? GetImageVersion(string image) => EtcdImage.ParseImageVersion(image) ?? FindVersionInManifest(image);
 
     /// <summary>Returns the version of an image whose tag contains no version, or null if no known manifest uses the image.</summary>
-    private EtcdVersion? VersionInManifest(string image)
+    private EtcdVersion? FindVersionInManifest(string image)
     {
         // The tag may have been reassigned to another version, so prefer the manifest that the member runs.
-        var (accepted, ran) = (Accepted.Spec, Accepted.PreviousSpec);
-        EtcdSpec[] manifests = Waiting?.Indexes.Contains(Index) == true ? [ran, accepted] : [accepted, ran];
+        var (accepted, previousSpec) = (Accepted.Spec, Accepted.PreviousSpec);
+        EtcdSpec[] manifests = Waiting?.Indexes.Contains(Index) == true ? [previousSpec, accepted] : [accepted, previousSpec];
         return manifests.FirstOrDefault(manifest => manifest.Image == image)?.Version;
     }
 }

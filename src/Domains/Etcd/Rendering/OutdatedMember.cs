@@ -13,34 +13,39 @@ internal static class OutdatedMember
     /// difference requires a restart only if <see cref="EtcdSpec.RolloutPolicy"/> is <c>Always</c>, or if Kubernetes refuses to create the
     /// pod. A manifest edit that does not change the rendered objects never requires a restart.
     /// </summary>
-    public static bool Is(EtcdTarget inForce, MemberLive member, EtcdHashes hashes)
+    public static bool NeedsRestart(EtcdTarget effective, MemberLive member, EtcdHashes hashes)
     {
         if (member.StatefulSet is not { Terminating: false } set)
         {
             return false;
         }
 
-        if (inForce.Transport.Moving.Contains(member.Index) || member.Pod is { Terminating: false, IsRestartDue: true })
+        if (effective.Transport.Moving.Contains(member.Index) || member.Pod is { Terminating: false, IsRestartDue: true })
         {
             return true;
         }
 
-        if (member.Claim is { } claim && inForce.Spec.Storage is EtcdStorage.Persistent { Size: var size } && claim.IsRefused(size))
+        if (
+            member.Claim is { } claim
+            && effective.Spec.Storage is EtcdStorage.Persistent { Size: var size }
+            && claim.IsExpansionRefused(size)
+        )
         {
             // Ignore the new volume size. Kubernetes rejected the expansion, and a restart would not expand the volume either.
-            inForce = inForce.WithVolumesOf(set);
+            effective = effective.WithStorageFrom(set);
         }
 
         // A member without a pod has no process to restart, and the new defaults may be what Kubernetes requires.
-        var takesNewDefaults = inForce.Spec.RolloutPolicy == RolloutPolicy.Always || (member.Pod is null && set.PodRefusal is not null);
-        return Differs(set.SpecHash, set.DesiredHash)
-            || (member.Pod is { Terminating: false, SpecHash: not null } pod && Differs(pod.SpecHash, pod.DesiredHash));
+        var takesNewDefaults = effective.Spec.RolloutPolicy == RolloutPolicy.Always || (member.Pod is null && set.PodRefusal is not null);
+        return HashesDiffer(set.SpecHash, set.DesiredHash)
+            || (member.Pod is { Terminating: false, SpecHash: not null } pod && HashesDiffer(pod.SpecHash, pod.DesiredHash));
 
         // Compare the hash of the manifest settings first, because a match makes rendering unnecessary. If the object lacks that hash,
         // compare only the hash of the rendered spec.
-        bool Differs(string? spec, string? desired) =>
-            desired is null || takesNewDefaults
-                ? spec != hashes.StatefulSet(inForce, member.Index)
-                : desired != hashes.Desired(inForce, member.Index) && !MemberDefaults.IsSameManifest(inForce, member.Index, spec, hashes);
+        bool HashesDiffer(string? specHash, string? desiredHash) =>
+            desiredHash is null || takesNewDefaults
+                ? specHash != hashes.StatefulSet(effective, member.Index)
+                : desiredHash != hashes.Desired(effective, member.Index)
+                    && !MemberDefaults.IsSameManifest(effective, member.Index, specHash, hashes);
     }
 }

@@ -59,10 +59,10 @@ internal static class PlacementHint
     }
 
     /// <summary>Adds the hint of the live StatefulSet, so that the hint does not count as drift.</summary>
-    public static V1StatefulSet Keep(V1StatefulSet rendered, V1StatefulSet? live) =>
+    public static V1StatefulSet CopyFromLive(V1StatefulSet rendered, V1StatefulSet? live) =>
         ListPreferences(live).ElementAtOrDefault(ListPreferences(rendered).Count)?.PodAffinityTerm.LabelSelector?.MatchExpressions
-            is [{ Key: ObjectLabels.Member, Values: { } staying }]
-            ? Add(rendered, staying)
+            is [{ Key: ObjectLabels.Member, Values: { } stayingMembers }]
+            ? Add(rendered, stayingMembers)
             : rendered;
 
     private static IList<V1WeightedPodAffinityTerm> ListPreferences(V1StatefulSet? set) =>

@@ -19,7 +19,7 @@ internal sealed class RenderCache
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Kind, int? Index), Comparison> _comparisons = [];
 
-    public EtcdHashes Hashes { get; } = EtcdHashes.Rendered.Remembering();
+    public EtcdHashes Hashes { get; } = EtcdHashes.Rendered.WithCache();
 
     /// <summary>Returns the cache of a desired state. The cache is released together with that instance.</summary>
     public static RenderCache For(EtcdDesired desired) => ByDesired.GetOrCreateValue(desired);
@@ -40,9 +40,13 @@ internal sealed class RenderCache
     {
         lock (_lock)
         {
-            if (_comparisons.TryGetValue((kind, index), out var last) && Equals(last.Inputs, inputs) && last.Target.HasSameValues(target))
+            if (
+                _comparisons.TryGetValue((kind, index), out var cached)
+                && Equals(cached.Inputs, inputs)
+                && cached.Target.HasSameValues(target)
+            )
             {
-                return last.Facts;
+                return cached.Facts;
             }
 
             if (_comparisons.Count >= MaxComparisons)

@@ -11,21 +11,25 @@ internal static class RevertedObject
     /// <summary>Returns the rendered object, or null if the object is no longer part of the cluster.</summary>
     /// <param name="target">The object's kind and name, as in <see cref="DriftFact.Target"/>.</param>
     /// <param name="index">The index of the member that the object belongs to. Null for a shared object.</param>
-    public static IKubernetesObject<V1ObjectMeta>? Render(EtcdTarget inForce, EtcdLive live, string target, int? index, int? minAvailable)
+    public static IKubernetesObject<V1ObjectMeta>? Render(EtcdTarget effective, EtcdLive live, string target, int? index, int? minAvailable)
     {
         var names = new EtcdNames(live.Cluster);
         var member = live.Members.FirstOrDefault(member => member.Index == index);
-        var own = member is null ? inForce : new MemberTarget(inForce, live, member.Index, EtcdHashes.Rendered).Current;
+        var memberTarget = member is null ? effective : new MemberTarget(effective, live, member.Index, EtcdHashes.Rendered).Current;
         return target.Split('/') switch
         {
-            ["Service", var name] when name == names.PeerService => EtcdRendering.PeerService(inForce),
-            ["Service", var name] when name == names.ClientService => EtcdRendering.ClientService(inForce),
-            ["PodDisruptionBudget", _] when minAvailable is { } least => EtcdRendering.DisruptionBudget(inForce, least),
-            ["NetworkPolicy", _] => EtcdRendering.NetworkPolicy(inForce),
-            ["ConfigMap", _] when member is not null => EtcdRendering.SealedBoot(inForce, member.Index, live.Record!.Incarnation),
-            ["StatefulSet", _] when member is { StatefulSet: not null } => EtcdRendering.StatefulSet(own, member.Index, IsVoter(member)),
-            ["Pod", var name] when member is { StatefulSet: not null } => ObjectDrift.PodOf(
-                EtcdRendering.StatefulSet(own, member.Index, IsVoter(member)),
+            ["Service", var name] when name == names.PeerService => EtcdRendering.RenderPeerService(effective),
+            ["Service", var name] when name == names.ClientService => EtcdRendering.RenderClientService(effective),
+            ["PodDisruptionBudget", _] when minAvailable is { } minimum => EtcdRendering.RenderDisruptionBudget(effective, minimum),
+            ["NetworkPolicy", _] => EtcdRendering.RenderNetworkPolicy(effective),
+            ["ConfigMap", _] when member is not null => EtcdRendering.RenderSealedBoot(effective, member.Index, live.Record!.Incarnation),
+            ["StatefulSet", _] when member is { StatefulSet: not null } => EtcdRendering.RenderStatefulSet(
+                memberTarget,
+                member.Index,
+                IsVoter(member)
+            ),
+            ["Pod", var name] when member is { StatefulSet: not null } => ObjectDrift.CreateExpectedPod(
+                EtcdRendering.RenderStatefulSet(memberTarget, member.Index, IsVoter(member)),
                 name
             ),
             _ => null,

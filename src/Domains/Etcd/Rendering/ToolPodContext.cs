@@ -20,10 +20,10 @@ public sealed record ToolPodContext(IReadOnlyList<V1Pod> Pods, long? DatabaseByt
         new(
             [
                 .. pods
-                    .Objects.Beginning(live.Cluster.Namespace, $"{live.Cluster.Name}-")
+                    .Objects.ListByPrefix(live.Cluster.Namespace, $"{live.Cluster.Name}-")
                     .Select(entry => entry.Value)
                     .Where(pod => pod.GetLabel(ObjectLabels.Cluster) == live.Cluster.Name),
             ],
-            live.Members.Max(member => MemberHealth.Status(member)?.DbSizeBytes)
+            live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes)
         );
 }

@@ -11,7 +11,7 @@ internal static class VoterBudget
     /// voters is ignored while members need a restart or a scale-up is stalled. In those states, a higher minAvailable could block every
     /// restart and node drain. Returns null if the API server does not support PodDisruptionBudgets.
     /// </summary>
-    public static int? MinAvailable(EtcdTarget inForce, EtcdLive live, EtcdHashes hashes)
+    public static int? ComputeMinAvailable(EtcdTarget effective, EtcdLive live, EtcdHashes hashes)
     {
         if (!live.ServesDisruptionBudgets)
         {
@@ -24,15 +24,17 @@ internal static class VoterBudget
             return Math.Max(1, Math.Max(live.Voters.Count(), live.Members.Count(RevertedObject.IsVoter)));
         }
 
-        return Quorum.Majority(
+        return Quorum.GetMajority(
             new[]
             {
                 IsGrowthStalled(live)
                 || live.Record?.Intent is EtcdIntent.Update { Pod: not null }
-                || live.Members.Any(m => m.StatefulSet is { VoterRole: true } && OutdatedMember.Is(inForce, m, hashes))
+                || live.Members.Any(member =>
+                    member.StatefulSet is { VoterRole: true } && OutdatedMember.NeedsRestart(effective, member, hashes)
+                )
                     ? 1
-                    : inForce.Spec.Size,
-                live.Members.Count(m => m.StatefulSet is { VoterRole: true }),
+                    : effective.Spec.Size,
+                live.Members.Count(member => member.StatefulSet is { VoterRole: true }),
                 live.Voters.Count(),
             }.Max()
         );
@@ -44,6 +46,6 @@ internal static class VoterBudget
     /// </summary>
     private static bool IsGrowthStalled(EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add { Index: var index }
-            ? live.Members.Any(m => m.Index == index && MemberHealth.GetNotRunningReason(m) is not null)
+            ? live.Members.Any(member => member.Index == index && MemberHealth.GetNotRunningReason(member) is not null)
             : live.Record is { FailedJoins: >= EtcdRecord.JoinsBeforePause };
 }

@@ -12,9 +12,9 @@ internal static class EtcdConditions
 {
     public static ImmutableArray<Condition> Create(EtcdPlanningContext context, ClusterPhase phase, Decision<EtcdStep> decision) =>
         [
-            HealthConditions.Ready(context),
+            HealthConditions.ReportReady(context),
             .. Condition.ReportOutage(
-                HealthConditions.Ready(context),
+                HealthConditions.ReportReady(context),
                 shouldServe: context.Live.Record
                     is { ClusterId: not null, Hibernates: false, Deleted: null }
                         or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true }, Deleted: null }
@@ -25,31 +25,31 @@ internal static class EtcdConditions
                 phase.ToString(),
                 phase == ClusterPhase.Progressing ? "A change is in progress" : "No change is in progress"
             ),
-            HealthConditions.Degraded(context),
-            Refusal(context, decision) is { } refused
-                ? new("Accepted", false, refused.Rule, refused.Reason)
+            HealthConditions.ReportDegraded(context),
+            FindRefusal(context, decision) is { } refusal
+                ? new("Accepted", false, refusal.Rule, refusal.Reason)
                 : new("Accepted", true, "Accepted", "The manifest in Git is accepted"),
-            .. StorageConditions.DataAtRisk(context) is { } risk ? [risk] : ImmutableArray<Condition>.Empty,
-            .. PlacementConditions.Spread(context),
-            .. Protection(context.Live),
-            .. SnapshotConditions.Snapshot(context.Live),
-            .. SnapshotConditions.Backup(context),
-            .. Overlap(context),
-            .. Import(context),
-            .. StorageConditions.Retained(context.Live),
-            .. StorageConditions.Former(context.Live),
-            .. Deletion(context),
+            .. StorageConditions.ReportDataAtRisk(context) is { } risk ? [risk] : ImmutableArray<Condition>.Empty,
+            .. PlacementConditions.ReportSpread(context),
+            .. ReportProtection(context.Live),
+            .. SnapshotConditions.ReportSnapshot(context.Live),
+            .. SnapshotConditions.ReportBackup(context),
+            .. ReportCaOverlap(context),
+            .. ReportImport(context),
+            .. StorageConditions.ReportRetained(context.Live),
+            .. StorageConditions.ReportFormerVolumes(context.Live),
+            .. ReportDeletion(context),
         ];
 
     /// <summary>
     /// Returns the reason why the operator rejects the latest manifest or defers it during hibernation, or else null. A rejection is
     /// reported even while the planner is handling a more urgent problem.
     /// </summary>
-    private static Blocker? Refusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
+    private static Blocker? FindRefusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
     {
-        if (decision is Decision<EtcdStep>.Refused refused)
+        if (decision is Decision<EtcdStep>.Refused refusal)
         {
-            return refused.By;
+            return refusal.Cause;
         }
 
         if (
@@ -62,7 +62,7 @@ internal static class EtcdConditions
         }
 
         var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
-        return VersionChangeRules.ChangeRefused(context)?.By
+        return VersionChangeRules.FindRefusal(context)?.Cause
             ?? (isHibernating && accepted.Spec != context.Desired.Spec ? HibernationRules.ChangeDeferred : null);
     }
 
@@ -70,7 +70,7 @@ internal static class EtcdConditions
     /// Returns a status condition if PodDisruptionBudgets are unavailable, because a node drain could then break quorum. Otherwise the
     /// result is empty.
     /// </summary>
-    private static ImmutableArray<Condition> Protection(EtcdLive live)
+    private static ImmutableArray<Condition> ReportProtection(EtcdLive live)
     {
         if (live.ServesDisruptionBudgets)
         {
@@ -89,7 +89,7 @@ internal static class EtcdConditions
         ];
     }
 
-    private static ImmutableArray<Condition> Overlap(EtcdPlanningContext context)
+    private static ImmutableArray<Condition> ReportCaOverlap(EtcdPlanningContext context)
     {
         if (context.Accepted.Transport.Trust is null || context.Live.Certificates is not { Authority.OverlapEnds: { } end })
         {
@@ -102,34 +102,34 @@ internal static class EtcdConditions
                 "FormerAuthorityTrusted",
                 true,
                 "Overlap",
-                $"Certificates from the previous CA are accepted until {RestoreRequest.Shown(end)}. Each member then restarts to stop "
+                $"Certificates from the previous CA are accepted until {RestoreRequest.FormatTime(end)}. Each member then restarts to stop "
                     + $"trusting that CA. {DescribeSwitch(context)}To stop trusting it now, set spec.tls.overlap to 0s"
             ),
         ];
     }
 
-    private static ImmutableArray<Condition> Import(EtcdPlanningContext context)
+    private static ImmutableArray<Condition> ReportImport(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { Import: { } import })
         {
             return [];
         }
 
-        var joined = context.Voters.Length;
+        var joinedCount = context.Voters.Length;
         var size = context.Size;
-        var from = import.From.Endpoint;
-        var others = string.Join(", ", import.Members.Select(member => member.Name));
-        if (ImportRules.IsUndone(context))
+        var endpoint = import.From.Endpoint;
+        var originalNames = string.Join(", ", import.Members.Select(member => member.Name));
+        if (ImportRules.IsReverting(context))
         {
             var message =
-                $"Reverting the import. {joined} {(joined == 1 ? "member" : "members")} must still leave the etcd cluster at {from}, "
-                + $"which will keep running with these original members: {others}";
+                $"Reverting the import. {joinedCount} {(joinedCount == 1 ? "member" : "members")} must still leave the etcd cluster at {endpoint}, "
+                + $"which will keep running with these original members: {originalNames}";
             return [new("TakenOver", false, "GivingBack", message)];
         }
 
-        var progress = $"have joined the etcd cluster at {from}. Original members still to be removed: {others}";
-        return joined < size
-            ? [new("TakenOver", false, "Joining", $"{joined} of {size} new members {progress}")]
+        var progress = $"have joined the etcd cluster at {endpoint}. Original members still to be removed: {originalNames}";
+        return joinedCount < size
+            ? [new("TakenOver", false, "Joining", $"{joinedCount} of {size} new members {progress}")]
             : [new("TakenOver", false, "Leaving", $"All new members {progress}")];
     }
 
@@ -137,28 +137,28 @@ internal static class EtcdConditions
     /// Reports the members and volumes that the operator deleted because of a tombstone annotation. The condition is reported for as long
     /// as the annotation remains in Git.
     /// </summary>
-    private static ImmutableArray<Condition> Deletion(EtcdPlanningContext context)
+    private static ImmutableArray<Condition> ReportDeletion(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { Deleted: { } deleted })
+        if (context.Live.Record is not { Deleted: { } deletion })
         {
             return [];
         }
 
-        var kept = context
+        var retainedClaims = context
             .Live.Members.Where(member =>
-                VolumeHealth.FaultOf(member.Claim) is null && !deleted.Volumes.Contains(context.Names.Claim(member.Index))
+                VolumeHealth.FindProblem(member.Claim) is null && !deletion.Volumes.Contains(context.Names.GetClaimName(member.Index))
             )
-            .Select(member => context.Names.Claim(member.Index))
+            .Select(member => context.Names.GetClaimName(member.Index))
             .ToArray();
         return
         [
             new(
                 "Deleted",
-                !context.Live.Members.Any(EtcdReport.Runs),
-                deleted.BeginsAnew ? "DataLost" : "Tombstone",
-                $"Deleted members: {string.Join(", ", deleted.Members)}"
-                    + (deleted.Volumes.Count > 0 ? $". Deleted volumes: {string.Join(", ", deleted.Volumes)}" : "")
-                    + (kept.Length > 0 ? $". Retained volumes: {string.Join(", ", kept)}" : "")
+                !context.Live.Members.Any(EtcdReport.HasWorkload),
+                deletion.IsRecreated ? "DataLost" : "Tombstone",
+                $"Deleted members: {string.Join(", ", deletion.Members)}"
+                    + (deletion.Volumes.Count > 0 ? $". Deleted volumes: {string.Join(", ", deletion.Volumes)}" : "")
+                    + (retainedClaims.Length > 0 ? $". Retained volumes: {string.Join(", ", retainedClaims)}" : "")
             ),
         ];
     }
@@ -166,6 +166,6 @@ internal static class EtcdConditions
     private static string DescribeSwitch(EtcdPlanningContext context) =>
         context is { Live.Certificates: { OverlapSigner: { } signer, Authority: { } authority }, Accepted.Spec.Tls: { } tls }
             ? $"Clients must load the new ca.crt before the members switch their certificates at "
-                + $"{RestoreRequest.Shown(authority.Replaced[signer] + tls.TimeToChangeOver)}. A further rotation waits until then. "
+                + $"{RestoreRequest.FormatTime(authority.Replaced[signer] + tls.EffectiveOverlap)}. A further rotation waits until then. "
             : "";
 }

@@ -22,56 +22,56 @@ public static class EtcdExplanation
     internal static string Write(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, string? note = null)
     {
         // Run the real planner. Capture the first step that the planner submits to the quorum safety check, and the result of that check.
-        (EtcdStep Step, GateResult Result)? heard = null;
+        (EtcdStep Step, GateResult Result)? firstCheck = null;
         var (decision, rule) = EtcdPlanner.Decide(
             desired,
             live,
             hashes,
-            (s, step) =>
+            (context, step) =>
             {
-                var verdict = QuorumGateChecks.Check(s, step);
-                heard ??= ((EtcdStep)step, verdict);
+                var verdict = QuorumGateChecks.CheckStep(context, step);
+                firstCheck ??= ((EtcdStep)step, verdict);
                 return verdict;
             }
         );
         var text = new StringBuilder();
         text.Append(
             CultureInfo.InvariantCulture,
-            $"{live.Cluster}  ({desired.Source.Path}:{desired.Source.Line} at {PlanText.ShortCommit(desired.Source.Commit)})\n"
+            $"{live.Cluster}  ({desired.Source.Path}:{desired.Source.Line} at {PlanText.ShortenCommit(desired.Source.Commit)})\n"
         );
         text.Append("\nObserved state\n");
-        Seen(text, EtcdReport.Create(desired, live, decision, null), live);
+        AppendObservedState(text, EtcdReport.Create(desired, live, decision, null), live);
         if (note is not null)
         {
             text.Append(CultureInfo.InvariantCulture, $"  {note}\n");
         }
 
-        if (heard is var (asked, said))
+        if (firstCheck is var (checkedStep, gateResult))
         {
-            text.Append(CultureInfo.InvariantCulture, $"\nSafety checks for step: {asked.Describe(live).Sentence}\n");
-            foreach (var check in said.Checks)
+            text.Append(CultureInfo.InvariantCulture, $"\nSafety checks for step: {checkedStep.Describe(live).Sentence}\n");
+            foreach (var check in gateResult.Checks)
             {
                 text.Append("  ").Append(check).Append('\n');
             }
         }
 
         text.Append("\nNext action\n");
-        Next(text, live, decision, rule);
+        AppendNextAction(text, live, decision, rule);
         return text.ToString();
     }
 
-    private static void Seen(StringBuilder text, ClusterReport report, EtcdLive live)
+    private static void AppendObservedState(StringBuilder text, ClusterReport report, EtcdLive live)
     {
         text.Append(CultureInfo.InvariantCulture, $"  {report.Summary} (desired: {report.Desired})\n");
         text.Append(
             live.Record switch
             {
                 null => "  no record (ConfigMap): the operator has not acted on this cluster yet\n",
-                { Intent: null, Import.From.Endpoint: var from, Accepted: var accepted } =>
-                    $"  record: {Accepted(accepted)}, in progress: importing the etcd cluster at {from}\n",
-                { Intent: null, Accepted: var accepted } => $"  record: {Accepted(accepted)}, no operation in progress\n",
+                { Intent: null, Import.From.Endpoint: var endpoint, Accepted: var accepted } =>
+                    $"  record: {DescribeAccepted(accepted)}, in progress: importing the etcd cluster at {endpoint}\n",
+                { Intent: null, Accepted: var accepted } => $"  record: {DescribeAccepted(accepted)}, no operation in progress\n",
                 { Intent: var intent, Accepted: var accepted } =>
-                    $"  record: {Accepted(accepted)}, in progress: {DescribeIntent(intent, live)}\n",
+                    $"  record: {DescribeAccepted(accepted)}, in progress: {DescribeIntent(intent, live)}\n",
             }
         );
         foreach (var member in report.Members)
@@ -79,21 +79,21 @@ public static class EtcdExplanation
             text.Append(CultureInfo.InvariantCulture, $"  {member.Name}: {member.Role}, {member.Version}, {member.Detail}\n");
         }
 
-        if (report.Certificates.MinBy(certificate => certificate.Renews) is { } next)
+        if (report.Certificates.MinBy(certificate => certificate.Renews) is { } nextRenewal)
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"  certificates: {report.Certificates.Length}, next renewal: {next.Name} on {next.Renews:yyyy-MM-dd}\n"
+                $"  certificates: {report.Certificates.Length}, next renewal: {nextRenewal.Name} on {nextRenewal.Renews:yyyy-MM-dd}\n"
             );
         }
     }
 
-    private static string Accepted(AcceptedSpec? accepted) =>
-        accepted is null ? "no commit accepted yet" : $"accepted commit {PlanText.ShortCommit(accepted.Commit)}";
+    private static string DescribeAccepted(AcceptedSpec? accepted) =>
+        accepted is null ? "no commit accepted yet" : $"accepted commit {PlanText.ShortenCommit(accepted.Commit)}";
 
     private static string DescribeIntent(EtcdIntent intent, EtcdLive live)
     {
-        var name = new EtcdNames(live.Cluster).Member(intent.Index);
+        var name = new EtcdNames(live.Cluster).GetMemberName(intent.Index);
         return intent switch
         {
             EtcdIntent.Bootstrap => $"bootstrapping the cluster with {name}",
@@ -104,7 +104,7 @@ public static class EtcdExplanation
         };
     }
 
-    private static void Next(StringBuilder text, EtcdLive live, Decision<EtcdStep> decision, string rule)
+    private static void AppendNextAction(StringBuilder text, EtcdLive live, Decision<EtcdStep> decision, string rule)
     {
         text.Append(CultureInfo.InvariantCulture, $"  {DecisionText.Format(decision, step => step.Describe(live).Sentence)}\n");
         if (decision is not Decision<EtcdStep>.Converged)
@@ -112,13 +112,13 @@ public static class EtcdExplanation
             text.Append(CultureInfo.InvariantCulture, $"  decided by rule {rule}\n");
         }
 
-        if (Remediation(decision) is { } remediation)
+        if (GetRemediation(decision) is { } remediation)
         {
             text.Append(CultureInfo.InvariantCulture, $"  remediation: {remediation}\n");
         }
     }
 
-    private static string? Remediation(Decision<EtcdStep> decision) =>
+    private static string? GetRemediation(Decision<EtcdStep> decision) =>
         decision switch
         {
             Decision<EtcdStep>.Progress => "The operator resumes automatically",

@@ -11,12 +11,12 @@ internal static class EtcdFigures
     /// <param name="leader">The leader's status. Null if the cluster has no leader or the leader does not respond.</param>
     public static ImmutableArray<Figure> FromStatus(EndpointStatus status, EndpointStatus? leader, long quota)
     {
-        var behind = leader is null ? null : (double?)Math.Max(0, (double)leader.RaftIndex - status.AppliedIndex);
+        var lag = leader is null ? null : (double?)Math.Max(0, (double)leader.RaftIndex - status.AppliedIndex);
         return
         [
-            new("data", status.DbSizeBytes, quota, $"{ByteSize.Text(status.DbSizeBytes)} of {ByteSize.Text(quota)}"),
+            new("data", status.DbSizeBytes, quota, $"{ByteSize.Format(status.DbSizeBytes)} of {ByteSize.Format(quota)}"),
             new("term", status.RaftTerm, null, status.RaftTerm.ToString(CultureInfo.InvariantCulture)),
-            .. behind is { } entries
+            .. lag is { } entries
                 ? [new Figure("behind", entries, null, entries.ToString("0", CultureInfo.InvariantCulture))]
                 : ImmutableArray<Figure>.Empty,
         ];

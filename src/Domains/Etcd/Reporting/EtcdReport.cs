@@ -15,15 +15,15 @@ public static class EtcdReport
     /// <param name="note">The error from etcd or the API server that delayed the current step. Null if the step was not delayed.</param>
     public static ClusterReport Create(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note)
     {
-        var situation = EtcdPlanner.Context(desired, live);
-        var phase = DecisionReport.Phase(decision, desired.Spec.Suspend);
-        var certificates = Certificates(situation);
+        var context = EtcdPlanner.CreateContext(desired, live);
+        var phase = DecisionReport.GetPhase(decision, desired.Spec.Suspend);
+        var certificates = ReportCertificates(context);
         return new()
         {
             Cluster = live.Cluster,
-            Uid = live.Record?.Incarnation ?? live.RecordGone?.Incarnation ?? desired.KnownUid,
-            NextMember = (live.Record?.NextIndex ?? live.RecordGone?.NextIndex ?? desired.KnownNextIndex) is { } next
-                ? situation.Name(next)
+            Uid = live.Record?.Incarnation ?? live.DeletedRecord?.Incarnation ?? desired.KnownUid,
+            NextMember = (live.Record?.NextIndex ?? live.DeletedRecord?.NextIndex ?? desired.KnownNextIndex) is { } nextIndex
+                ? context.GetName(nextIndex)
                 : null,
             Revision = desired.Source.Commit,
             Path = desired.Source.Path,
@@ -32,25 +32,25 @@ public static class EtcdReport
                 : $"{desired.Spec.Size} {(desired.Spec.Size == 1 ? "member" : "members")}, etcd {desired.Spec.Version}",
             Spec = EtcdSpecFields.Write(desired.Spec),
             Phase = phase,
-            Summary = Summary(situation, phase),
+            Summary = Summarize(context, phase),
             Conditions =
             [
-                .. EtcdConditions.Create(situation, phase, decision),
-                .. phase == ClusterPhase.Suspended ? CertificateValidity.ConditionsOf(certificates) : [],
+                .. EtcdConditions.Create(context, phase, decision),
+                .. phase == ClusterPhase.Suspended ? CertificateValidity.CreateConditions(certificates) : [],
             ],
             Members =
             [
-                .. live.Members.Where(IsThere).Select(member => Member(situation, member)),
-                .. live.Record is { Import: not null } ? live.ForeignVoters.Select(member => Member(situation, member)) : [],
+                .. live.Members.Where(Exists).Select(member => ReportMember(context, member)),
+                .. live.Record is { Import: not null } ? live.ForeignVoters.Select(member => ReportMember(context, member)) : [],
             ],
             Certificates = certificates,
-            Backup = Backup(situation),
-            CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
+            Backup = ReportBackup(context),
+            CurrentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note),
             // Report a postponed change even if the operator is currently busy with a repair, or skips one in report mode.
             Blocker =
                 decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
                     ? blocker
-                    : ReviewRules.WorseThanReviewed(situation)?.By ?? decision.Blocker,
+                    : ReviewRules.BlockIfRiskier(context)?.Cause ?? decision.Blocker,
         };
     }
 
@@ -58,7 +58,7 @@ public static class EtcdReport
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "not reverted while spec.suspend is true" : null);
 
-    private static string Health(EtcdPlanningContext context)
+    private static string DescribeHealth(EtcdPlanningContext context)
     {
         if (context.Live.Membership is not null)
         {
@@ -73,10 +73,10 @@ public static class EtcdReport
         return context.Live.Members.Any(MemberHealth.IsUp) ? "no quorum" : "all members unresponsive";
     }
 
-    private static string Summary(EtcdPlanningContext context, ClusterPhase phase)
+    private static string Summarize(EtcdPlanningContext context, ClusterPhase phase)
     {
         var voters = context.VoterCount;
-        var health = Health(context);
+        var health = DescribeHealth(context);
         var size = context.Desired.Spec.Size;
         return phase switch
         {
@@ -87,20 +87,21 @@ public static class EtcdReport
             ClusterPhase.Progressing when context.Live.Record is { Hibernates: true } => "stopping all members",
             ClusterPhase.Blocked when context.Live.Record is { Hibernates: true } => "hibernating, blocked",
             ClusterPhase.Progressing when context.Live.Record is { Deleted: not null } =>
-                $"deleting members, {context.Live.Members.Count(Runs)} remaining",
+                $"deleting members, {context.Live.Members.Count(HasWorkload)} remaining",
             ClusterPhase.Progressing when context.Live is { Membership: null, Record: not { ClusterId: not null } } =>
                 "starting the first member",
             ClusterPhase.Progressing when context.Live.Membership is null => $"{health}, waiting",
             ClusterPhase.Progressing when context.Live.Record is { Rescue: not null } => $"{health}, moving members to new PVCs",
-            ClusterPhase.Progressing when ImportRules.Progress(context) is { } import => $"{health}, {import}",
-            ClusterPhase.Progressing when context.Live.Record is { Voters: var had } && had == size && voters < had =>
-                $"{health}, replacing {(had - voters == 1 ? "a lost member" : $"{had - voters} lost members")}",
+            ClusterPhase.Progressing when ImportRules.DescribeProgress(context) is { } import => $"{health}, {import}",
+            ClusterPhase.Progressing when context.Live.Record is { Voters: var recorded } && recorded == size && voters < recorded =>
+                $"{health}, replacing {(recorded - voters == 1 ? "a lost member" : $"{recorded - voters} lost members")}",
             ClusterPhase.Progressing when voters != size => $"{health}, scaling {voters}→{size}",
-            ClusterPhase.Progressing when context.Live.Record is not null && context.Voters.Count(context.IsOutdated) is > 0 and var left =>
-                $"{health}, restarting members, {left} of {voters} remaining",
             ClusterPhase.Progressing
-                when context.Voters.Where(member => !MemberHealth.IsHealthyVoter(member)).ToArray() is { Length: > 0 } others =>
-                $"{health}, {context.NamesOf(others)} {(others.Length == 1 ? "is" : "are")} unhealthy",
+                when context.Live.Record is not null && context.Voters.Count(context.IsOutdated) is > 0 and var remaining =>
+                $"{health}, restarting members, {remaining} of {voters} remaining",
+            ClusterPhase.Progressing
+                when context.Voters.Where(member => !MemberHealth.IsHealthyVoter(member)).ToArray() is { Length: > 0 } unhealthy =>
+                $"{health}, {context.JoinNames(unhealthy)} {(unhealthy.Length == 1 ? "is" : "are")} unhealthy",
             ClusterPhase.Progressing => $"{health}, stabilizing",
             ClusterPhase.Blocked => $"{health}, blocked",
             ClusterPhase.Refused => $"{health}, refused",
@@ -112,23 +113,25 @@ public static class EtcdReport
     /// <summary>Returns whether the cluster is hibernating or deleted, in which case backups and certificates are not reported.</summary>
     private static bool IsStopped(EtcdPlanningContext context) => context.Live.Record is { Hibernates: true } or { Deleted: not null };
 
-    private static BackupReport? Backup(EtcdPlanningContext context)
+    private static BackupReport? ReportBackup(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { } record || context.Accepted.Spec.Backup is not { } backup || IsStopped(context))
         {
             return null;
         }
 
-        var kept = record.Scheduled?.Kept;
+        var lastBackup = record.Scheduled?.LastSuccess;
         var firstAttempt =
-            record.Scheduled?.FirstAttempt ?? record.Scheduled?.Tried ?? BackupSchedule.TimeOf(context.Live.Snapshot?.File ?? "");
+            record.Scheduled?.FirstAttempt
+            ?? record.Scheduled?.AttemptedAt
+            ?? BackupSchedule.ParseStartTime(context.Live.Snapshot?.File ?? "");
         return new(
-            SnapshotConditions.AreAllLost(context.Live) ? null : kept,
-            kept is { } last ? backup.Next(last, record.Incarnation) : firstAttempt
+            SnapshotConditions.AreAllLost(context.Live) ? null : lastBackup,
+            lastBackup is { } takenAt ? backup.GetNextStart(takenAt, record.Incarnation) : firstAttempt
         );
     }
 
-    private static ImmutableArray<CertificateReport> Certificates(EtcdPlanningContext context)
+    private static ImmutableArray<CertificateReport> ReportCertificates(EtcdPlanningContext context)
     {
         if (
             context.Accepted.Transport.Trust is null
@@ -143,30 +146,30 @@ public static class EtcdReport
         [
             .. authority.Expires == default
                 ? ImmutableArray<CertificateReport>.Empty
-                : [new(context.Accepted.Spec.Tls?.Outside ?? context.Names.Authority, authority.Expires, authority.Renews)],
+                : [new(context.Accepted.Spec.Tls?.ExternalSecret ?? context.Names.Authority, authority.Expires, authority.Renews)],
             .. certificates.Clients is { } clients
                 ? [new(context.Names.ClientCertificate, clients.Expires, clients.Renews)]
                 : ImmutableArray<CertificateReport>.Empty,
             .. certificates.Users.Select(user => new CertificateReport(
-                context.Names.UserCertificate(user.Key),
+                context.Names.GetUserSecretName(user.Key),
                 user.Value.Expires,
                 user.Value.Renews
             )),
             .. certificates.Members.Select(member => new CertificateReport(
-                context.Names.MemberCertificate(member.Key),
+                context.Names.GetMemberSecretName(member.Key),
                 member.Value.Expires,
                 member.Value.Renews
             )),
         ];
     }
 
-    internal static bool Runs(MemberLive member) => member.StatefulSet is not null || member.Pod is not null;
+    internal static bool HasWorkload(MemberLive member) => member.StatefulSet is not null || member.Pod is not null;
 
-    private static bool IsThere(MemberLive member) => member.Entry is not null || member.StatefulSet is not null || member.Pod is not null;
+    private static bool Exists(MemberLive member) => member.Entry is not null || member.StatefulSet is not null || member.Pod is not null;
 
-    private static MemberReport Member(EtcdPlanningContext context, MemberLive member)
+    private static MemberReport ReportMember(EtcdPlanningContext context, MemberLive member)
     {
-        var status = MemberHealth.Status(member);
+        var status = MemberHealth.GetStatus(member);
         var role = member.Entry switch
         {
             null => context.Live.Membership is null ? "unknown" : "none",
@@ -175,16 +178,20 @@ public static class EtcdReport
             _ => "voter",
         };
         var healthy = MemberHealth.IsHealthyVoter(member) || (member.Entry is { IsLearner: true } && status is not null);
-        return new(context.Name(member.Index), role, status?.Version ?? "unknown", healthy, Detail(context, member, status))
+        return new(context.GetName(member.Index), role, status?.Version ?? "unknown", healthy, DescribeMember(context, member, status))
         {
-            Answers = status is not null,
+            IsResponsive = status is not null,
             Figures = status is null
                 ? []
-                : EtcdFigures.FromStatus(status, context.Leader is { } leader ? MemberHealth.Status(leader) : null, context.Accepted.Quota),
+                : EtcdFigures.FromStatus(
+                    status,
+                    context.Leader is { } leader ? MemberHealth.GetStatus(leader) : null,
+                    context.Accepted.Quota
+                ),
         };
     }
 
-    private static MemberReport Member(EtcdPlanningContext context, ForeignMemberLive member) =>
+    private static MemberReport ReportMember(EtcdPlanningContext context, ForeignMemberLive member) =>
         new(
             member.Member.Name,
             context.ForeignLeader?.Id == member.Id ? "leader" : "voter",
@@ -193,7 +200,7 @@ public static class EtcdReport
             member.IsHealthy ? "original member of the imported cluster" : "unresponsive original member of the imported cluster"
         );
 
-    private static string Detail(EtcdPlanningContext context, MemberLive member, EndpointStatus? status) =>
+    private static string DescribeMember(EtcdPlanningContext context, MemberLive member, EndpointStatus? status) =>
         member switch
         {
             { Pod.DataLost: true } => "data lost",
@@ -201,16 +208,16 @@ public static class EtcdReport
             { Entry: null } when context.Live.Membership is not null => "not in the etcd member list",
             { Pod: null } => "pod is missing",
             { Endpoint: EndpointLive.Closed } => "responds but requires etcd authentication",
-            { Pod.Fault: null } when MemberHealth.IsLoading(member) => "starting and loading the database",
+            { Pod.Problem: null } when MemberHealth.IsLoading(member) => "starting and loading the database",
             _ when MemberHealth.IsLoading(member) => $"starting again after {MemberDiagnostics.DescribeStartProblem(member)}",
-            _ when MemberDiagnostics.DescribeStartProblem(member) is { } trouble => trouble,
+            _ when MemberDiagnostics.DescribeStartProblem(member) is { } problem => problem,
             _ when status is null && MemberHealth.GetNotRunningReason(member) is { } reason => reason,
             { Pod.Terminating: true } => "pod is terminating",
             _ when status is { Alarms.IsEmpty: false } => $"alarms: {string.Join(", ", status.Alarms)}",
             _ when status is null && MemberHealth.IsUnresponsiveForLong(member) => "unresponsive for longer than the grace period",
             _ when status is null => "does not respond",
             { Entry.IsLearner: true } => "catching up",
-            _ when VolumeHealth.FaultOf(member) is { } fault => $"responds, but its PVC {VolumeHealth.Describe(fault)}",
+            _ when VolumeHealth.FindProblem(member) is { } error => $"responds, but its PVC {VolumeHealth.Describe(error)}",
             _ when status is { LinearizableRead: false } => "responds but cannot serve linearizable reads",
             _ when context.Live.Settled && MemberHealth.IsUnready(member) => "responds, but its pod is not ready",
             { Pod.WasOomKilled: true } => $"healthy after a restart ({MemberDiagnostics.OomKilled})",

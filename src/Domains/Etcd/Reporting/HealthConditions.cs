@@ -10,20 +10,20 @@ internal static class HealthConditions
     private const string Hibernating = "Hibernating";
 
     /// <summary>Returns the Ready condition, which indicates whether clients can write.</summary>
-    public static Condition Ready(EtcdPlanningContext context)
+    public static Condition ReportReady(EtcdPlanningContext context)
     {
         var live = context.Live;
         var voters = context.VoterCount;
         var healthy = context.HealthyCount;
-        var closed = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
+        var lockedEndpoints = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
             { Record.Hibernates: true } => (false, Hibernating, "The cluster is hibernating: members are stopped and volumes are kept"),
-            _ when closed.Length > 0 => (
-                closed.Any(member => member.HasQuorum),
-                closed.Any(member => member.HasQuorum) ? "Quorum" : "NoQuorum",
-                (closed.Any(member => member.HasQuorum) ? "The cluster has quorum" : "The cluster has no quorum")
+            _ when lockedEndpoints.Length > 0 => (
+                lockedEndpoints.Any(member => member.HasQuorum),
+                lockedEndpoints.Any(member => member.HasQuorum) ? "Quorum" : "NoQuorum",
+                (lockedEndpoints.Any(member => member.HasQuorum) ? "The cluster has quorum" : "The cluster has no quorum")
                     + ". No further details are available because etcd requires authentication"
             ),
             { Membership: null } when live.Members.Any(MemberHealth.IsUp) => (
@@ -33,13 +33,17 @@ internal static class HealthConditions
             ),
             { Membership: null, Record.Import: null }
                 when live.Members.Count(member => member.Pod is { Ready: true, Terminating: false })
-                    < Quorum.Majority(live.Record.Voters) => (false, "NoQuorum", "Too few pods are ready to form a quorum"),
+                    < Quorum.GetMajority(live.Record.Voters) => (false, "NoQuorum", "Too few pods are ready to form a quorum"),
             { Membership: null } => ((bool?)null, "MembersSilent", "No members are responding to the operator"),
-            _ when live.Alarms.FirstOrDefault() is { } alarm => (false, Reason(alarm), $"etcd is rejecting writes: {Names(context)}"),
+            _ when live.Alarms.FirstOrDefault() is { } alarm => (
+                false,
+                GetReason(alarm),
+                $"etcd is rejecting writes: {DescribeAlarms(context)}"
+            ),
             _ => (
-                voters > 0 && healthy >= Quorum.Majority(voters),
-                voters > 0 && healthy >= Quorum.Majority(voters) ? "Quorum" : "NoQuorum",
-                $"{healthy} of {voters} voting members are healthy. Quorum requires {Quorum.Majority(voters)}"
+                voters > 0 && healthy >= Quorum.GetMajority(voters),
+                voters > 0 && healthy >= Quorum.GetMajority(voters) ? "Quorum" : "NoQuorum",
+                $"{healthy} of {voters} voting members are healthy. Quorum requires {Quorum.GetMajority(voters)}"
             ),
         };
         return new("Ready", status, reason, message);
@@ -48,28 +52,28 @@ internal static class HealthConditions
     /// <summary>
     /// Returns the Degraded condition. The condition is true if the cluster has a problem, even one that does not affect clients.
     /// </summary>
-    public static Condition Degraded(EtcdPlanningContext context)
+    public static Condition ReportDegraded(EtcdPlanningContext context)
     {
         var live = context.Live;
         var voters = context.VoterCount;
         var healthy = context.HealthyCount;
-        var tolerates = DescribeTolerance(Quorum.Tolerates(voters, healthy));
+        var tolerance = DescribeTolerance(Quorum.GetFaultTolerance(voters, healthy));
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
-            _ when StorageConditions.DataAtRisk(context) is { } risk => (true, risk.Reason, risk.Message),
+            _ when StorageConditions.ReportDataAtRisk(context) is { } risk => (true, risk.Reason, risk.Message),
             { Record.Hibernates: true } => (false, Hibernating, "The cluster is hibernating, so its members are stopped"),
             { Membership: null } => ((bool?)null, "MembershipUnknown", "Cannot read the etcd member list"),
-            _ when live.Alarms.FirstOrDefault() is { } alarm => (true, Reason(alarm), Names(context)),
+            _ when live.Alarms.FirstOrDefault() is { } alarm => (true, GetReason(alarm), DescribeAlarms(context)),
             _ when healthy < voters => (
                 true,
                 "VotersUnhealthy",
-                $"{voters - healthy} of {voters} voting members {(voters - healthy == 1 ? "is" : "are")} unhealthy. {tolerates}"
+                $"{voters - healthy} of {voters} voting members {(voters - healthy == 1 ? "is" : "are")} unhealthy. {tolerance}"
             ),
             _ when voters < live.Record.Voters => (
                 true,
                 "VotersMissing",
-                $"The cluster has only {voters} of {live.Record.Voters} voting members. {tolerates}"
+                $"The cluster has only {voters} of {live.Record.Voters} voting members. {tolerance}"
             ),
 
             // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
@@ -81,9 +85,9 @@ internal static class HealthConditions
             _ when live.Settled && context.Voters.Where(MemberHealth.IsUnready).ToArray() is { Length: > 0 } unready => (
                 true,
                 "PodsNotReady",
-                $"Some members respond but receive no client traffic because their pods are not ready: {context.NamesOf(unready)}"
+                $"Some members respond but receive no client traffic because their pods are not ready: {context.JoinNames(unready)}"
             ),
-            _ => (false, "AllHealthy", $"{healthy} of {voters} voting members are healthy. {tolerates}"),
+            _ => (false, "AllHealthy", $"{healthy} of {voters} voting members are healthy. {tolerance}"),
         };
         return new("Degraded", status, reason, message);
     }
@@ -93,16 +97,16 @@ internal static class HealthConditions
             ? $"The cluster can tolerate {failures} {(failures == 1 ? "failure" : "failures")}"
             : "The cluster cannot tolerate a member failure";
 
-    private static string Reason(MemberAlarm alarm) => alarm.Name == MemberAlarm.NoSpace ? "NoSpace" : "Corrupt";
+    private static string GetReason(MemberAlarm alarm) => alarm.Name == MemberAlarm.NoSpace ? "NoSpace" : "Corrupt";
 
-    private static string Names(EtcdPlanningContext context) =>
-        string.Join(", ", context.Live.Alarms.Select(alarm => $"{alarm.Name} alarm on {NameOfAlarmed(context, alarm)}"));
+    private static string DescribeAlarms(EtcdPlanningContext context) =>
+        string.Join(", ", context.Live.Alarms.Select(alarm => $"{alarm.Name} alarm on {GetAlarmedName(context, alarm)}"));
 
-    private static string NameOfAlarmed(EtcdPlanningContext context, MemberAlarm alarm)
+    private static string GetAlarmedName(EtcdPlanningContext context, MemberAlarm alarm)
     {
         if (context.Live.Members.FirstOrDefault(member => member.Entry?.Id == alarm.MemberId) is { } member)
         {
-            return context.Name(member.Index);
+            return context.GetName(member.Index);
         }
 
         return alarm == MemberAlarm.CorruptSomewhere ? "an unidentified member" : "a former member";

@@ -13,11 +13,11 @@ internal static class PlacementConditions
     /// <summary>
     /// Returns no condition for fewer than three voters, or while the membership changes. An extra voter always crowds one of three zones.
     /// </summary>
-    public static ImmutableArray<Condition> Spread(EtcdPlanningContext context) =>
+    public static ImmutableArray<Condition> ReportSpread(EtcdPlanningContext context) =>
         context is { Voters.Length: >= 3, ForeignVoters.IsEmpty: true, Live.Record: { Hibernates: false, Deleted: null } }
         && context.Voters.Length == context.Size
-        && !RescueRules.IsUnderWay(context)
-            ? [FindCrowded(context) ?? Confirm(context)]
+        && !RescueRules.IsInProgress(context)
+            ? [FindCrowded(context) ?? ConfirmSpread(context)]
             : [];
 
     private static Condition? FindCrowded(EtcdPlanningContext context)
@@ -30,27 +30,27 @@ internal static class PlacementConditions
                 false,
                 kind == "node" ? "MajorityOnOneNode" : "MajorityInOneZone",
                 $"The cluster loses quorum if {kind} {name} fails, because that {kind} holds {crowded.Length} of {voters} voting "
-                    + $"members ({context.NamesOf(crowded)}). Provide capacity in at least three {kind}s, and check that nodeSelector "
+                    + $"members ({context.JoinNames(crowded)}). Provide capacity in at least three {kind}s, and check that nodeSelector "
                     + "and affinity allow them. Then follow \"Move a member to another node or zone\" in docs/etcd/scaling-and-storage.md"
             );
     }
 
-    private static Condition Confirm(EtcdPlanningContext context)
+    private static Condition ConfirmSpread(EtcdPlanningContext context)
     {
         if (context.Voters.Where(voter => voter.Pod?.Node is null).ToArray() is [_, ..] unscheduled)
         {
-            return new(Type, null, "NodesUnknown", $"Cannot check the placement, because no node runs {context.NamesOf(unscheduled)}");
+            return new(Type, null, "NodesUnknown", $"Cannot check the placement, because no node runs {context.JoinNames(unscheduled)}");
         }
 
-        var unknown = context.Voters.Where(voter => voter.Pod!.Zone is null).Select(voter => voter.Pod!.Node).Distinct().ToArray();
-        return unknown.Length == 0
+        var nodesWithoutZone = context.Voters.Where(voter => voter.Pod!.Zone is null).Select(voter => voter.Pod!.Node).Distinct().ToArray();
+        return nodesWithoutZone.Length == 0
             ? new(Type, true, "AcrossZones", "The cluster keeps its quorum if any one node or zone fails")
             : new(
                 Type,
                 null,
                 "ZonesUnknown",
                 "The cluster keeps its quorum if any one node fails, but the zones of these nodes are unknown: "
-                    + $"{string.Join(", ", unknown)}. The nodes need the label {NodeStates.ZoneLabel}, "
+                    + $"{string.Join(", ", nodesWithoutZone)}. The nodes need the label {NodeStates.ZoneLabel}, "
                     + "and the operator needs permission to get nodes"
             );
     }

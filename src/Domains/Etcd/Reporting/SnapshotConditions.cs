@@ -9,16 +9,16 @@ namespace GitOpsOperator.Domains.Etcd.Reporting;
 /// <summary>Builds the status conditions that describe the snapshots and backups of an etcd cluster.</summary>
 internal static class SnapshotConditions
 {
-    public static ImmutableArray<Condition> Snapshot(EtcdLive live)
+    public static ImmutableArray<Condition> ReportSnapshot(EtcdLive live)
     {
-        if (live.Record is not { Snapshot: { } kept })
+        if (live.Record is not { Snapshot: { } snapshot })
         {
             return [];
         }
 
         if (ListAvailable(live) is not [var newest, .. var older])
         {
-            return [Lost(live, "SnapshotKept", $"The last snapshot was {Described(kept)}")];
+            return [ReportLost(live, "SnapshotKept", $"The last snapshot was {DescribeSnapshot(snapshot)}")];
         }
 
         var location = IsOnClaim(live, newest)
@@ -30,9 +30,9 @@ internal static class SnapshotConditions
                 "SnapshotKept",
                 true,
                 "Verified",
-                $"{Described(newest)} is stored {location}"
-                    + (newest.Served is { } served ? $". {DescribeTestRestore(served)}" : "")
-                    + (older.Length > 0 ? $". Older snapshots: {string.Join(", ", older.Select(Described))}" : "")
+                $"{DescribeSnapshot(newest)} is stored {location}"
+                    + (newest.TestRestore is { } testRestore ? $". {DescribeTestRestore(testRestore)}" : "")
+                    + (older.Length > 0 ? $". Older snapshots: {string.Join(", ", older.Select(DescribeSnapshot))}" : "")
             ),
         ];
     }
@@ -41,31 +41,32 @@ internal static class SnapshotConditions
     public static bool AreAllLost(EtcdLive live) => live.Record is { Snapshot: not null } && ListAvailable(live).Length == 0;
 
     private static KeptSnapshot[] ListAvailable(EtcdLive live) =>
-        [.. KeptSnapshot.AllOf(live.Record!).Where(kept => kept.Object is not null || IsOnClaim(live, kept))];
+        [.. KeptSnapshot.ListAll(live.Record!).Where(snapshot => snapshot.Object is not null || IsOnClaim(live, snapshot))];
 
-    private static bool IsOnClaim(EtcdLive live, KeptSnapshot kept) => live.SnapshotClaim is { IsLost: false } claim && kept.IsOn(claim);
+    private static bool IsOnClaim(EtcdLive live, KeptSnapshot snapshot) =>
+        live.SnapshotClaim is { IsLost: false } claim && snapshot.IsStoredOn(claim);
 
-    private static Condition Lost(EtcdLive live, string type, string last) =>
+    private static Condition ReportLost(EtcdLive live, string type, string summary) =>
         new(
             type,
             false,
-            StorageConditions.Reason(VolumeHealth.FaultOf(live.SnapshotClaim) ?? VolumeFault.Missing),
-            $"No snapshot is available, because {DescribeClaim(live)}. {last}. "
+            StorageConditions.GetReason(VolumeHealth.FindProblem(live.SnapshotClaim) ?? VolumeProblem.Missing),
+            $"No snapshot is available, because {DescribeClaim(live)}. {summary}. "
                 + (live.SnapshotClaim is { IsLost: true, Terminating: false } ? "Delete the PVC. " : "")
                 + $"To take a new snapshot, run gitops-operator snapshot {live.Cluster}"
         );
 
     private static string DescribeClaim(EtcdLive live) =>
         $"PVC {new EtcdNames(live.Cluster).SnapshotClaim} "
-        + (VolumeHealth.FaultOf(live.SnapshotClaim) is { } fault ? VolumeHealth.Describe(fault) : "was replaced");
+        + (VolumeHealth.FindProblem(live.SnapshotClaim) is { } error ? VolumeHealth.Describe(error) : "was replaced");
 
-    private static string DescribeTestRestore(TestRestoreResult served) =>
+    private static string DescribeTestRestore(TestRestoreResult testRestore) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"In a test restore, {(served.Content is { By: var by } ? $"etcd {by}" : "etcd")} was ready after {served.Seconds} s"
+            $"In a test restore, {(testRestore.Content is { Version: var version } ? $"etcd {version}" : "etcd")} was ready after {testRestore.Seconds} s"
         )
         + (
-            served.Content is { } content
+            testRestore.Content is { } content
                 ? string.Create(
                     CultureInfo.InvariantCulture,
                     $" and reported {content.Keys} {(content.Keys == 1 ? "key" : "keys")} at revision {content.Revision}"
@@ -73,61 +74,65 @@ internal static class SnapshotConditions
                 : ""
         );
 
-    private static string Described(KeptSnapshot kept)
+    private static string DescribeSnapshot(KeptSnapshot snapshot)
     {
         string[] details =
         [
             .. new[]
             {
-                kept.Object is { } name ? $"object {name}" : kept.For,
-                kept.Taken is { } taken ? RestoreRequest.Shown(taken) : null,
+                snapshot.Object is { } name ? $"object {name}" : snapshot.Purpose,
+                snapshot.TakenAt is { } takenAt ? RestoreRequest.FormatTime(takenAt) : null,
             }.OfType<string>(),
         ];
-        return $"{kept.File} from etcd {kept.Of}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
+        return $"{snapshot.File} from etcd {snapshot.Version}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
     }
 
-    public static ImmutableArray<Condition> Backup(EtcdPlanningContext context)
+    public static ImmutableArray<Condition> ReportBackup(EtcdPlanningContext context)
     {
         if (
-            context.Live.Record is not { Scheduled: var last, Incarnation: var incarnation }
+            context.Live.Record is not { Scheduled: var attempt, Incarnation: var incarnation }
             || context.Accepted.Spec.Backup is not { } backup
         )
         {
             return [];
         }
 
-        var kept = last?.Kept is { } time ? $"The latest backup was taken at {RestoreRequest.Shown(time)}" : "There is no backup yet";
-        if (last is { Fault: null } && AreAllLost(context.Live))
+        var summary = attempt?.LastSuccess is { } time
+            ? $"The latest backup was taken at {RestoreRequest.FormatTime(time)}"
+            : "There is no backup yet";
+        if (attempt is { Error: null } && AreAllLost(context.Live))
         {
-            return [Lost(context.Live, "BackedUp", kept)];
+            return [ReportLost(context.Live, "BackedUp", summary)];
         }
 
         // The attempt fails only after the provisioning limit, but no new node helps if the volume is lost.
-        if (ToolPod.Snapshot(context) is { IsVolumeUnreachable: true, Fault: { } cause })
+        if (ToolPod.ForSnapshot(context) is { IsVolumeUnreachable: true, Error: { } cause })
         {
-            var remedy = KeptSnapshots.AnotherClaim(context, cause, isVolumeUnreachable: true);
-            var waiting = $"{kept}. The next backup cannot start: {cause.TrimEnd('.')}{remedy}";
-            return [new("BackedUp", false, "Failed", waiting)];
+            var remedy = KeptSnapshots.SuggestNewClaim(context, cause, isVolumeUnreachable: true);
+            var message = $"{summary}. The next backup cannot start: {cause.TrimEnd('.')}{remedy}";
+            return [new("BackedUp", false, "Failed", message)];
         }
 
-        var next = last is null ? null : backup.Next(last.Tried, incarnation);
+        var nextBackup = attempt is null ? null : backup.GetNextStart(attempt.AttemptedAt, incarnation);
         return
         [
-            last switch
+            attempt switch
             {
                 null => new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy"),
-                { Fault: { } fault } => new(
+                { Error: { } error } => new(
                     "BackedUp",
                     false,
                     "Failed",
-                    $"{kept}. The backup attempt at {RestoreRequest.Shown(last.Tried)} failed: {fault}"
-                        + KeptSnapshots.AnotherClaim(context, fault, last.WasVolumeUnreachable).ToString()
+                    $"{summary}. The backup attempt at {RestoreRequest.FormatTime(attempt.AttemptedAt)} failed: {error}"
+                        + KeptSnapshots.SuggestNewClaim(context, error, attempt.WasVolumeUnreachable).ToString()
                 ),
                 _ => new(
                     "BackedUp",
                     true,
                     "Verified",
-                    next is { } due ? $"{kept}. The next backup is due at {RestoreRequest.Shown(due)}" : $"{kept}. No backup is scheduled"
+                    nextBackup is { } dueAt
+                        ? $"{summary}. The next backup is due at {RestoreRequest.FormatTime(dueAt)}"
+                        : $"{summary}. No backup is scheduled"
                 ),
             },
         ];

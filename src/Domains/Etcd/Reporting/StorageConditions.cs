@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Reporting;
 internal static class StorageConditions
 {
     /// <summary>Returns the condition for members whose PVCs were deleted or lost, or null if all PVCs are intact.</summary>
-    public static Condition? DataAtRisk(EtcdPlanningContext context)
+    public static Condition? ReportDataAtRisk(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { ClusterId: not null, Deleted: null, Successor: not { IsRestored: true } } record)
         {
@@ -17,38 +17,52 @@ internal static class StorageConditions
         }
 
         // The operator itself deletes the PVCs of members that have left the etcd member list.
-        var faulty = context
+        var affected = context
             .Live.Members.Where(member =>
                 context.Live.Membership is null ? !context.IsLeaving(member) : member.Entry is { IsLearner: false }
             )
-            .Where(member => !context.IsDiscarded(member) && VolumeHealth.FaultOf(member) is not null)
+            .Where(member => !context.IsDiscarded(member) && VolumeHealth.FindProblem(member) is not null)
             .ToArray();
-        if (faulty is [var first, ..])
+        if (affected is [var first, ..])
         {
-            var faults = faulty.Select(m => $"PVC {context.Names.Claim(m.Index)} {VolumeHealth.Describe(VolumeHealth.FaultOf(m)!.Value)}");
-            return new(Condition.DataAtRisk, true, Reason(VolumeHealth.FaultOf(first)!.Value), string.Join(". ", faults) + Advise(context));
+            var errors = affected.Select(member =>
+                $"PVC {context.Names.GetClaimName(member.Index)} {VolumeHealth.Describe(VolumeHealth.FindProblem(member)!.Value)}"
+            );
+            return new(
+                Condition.DataAtRisk,
+                true,
+                GetReason(VolumeHealth.FindProblem(first)!.Value),
+                string.Join(". ", errors) + SuggestAction(context)
+            );
         }
 
-        var intact = HibernationRules.CountIntactVolumes(context);
-        var message = $"Only {intact} of the {context.Size} PVCs of the hibernating cluster are intact";
-        return record.Hibernates && intact < context.Size ? new(Condition.DataAtRisk, true, Reason(VolumeFault.Missing), message) : null;
+        var intactCount = HibernationRules.CountIntactVolumes(context);
+        var message = $"Only {intactCount} of the {context.Size} PVCs of the hibernating cluster are intact";
+        return record.Hibernates && intactCount < context.Size
+            ? new(Condition.DataAtRisk, true, GetReason(VolumeProblem.Missing), message)
+            : null;
     }
 
-    public static string Reason(VolumeFault fault) => $"Volume{fault}";
+    public static string GetReason(VolumeProblem error) => $"Volume{error}";
 
     /// <summary>Returns the names of the PVCs that still preserve their data.</summary>
     public static string[] ListIntact(EtcdLive live, IEnumerable<RetainedVolumeLive> volumes) =>
-        [.. volumes.Where(kept => VolumeHealth.FaultOf(kept.Claim) is null).Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index))];
+        [
+            .. volumes
+                .Where(volume => VolumeHealth.FindProblem(volume.Claim) is null)
+                .Select(volume => new EtcdNames(live.Cluster).GetClaimName(volume.Index)),
+        ];
 
-    public static ImmutableArray<Condition> Retained(EtcdLive live)
+    public static ImmutableArray<Condition> ReportRetained(EtcdLive live)
     {
-        const string Kept = "PVCs from replaced members are kept until the cluster is back to full size and all voting members are healthy";
+        const string Explanation =
+            "PVCs from replaced members are kept until the cluster is back to full size and all voting members are healthy";
         return ListIntact(live, live.RetainedVolumes) is [_, ..] claims
-            ? [new("VolumesRetained", true, "Replacing", $"{Kept}: {string.Join(", ", claims)}")]
+            ? [new("VolumesRetained", true, "Replacing", $"{Explanation}: {string.Join(", ", claims)}")]
             : [];
     }
 
-    public static ImmutableArray<Condition> Former(EtcdLive live)
+    public static ImmutableArray<Condition> ReportFormerVolumes(EtcdLive live)
     {
         var claims = ListIntact(live, live.FormerVolumes);
         var message =
@@ -57,7 +71,7 @@ internal static class StorageConditions
         return claims.Length > 0 ? [new("FormerVolumesKept", true, "Restored", message)] : [];
     }
 
-    private static string Advise(EtcdPlanningContext context)
+    private static string SuggestAction(EtcdPlanningContext context)
     {
         var endangered = context.Live.Members.Where(VolumeHealth.IsEndangered).ToArray();
         if (endangered.Length == 0)
@@ -71,6 +85,6 @@ internal static class StorageConditions
             _ when DriftRules.IsReportOnly(context) => "Set spec.mode to \"correct\", so that the operator replaces the affected members",
             _ => "Unless the emergency stop is active, the operator replaces the affected members before it makes other changes",
         };
-        return $". Do not delete the pod of {context.NamesOf(endangered)}, because a member's data is lost with its pod. {action}";
+        return $". Do not delete the pod of {context.JoinNames(endangered)}, because a member's data is lost with its pod. {action}";
     }
 }

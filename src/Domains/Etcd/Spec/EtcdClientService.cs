@@ -12,5 +12,5 @@ public sealed record EtcdClientService(
 {
     public const string DefaultType = "ClusterIP";
 
-    public static readonly EtcdClientService Default = new(DefaultType, EtcdPodSettings.Nothing);
+    public static readonly EtcdClientService Default = new(DefaultType, EtcdPodSettings.EmptyJson);
 }

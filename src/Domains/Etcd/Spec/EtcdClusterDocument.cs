@@ -26,7 +26,7 @@ public sealed record EtcdClusterDocument(
     /// </summary>
     public string? Tombstone => Spec.MayBeDeleted ? Annotations.GetValueOrDefault(TombstoneAnnotation) : null;
 
-    public override bool IsSwitchedOff => Spec.Suspend;
+    public override bool IsSuspended => Spec.Suspend;
 
     public override bool DeletesVolumes => Spec.DeleteVolumes;
 
@@ -36,14 +36,14 @@ public sealed record EtcdClusterDocument(
     /// </summary>
     public override OwnObject? FindObject(string suffix) =>
         EtcdSecretSuffixes.IsIndex(suffix)
-        || (Spec.Tls is not null && ($"-{suffix}" == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsOfCertificate($"-{suffix}")))
+        || (Spec.Tls is not null && ($"-{suffix}" == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSuffix($"-{suffix}")))
             ? new(FindingSeverity.Error)
             : null;
 
     public override IEnumerable<(string Field, string Image)> Images =>
         [
             ("spec.image.repository", Spec.ImageRepository),
-            .. Spec.Pods.FurtherImages,
+            .. Spec.Pods.AdditionalImages,
             .. VolumeImages.Find(Template, "spec.podTemplate.spec"),
         ];
 

@@ -16,22 +16,29 @@ public sealed class EtcdClusterKind : DocumentKind
 
     public override ProjectedKind Projected => new(Domain, Name, "etcdclusters");
 
-    public override ImmutableArray<Rule> Rules => EtcdRules.All;
+    public override ImmutableArray<Rule> Rules => EtcdValidationRules.All;
 
     public override ImmutableArray<RelatedKind> Related { get; } =
     [
-        Readable("etcd.database.coreos.com", "the CoreOS etcd-operator", "EtcdCluster", "EtcdBackup", "EtcdRestore"),
-        Readable("operator.etcd.io", "the etcd-io etcd-operator", "EtcdCluster"),
-        Other("druid.gardener.cloud", "etcd-druid", "Etcd", "EtcdCopyBackupsTask", "EtcdOpsTask"),
-        Other("etcd.cozystack.io", "the Cozystack etcd-operator", "EtcdCluster", "EtcdMember", "EtcdSnapshot"),
-        Other("etcd.aenix.io", "the Aenix (now Cozystack) etcd-operator", "EtcdCluster"),
-        Other("etcd.improbable.io", "the Improbable etcd-cluster-operator", "EtcdCluster", "EtcdPeer", "EtcdBackup", "EtcdRestore"),
+        CreateReadableKind("etcd.database.coreos.com", "the CoreOS etcd-operator", "EtcdCluster", "EtcdBackup", "EtcdRestore"),
+        CreateReadableKind("operator.etcd.io", "the etcd-io etcd-operator", "EtcdCluster"),
+        CreateUnsupportedKind("druid.gardener.cloud", "etcd-druid", "Etcd", "EtcdCopyBackupsTask", "EtcdOpsTask"),
+        CreateUnsupportedKind("etcd.cozystack.io", "the Cozystack etcd-operator", "EtcdCluster", "EtcdMember", "EtcdSnapshot"),
+        CreateUnsupportedKind("etcd.aenix.io", "the Aenix (now Cozystack) etcd-operator", "EtcdCluster"),
+        CreateUnsupportedKind(
+            "etcd.improbable.io",
+            "the Improbable etcd-cluster-operator",
+            "EtcdCluster",
+            "EtcdPeer",
+            "EtcdBackup",
+            "EtcdRestore"
+        ),
     ];
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
         var reader = EtcdFieldTable.CreateReader(spec.Findings);
-        return Read(metadata, reader, reader.Open(spec, EtcdFieldTable.Spec));
+        return Read(metadata, reader, reader.OpenSection(spec, EtcdFieldTable.Spec));
     }
 
     /// <summary>
@@ -52,7 +59,9 @@ public sealed class EtcdClusterKind : DocumentKind
         var tls = EtcdTlsReader.Read(spec, metadata);
         var auth = EtcdAuthReader.Read(spec, metadata, tls, version);
         var backup = EtcdBackupReader.Read(spec, storage);
-        var maintenance = spec.GetSection("maintenance") is { } times ? EtcdSchedule.Read(times, EtcdRules.Maintenance) : null;
+        var maintenance = spec.GetSection("maintenance") is { } section
+            ? EtcdSchedule.Read(section, EtcdValidationRules.Maintenance)
+            : null;
         var restore = EtcdRestoreReader.Read(spec, storage);
         var import = EtcdImportReader.Read(spec);
         var grace = spec.GetDuration("grace");
@@ -60,10 +69,10 @@ public sealed class EtcdClusterKind : DocumentKind
         var hibernate = spec["hibernate"].Boolean ?? false;
         if (hibernate && storage is EtcdStorage.Ephemeral)
         {
-            spec.Error(
+            spec.AddError(
                 "hibernate",
                 "cannot hibernate a cluster with ephemeral storage, because all data would be lost",
-                EtcdRules.Hibernate
+                EtcdValidationRules.Hibernate
             );
         }
 
@@ -73,16 +82,20 @@ public sealed class EtcdClusterKind : DocumentKind
         var deleteVolumes = spec["deleteVolumes"].Boolean ?? false;
         if (deleteVolumes && !mayBeDeleted)
         {
-            spec.Warn("deleteVolumes", $"this setting has no effect unless deletionPolicy is {DeletePolicy}", EtcdRules.DeletionPolicy);
+            spec.Warn(
+                "deleteVolumes",
+                $"this setting has no effect unless deletionPolicy is {DeletePolicy}",
+                EtcdValidationRules.DeletionPolicy
+            );
         }
 
-        reader.Close(spec);
+        reader.ValidateRemaining(spec);
         if (metadata is null || size is null || version is null || storage is null)
         {
             return null;
         }
 
-        var read = new EtcdSpec
+        var etcdSpec = new EtcdSpec
         {
             Size = size.Value,
             Version = version.Value,
@@ -108,20 +121,20 @@ public sealed class EtcdClusterKind : DocumentKind
             MayBeDeleted = mayBeDeleted,
             DeleteVolumes = deleteVolumes,
         };
-        EtcdSpecSize.Check(spec, read);
+        EtcdSpecSize.Check(spec, etcdSpec);
         if (!spec.Findings.HasErrors)
         {
-            EtcdAdvice.AddWarnings(spec, metadata.Key, read);
+            EtcdAdvice.AddWarnings(spec, metadata.Key, etcdSpec);
         }
 
-        return new EtcdClusterDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, read);
+        return new EtcdClusterDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, etcdSpec);
     }
 
-    private static RelatedKind Other(string group, string project, params ImmutableArray<string> kinds) =>
+    private static RelatedKind CreateUnsupportedKind(string group, string project, params ImmutableArray<string> kinds) =>
         new(group, kinds, project, "see docs/etcd/migration.md for migration steps");
 
     /// <summary>Describes a third-party API group whose manifests the operator can read if the user passes <c>--also-read</c>.</summary>
-    private static RelatedKind Readable(string group, string project, params ImmutableArray<string> kinds) =>
+    private static RelatedKind CreateReadableKind(string group, string project, params ImmutableArray<string> kinds) =>
         new(
             group,
             kinds,
@@ -138,7 +151,7 @@ public sealed class EtcdClusterKind : DocumentKind
                 "size",
                 $"a {size}-member cluster tolerates no more failures ({(size / 2) - 1}) than a {size - 1}-member cluster, "
                     + $"but needs a larger quorum for every write. Set size to {size - 1} or {size + 1}",
-                EtcdRules.SizeEven
+                EtcdValidationRules.SizeEven
             );
         }
 
@@ -152,11 +165,11 @@ public sealed class EtcdClusterKind : DocumentKind
             return null;
         }
 
-        var read = new EtcdClientService(
+        var settings = new EtcdClientService(
             service["type"].Text ?? EtcdClientService.DefaultType,
             EtcdPodSettingsReader.ReadMetadata(service, "annotations", isLabel: false)
         );
-        return read == EtcdClientService.Default ? null : read;
+        return settings == EtcdClientService.Default ? null : settings;
     }
 
     private static DriftMode? ReadMode(SpecSection spec) =>
@@ -175,7 +188,7 @@ public sealed class EtcdClusterKind : DocumentKind
             spec.Warn(
                 "deletionPolicy",
                 $"the {ClusterDocument.TombstoneAnnotation} annotation has no effect unless deletionPolicy is {DeletePolicy}",
-                EtcdRules.DeletionPolicy
+                EtcdValidationRules.DeletionPolicy
             );
         }
 

@@ -12,17 +12,18 @@ internal static class EtcdFieldTable
     public const string Spec = "EtcdClusterSpec";
 
     private static readonly Lazy<FieldTable> Embedded = new(() =>
-        FieldTable.Embedded(typeof(EtcdFieldTable), "etcd-fields.txt", FieldTable.Kubernetes, EtcdFormats.All.AsSpan())
+        FieldTable.LoadEmbedded(typeof(EtcdFieldTable), "etcd-fields.txt", FieldTable.Kubernetes, EtcdFormats.All.AsSpan())
     );
 
     public static FieldTable Table => Embedded.Value;
 
-    public static SpecReader CreateReader(FindingList findings) => new(findings, Table) { Rules = EtcdRules.All, HintAtOwnField = Hint };
+    public static SpecReader CreateReader(FindingList findings) =>
+        new(findings, Table) { Rules = EtcdValidationRules.All, FindOwnFieldHint = FindHint };
 
-    private static string? Hint(string type, string field) =>
+    private static string? FindHint(string type, string field) =>
         type switch
         {
-            "EtcdOptions" => EtcdOptionsReader.FlagHere(field),
+            "EtcdOptions" => EtcdOptionsReader.FindFlagHint(field),
             "EtcdResources" or "EtcdAutoCompaction" => null,
             _ => EtcdForeignFieldNames.FindFieldHint(field),
         };

@@ -17,56 +17,56 @@ internal static partial class EtcdFormats
     /// <summary>
     /// The maximum length of an image repository or path. Tags and digests have lower limits, which their regular expressions enforce.
     /// </summary>
-    private const int LongestImagePart = 255;
-    private const int LongestStorePart = 200;
-    private const int LongestSchedulePart = 100;
-    private const int LongestMarker = 253;
-    private const int LongestKey = 1024;
+    private const int MaxImagePartLength = 255;
+    private const int MaxStorePartLength = 200;
+    private const int MaxScheduleLength = 100;
+    private const int MaxMarkerLength = 253;
+    private const int MaxKeyLength = 1024;
 
     public static readonly ImmutableArray<TextFormat> All =
     [
-        Create("object-name", MetadataStyle.Object.IsName),
+        Create("object-name", MetadataStyle.Object.IsValidName),
         Create("release", text => EtcdVersion.TryParse(text, out _)) with
         {
-            Allowed = $"specify a full etcd version, such as {EtcdReleases.Recommended}",
-            TakesNumbers = true,
+            Advice = $"specify a full etcd version, such as {EtcdReleases.Recommended}",
+            AllowsNumbers = true,
         },
-        Create("repository", text => IsImagePart(text, ImageName())) with
+        Create("repository", text => IsImagePart(text, ImageNameRegex())) with
         {
             Explain = ExplainRepository,
         },
-        Create("tag", text => IsImagePart(text, ImageTag())) with
+        Create("tag", text => IsImagePart(text, ImageTagRegex())) with
         {
-            Allowed = $"specify a tag such as {EtcdReleases.Recommended}-0, or omit the field to use the official etcd tag",
-            TakesNumbers = true,
+            Advice = $"specify a tag such as {EtcdReleases.Recommended}-0, or omit the field to use the official etcd tag",
+            AllowsNumbers = true,
         },
-        Create("digest", text => IsImagePart(text, ImageDigest())) with
+        Create("digest", text => IsImagePart(text, ImageDigestRegex())) with
         {
-            TakesNumbers = true,
+            AllowsNumbers = true,
         },
-        Create("folder", text => IsImagePart(text, AbsolutePath())) with
+        Create("folder", text => IsImagePart(text, AbsolutePathRegex())) with
         {
-            TakesNumbers = true,
+            AllowsNumbers = true,
         },
-        Create("marker", text => text.Length is > 0 and <= LongestMarker) with
+        Create("marker", text => text.Length is > 0 and <= MaxMarkerLength) with
         {
-            TakesNumbers = true,
+            AllowsNumbers = true,
         },
-        Create("secret-key", EtcdPassword.IsKey),
-        Create("account", text => Account().IsMatch(text)),
-        Create("key", text => text.Length <= LongestKey) with
+        Create("secret-key", EtcdPassword.IsValidKey),
+        Create("account", text => AccountRegex().IsMatch(text)),
+        Create("key", text => text.Length <= MaxKeyLength) with
         {
-            Explain = (_, _) => $"must be at most {LongestKey} characters long",
+            Explain = (_, _) => $"must be at most {MaxKeyLength} characters long",
         },
         Create("cron", IsSchedule) with
         {
-            Allowed = CronTimes.Advice,
+            Advice = CronTimes.Advice,
         },
         Create("zone", IsTimeZone),
-        Create("bucket", text => Bucket().IsMatch(text)),
-        Create("prefix", text => text.Length <= LongestStorePart && Prefix().IsMatch(text)),
-        Create("region", text => text.Length <= LongestStorePart && Region().IsMatch(text)),
-        Create("server", IsServer),
+        Create("bucket", text => BucketRegex().IsMatch(text)),
+        Create("prefix", text => text.Length <= MaxStorePartLength && PrefixRegex().IsMatch(text)),
+        Create("region", text => text.Length <= MaxStorePartLength && RegionRegex().IsMatch(text)),
+        Create("server", IsServerUrl),
         Create("authorities", text => TrustBundle.Read(text).Count > 0) with
         {
             Explain = (_, advice) => $"the value contains no valid certificate: {advice}",
@@ -74,31 +74,31 @@ internal static partial class EtcdFormats
     ];
 
     /// <summary>Returns whether the text is an HTTP or HTTPS URL without a path, query, fragment or credentials.</summary>
-    public static bool IsServer(string text) =>
-        text.Length <= LongestStorePart
+    public static bool IsServerUrl(string text) =>
+        text.Length <= MaxStorePartLength
         && Uri.TryCreate(text, UriKind.Absolute, out var url)
         && (url.Scheme == Uri.UriSchemeHttps || url.Scheme == Uri.UriSchemeHttp)
         && url is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
 
-    public static bool IsSchedule(string text) => text.Length <= LongestSchedulePart && CronTimes.IsValid(text);
+    public static bool IsSchedule(string text) => text.Length <= MaxScheduleLength && CronTimes.IsValid(text);
 
-    public static bool IsTimeZone(string text) => text.Length <= LongestSchedulePart && TimeZoneInfo.TryFindSystemTimeZoneById(text, out _);
+    public static bool IsTimeZone(string text) => text.Length <= MaxScheduleLength && TimeZoneInfo.TryFindSystemTimeZoneById(text, out _);
 
-    private static TextFormat Create(string name, Func<string, bool> isValid) => new(name, isValid, Allowed: "");
+    private static TextFormat Create(string name, Func<string, bool> isValid) => new(name, isValid, Advice: "");
 
-    private static bool IsImagePart(string text, Regex pattern) => text.Length <= LongestImagePart && pattern.IsMatch(text);
+    private static bool IsImagePart(string text, Regex pattern) => text.Length <= MaxImagePartLength && pattern.IsMatch(text);
 
     private static string ExplainRepository(string text, string advice)
     {
-        var fault = $"invalid image repository {DisplayText.Quoted(text)}";
+        var error = $"invalid image repository {DisplayText.Quote(text)}";
         if (text.Contains('@', StringComparison.Ordinal))
         {
-            return $"{fault}: {advice}. Set the digest in spec.image.digest";
+            return $"{error}: {advice}. Set the digest in spec.image.digest";
         }
 
         return text.LastIndexOf(':') > text.LastIndexOf('/')
-            ? $"{fault}: {advice}. The tag is derived from spec.version. To override the tag, set spec.image.tag"
-            : $"{fault}: {advice}";
+            ? $"{error}: {advice}. The tag is derived from spec.version. To override the tag, set spec.image.tag"
+            : $"{error}: {advice}";
     }
 
     [GeneratedRegex(
@@ -106,27 +106,27 @@ internal static partial class EtcdFormats
             + @"[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*)*\z",
         RegexOptions.CultureInvariant | RegexOptions.NonBacktracking
     )]
-    private static partial Regex ImageName();
+    private static partial Regex ImageNameRegex();
 
     [GeneratedRegex(@"\A[A-Za-z0-9_][-A-Za-z0-9_.]{0,127}\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex ImageTag();
+    private static partial Regex ImageTagRegex();
 
     [GeneratedRegex(@"\Asha256:[0-9a-f]{64}\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex ImageDigest();
+    private static partial Regex ImageDigestRegex();
 
     [GeneratedRegex(@"\A(?:/[-A-Za-z0-9_.]+)+\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex AbsolutePath();
+    private static partial Regex AbsolutePathRegex();
 
     [GeneratedRegex(@"\A[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Bucket();
+    private static partial Regex BucketRegex();
 
     [GeneratedRegex(@"\A(?:[A-Za-z0-9._-]+/?)*\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex Prefix();
+    private static partial Regex PrefixRegex();
 
     [GeneratedRegex(@"\A[a-z0-9-]+\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Region();
+    private static partial Regex RegionRegex();
 
     /// <summary>Matches a user or role name. A user name must be valid both in a Secret name and as a certificate's common name.</summary>
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex Account();
+    private static partial Regex AccountRegex();
 }

@@ -14,16 +14,20 @@ internal static class EtcdImportReader
 
         if (spec.Has("restore"))
         {
-            spec.Error("importFrom", "importFrom and restore are mutually exclusive. Remove one of the two fields", EtcdRules.Import);
+            spec.AddError(
+                "importFrom",
+                "importFrom and restore are mutually exclusive. Remove one of the two fields",
+                EtcdValidationRules.Import
+            );
         }
 
         if (spec.Has("tls"))
         {
-            spec.Error(
+            spec.AddError(
                 "importFrom",
                 "cannot be combined with tls, because new and original members communicate without TLS during the import. "
                     + "Remove tls for now. After the import has finished, remove importFrom and add tls again",
-                EtcdRules.Import
+                EtcdValidationRules.Import
             );
         }
 

@@ -32,18 +32,18 @@ public sealed record EtcdRelease(int Major, int Minor, EtcdVersion Latest, EtcdV
 }
 
 /// <summary>A known etcd bug for which a fix is available.</summary>
-/// <param name="Harm">The bug's effect on a cluster.</param>
+/// <param name="Impact">The bug's effect on a cluster.</param>
 /// <param name="Source">The URL of the upstream advisory or fix.</param>
-/// <param name="MendedIn">
+/// <param name="FixedIn">
 /// For each minor release, the first patch version that contains the fix. Unlisted minor releases are unaffected or no longer supported.
 /// </param>
-public sealed record EtcdAdvisory(string Harm, string Source, ImmutableArray<EtcdVersion> MendedIn)
+public sealed record EtcdAdvisory(string Impact, string Source, ImmutableArray<EtcdVersion> FixedIn)
 {
     /// <summary>Whether the bug affects only clusters that use TLS.</summary>
-    public bool IsOfTls { get; init; }
+    public bool RequiresTls { get; init; }
 
     /// <summary>Returns true if the bug affects the given etcd version.</summary>
-    public bool Concerns(EtcdVersion version) => MendedIn.Any(mended => mended.FirstOfMinor == version.FirstOfMinor && version < mended);
+    public bool Affects(EtcdVersion version) => FixedIn.Any(fix => fix.FirstOfMinor == version.FirstOfMinor && version < fix);
 }
 
 /// <summary>
@@ -115,7 +115,7 @@ public static class EtcdReleases
             [new(3, 5, 33), new(3, 6, 14), new(3, 7, 1)]
         )
         {
-            IsOfTls = true,
+            RequiresTls = true,
         },
     ];
 
@@ -139,13 +139,13 @@ public static class EtcdReleases
         Known.FirstOrDefault(release => (release.Major, release.Minor) == (version.Major, version.Minor));
 
     /// <summary>Returns the next minor release, or null if the given release is the newest.</summary>
-    public static EtcdRelease? Next(EtcdRelease release) => Known.SkipWhile(known => known != release).Skip(1).FirstOrDefault();
+    public static EtcdRelease? FindNext(EtcdRelease release) => Known.SkipWhile(candidate => candidate != release).Skip(1).FirstOrDefault();
 
     /// <summary>Returns the reason why the version must not be used, or null if the version is allowed.</summary>
-    public static string? WithdrawalOf(EtcdVersion version) =>
-        Withdrawn.Where(w => w.First <= version && version <= w.Last).Select(w => w.Reason).FirstOrDefault();
+    public static string? FindWithdrawalReason(EtcdVersion version) =>
+        Withdrawn.Where(range => range.First <= version && version <= range.Last).Select(range => range.Reason).FirstOrDefault();
 
     /// <summary>Returns the advisories that apply to a cluster with the given version and TLS setting.</summary>
-    public static IEnumerable<EtcdAdvisory> AdvisoriesFor(EtcdVersion version, bool hasTls) =>
-        Advisories.Where(advisory => advisory.Concerns(version) && (hasTls || !advisory.IsOfTls));
+    public static IEnumerable<EtcdAdvisory> ListAdvisories(EtcdVersion version, bool hasTls) =>
+        Advisories.Where(advisory => advisory.Affects(version) && (hasTls || !advisory.RequiresTls));
 }

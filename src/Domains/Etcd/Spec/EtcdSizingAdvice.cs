@@ -10,28 +10,28 @@ internal static class EtcdSizingAdvice
     private const string Memory = "memory";
 
     /// <summary>Checks the manifest with the automatic quota of a new cluster, because validation cannot read the cluster.</summary>
-    public static void AddWarnings(Fields spec, EtcdSpec read)
+    public static void AddWarnings(Fields spec, EtcdSpec parsed)
     {
-        var quota = QuotaOf(read, isFitted: true);
-        if (VolumeOf(read) is { } volume)
+        var quota = GetQuota(parsed, isFitted: true);
+        if (GetVolumeSize(parsed) is { } volumeSize)
         {
-            WarnOfVolume(EtcdAdvice.Below(spec, "storage"), "size", volume, quota);
+            WarnIfVolumeTooSmall(EtcdAdvice.GetSection(spec, "storage"), "size", volumeSize, quota);
         }
-        else if (read.Resources.Limits.TryGetValue(EphemeralStorage, out var space))
+        else if (parsed.Resources.Limits.TryGetValue(EphemeralStorage, out var storageLimit))
         {
-            WarnOfVolume(Limits(spec), EphemeralStorage, (long)space.Units, quota);
+            WarnIfVolumeTooSmall(GetLimits(spec), EphemeralStorage, (long)storageLimit.Units, quota);
         }
 
         // Kubernetes treats a limit of zero as no limit.
-        if (read.Resources.Limits.TryGetValue(Memory, out var limit) && limit.IsPositive && (long)limit.Units < MemoryForQuota(quota))
+        if (parsed.Resources.Limits.TryGetValue(Memory, out var limit) && limit.IsPositive && (long)limit.Units < GetMemoryForQuota(quota))
         {
-            Limits(spec)
+            GetLimits(spec)
                 .Warn(
                     Memory,
                     $"{limit} is too little memory for the database quota ({Format(quota)}). A member can be OOMKilled before etcd raises "
-                        + $"the NOSPACE alarm. Increase the limit to {Format(MemoryForQuota(quota))}"
-                        + SuggestQuota(QuotaForMemory((long)limit.Units)),
-                    EtcdRules.MemoryLimit
+                        + $"the NOSPACE alarm. Increase the limit to {Format(GetMemoryForQuota(quota))}"
+                        + SuggestQuota(GetQuotaForMemory((long)limit.Units)),
+                    EtcdValidationRules.MemoryLimit
                 );
         }
     }
@@ -41,30 +41,30 @@ internal static class EtcdSizingAdvice
     /// </summary>
     public static string? DescribeUnfittedQuota(EtcdSpec spec)
     {
-        var quota = QuotaOf(spec, isFitted: false);
-        return quota != QuotaOf(spec, isFitted: true) && VolumeOf(spec) is { } volume
-            ? $"the automatic database quota ({Format(quota)}) is too large for a volume of {Format(volume)}, so the volume can fill up "
+        var quota = GetQuota(spec, isFitted: false);
+        return quota != GetQuota(spec, isFitted: true) && GetVolumeSize(spec) is { } volumeSize
+            ? $"the automatic database quota ({Format(quota)}) is too large for a volume of {Format(volumeSize)}, so the volume can fill up "
                 + "before etcd raises the NOSPACE alarm. The operator does not lower the quota of existing data. Increase storage.size to "
-                + $"{Format(VolumeForQuota(quota))} and set options.quotaBackendBytes to {Format(quota)}"
-                + SuggestQuota(QuotaForVolume(volume))
+                + $"{Format(GetVolumeForQuota(quota))} and set options.quotaBackendBytes to {Format(quota)}"
+                + SuggestQuota(GetQuotaForVolume(volumeSize))
             : null;
     }
 
-    private static void WarnOfVolume(Fields fields, string name, long volume, long quota)
+    private static void WarnIfVolumeTooSmall(Fields fields, string name, long volumeSize, long quota)
     {
-        if (volume > 0 && volume < VolumeForQuota(quota))
+        if (volumeSize > 0 && volumeSize < GetVolumeForQuota(quota))
         {
             fields.Warn(
                 name,
-                $"{Format(volume)} is too small for the database quota ({Format(quota)}), a second copy of the database and the "
-                    + $"write-ahead log ({Format(Log)}). A member stops when its volume is full. Increase the size to "
-                    + $"{Format(VolumeForQuota(quota))}{SuggestQuota(QuotaForVolume(volume))}",
-                EtcdRules.StorageSize
+                $"{Format(volumeSize)} is too small for the database quota ({Format(quota)}), a second copy of the database and the "
+                    + $"write-ahead log ({Format(WalBytes)}). A member stops when its volume is full. Increase the size to "
+                    + $"{Format(GetVolumeForQuota(quota))}{SuggestQuota(GetQuotaForVolume(volumeSize))}",
+                EtcdValidationRules.StorageSize
             );
         }
     }
 
-    private static string SuggestQuota(long quota) => quota < LeastQuota ? "" : $", or set options.quotaBackendBytes to {Format(quota)}";
+    private static string SuggestQuota(long quota) => quota < MinQuota ? "" : $", or set options.quotaBackendBytes to {Format(quota)}";
 
-    private static Fields Limits(Fields spec) => EtcdAdvice.Below(EtcdAdvice.Below(spec, "resources"), "limits");
+    private static Fields GetLimits(Fields spec) => EtcdAdvice.GetSection(EtcdAdvice.GetSection(spec, "resources"), "limits");
 }

@@ -77,7 +77,7 @@ public sealed record EtcdSpec
 
     /// <summary>The number of snapshots to keep.</summary>
     [JsonIgnore]
-    public int KeptSnapshots => Backup?.Keep ?? EtcdBackup.FewestKept;
+    public int KeptSnapshots => Backup?.Keep ?? EtcdBackup.MinKept;
 
     /// <summary>
     /// The time for which a member may be unresponsive before it is considered lost. Null selects the value in the operator's

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 // Writes spec.tls and spec.auth.
 public static partial class EtcdSpecFields
 {
-    private static JsonObject Tls(EtcdTls tls)
+    private static JsonObject WriteTls(EtcdTls tls)
     {
         var node = new JsonObject
         {
@@ -21,7 +21,7 @@ public static partial class EtcdSpecFields
 
         if (tls.Certificates is null)
         {
-            node["duration"] = Duration.Write(tls.Duration);
+            node["duration"] = Duration.Format(tls.Duration);
         }
         else
         {
@@ -39,7 +39,7 @@ public static partial class EtcdSpecFields
 
         if (tls.Overlap is { } overlap)
         {
-            node["overlap"] = Duration.Write(overlap);
+            node["overlap"] = Duration.Format(overlap);
         }
 
         if (tls.SubjectAltNames is { } names)
@@ -50,10 +50,14 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject Auth(EtcdAuth auth) =>
-        new() { ["users"] = new JsonArray([.. auth.Users.Select(User)]), ["roles"] = new JsonArray([.. auth.Roles.Select(Role)]) };
+    private static JsonObject WriteAuth(EtcdAuth auth) =>
+        new()
+        {
+            ["users"] = new JsonArray([.. auth.Users.Select(WriteUser)]),
+            ["roles"] = new JsonArray([.. auth.Roles.Select(WriteRole)]),
+        };
 
-    private static JsonObject User(EtcdUser user)
+    private static JsonObject WriteUser(EtcdUser user)
     {
         var node = new JsonObject { ["name"] = user.Name, ["roles"] = new JsonArray([.. user.Roles.Select(role => (JsonNode)role)]) };
         if (user.Password is { } password)
@@ -64,10 +68,10 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject Role(EtcdRole role) =>
-        new() { ["name"] = role.Name, ["permissions"] = new JsonArray([.. role.Permissions.Select(Permission)]) };
+    private static JsonObject WriteRole(EtcdRole role) =>
+        new() { ["name"] = role.Name, ["permissions"] = new JsonArray([.. role.Permissions.Select(WritePermission)]) };
 
-    private static JsonObject Permission(EtcdPermission permission)
+    private static JsonObject WritePermission(EtcdPermission permission)
     {
         var keys = permission.Keys;
         var node = new JsonObject { ["type"] = permission.Type.ToString() };
@@ -77,10 +81,10 @@ public static partial class EtcdSpecFields
             return node;
         }
 
-        node["key"] = KeyRange.Text(keys.Key);
+        node["key"] = KeyRange.ToText(keys.Key);
         if (keys.End.Length > 0)
         {
-            node["rangeEnd"] = KeyRange.Text(keys.End);
+            node["rangeEnd"] = KeyRange.ToText(keys.End);
         }
 
         return node;

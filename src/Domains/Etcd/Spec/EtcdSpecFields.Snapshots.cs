@@ -9,11 +9,11 @@ public static partial class EtcdSpecFields
     {
         if (spec.Backup is { } backup)
         {
-            node["backup"] = Schedule(backup.Schedule);
+            node["backup"] = WriteSchedule(backup.Schedule);
             node["backup"]!["keep"] = backup.Keep;
             if (backup.Store is { } store)
             {
-                node["backup"]!["s3"] = Store(store);
+                node["backup"]!["s3"] = WriteStore(store);
             }
 
             if (backup.Retain is { } retain)
@@ -29,12 +29,12 @@ public static partial class EtcdSpecFields
 
         if (spec.Maintenance is { } maintenance)
         {
-            node["maintenance"] = Schedule(maintenance);
+            node["maintenance"] = WriteSchedule(maintenance);
         }
 
         if (spec.Restore is { } restore)
         {
-            node["restore"] = restore.Etcd is { } other ? Other(other) : new JsonObject { ["file"] = restore.File };
+            node["restore"] = restore.Etcd is { } external ? WriteExternalEtcd(external) : new JsonObject { ["file"] = restore.File };
 
             if (restore.Claim is { } claim)
             {
@@ -43,17 +43,17 @@ public static partial class EtcdSpecFields
 
             if (restore.Store is { } store)
             {
-                node["restore"]!["s3"] = Store(store);
+                node["restore"]!["s3"] = WriteStore(store);
             }
         }
 
         if (spec.ImportFrom is { } import)
         {
-            node["importFrom"] = Other(import);
+            node["importFrom"] = WriteExternalEtcd(import);
         }
     }
 
-    private static JsonObject Schedule(EtcdSchedule schedule)
+    private static JsonObject WriteSchedule(EtcdSchedule schedule)
     {
         var node = new JsonObject { ["schedule"] = schedule.Cron };
         if (schedule.TimeZone is { } zone)
@@ -64,7 +64,7 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject Store(EtcdObjectStore store)
+    private static JsonObject WriteStore(EtcdObjectStore store)
     {
         var node = new JsonObject { ["bucket"] = store.Bucket };
         foreach (
@@ -87,7 +87,7 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject Other(ExternalEtcd etcd) =>
+    private static JsonObject WriteExternalEtcd(ExternalEtcd etcd) =>
         etcd.Secret is { } secret
             ? new() { ["endpoint"] = etcd.Endpoint, ["clientSecret"] = secret }
             : new() { ["endpoint"] = etcd.Endpoint };

@@ -11,9 +11,9 @@ public static partial class EtcdSpecFields
     /// <summary>
     /// Caches the JSON for each spec. Specs are immutable, and the JSON is needed for every observation and every step of a plan.
     /// </summary>
-    private static readonly ConditionalWeakTable<EtcdSpec, string> Known = [];
+    private static readonly ConditionalWeakTable<EtcdSpec, string> JsonCache = [];
 
-    public static string Write(EtcdSpec spec) => Known.GetValue(spec, WriteUncached);
+    public static string Write(EtcdSpec spec) => JsonCache.GetValue(spec, WriteUncached);
 
     private static string WriteUncached(EtcdSpec spec)
     {
@@ -21,16 +21,16 @@ public static partial class EtcdSpecFields
         {
             ["size"] = spec.Size,
             ["version"] = spec.Version.ToString(),
-            ["image"] = Image(spec),
-            ["storage"] = Storage(spec.Storage),
+            ["image"] = WriteImage(spec),
+            ["storage"] = WriteStorage(spec.Storage),
             ["suspend"] = spec.Suspend,
         };
         AddUnlessEmpty(
             node,
             "resources",
-            new JsonObject { ["requests"] = Quantities(spec.Resources.Requests), ["limits"] = Quantities(spec.Resources.Limits) }
+            new JsonObject { ["requests"] = WriteQuantities(spec.Resources.Requests), ["limits"] = WriteQuantities(spec.Resources.Limits) }
         );
-        AddUnlessEmpty(node, "options", Options(spec.Options));
+        AddUnlessEmpty(node, "options", WriteOptions(spec.Options));
         foreach (var (name, value) in JsonNode.Parse(spec.Pods.Spec)!.AsObject())
         {
             node[name] = value?.DeepClone();
@@ -56,18 +56,18 @@ public static partial class EtcdSpecFields
 
         if (spec.Tls is { } tls)
         {
-            node["tls"] = Tls(tls);
+            node["tls"] = WriteTls(tls);
         }
 
         if (spec.Auth is { } auth)
         {
-            node["auth"] = Auth(auth);
+            node["auth"] = WriteAuth(auth);
         }
 
         AddSnapshotFields(node, spec);
         if (spec.Grace is { } grace)
         {
-            node["grace"] = Duration.Write(grace);
+            node["grace"] = Duration.Format(grace);
         }
 
         if (spec.Hibernate)
@@ -98,7 +98,7 @@ public static partial class EtcdSpecFields
         return node.ToJsonString();
     }
 
-    private static JsonObject Image(EtcdSpec spec)
+    private static JsonObject WriteImage(EtcdSpec spec)
     {
         var node = new JsonObject { ["repository"] = spec.ImageRepository };
         foreach (
@@ -119,7 +119,7 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject Storage(EtcdStorage storage) =>
+    private static JsonObject WriteStorage(EtcdStorage storage) =>
         storage switch
         {
             EtcdStorage.Persistent { StorageClassName: { } name } claim => new()
@@ -131,10 +131,10 @@ public static partial class EtcdSpecFields
             _ => new() { ["ephemeral"] = true },
         };
 
-    private static JsonObject Options(EtcdOptions options)
+    private static JsonObject WriteOptions(EtcdOptions options)
     {
         var node = new JsonObject();
-        Add(node, "quotaBackendBytes", options.QuotaBackendBytes);
+        AddIfSet(node, "quotaBackendBytes", options.QuotaBackendBytes);
         if (options.AutoCompaction is { } compaction)
         {
             node["autoCompaction"] = new JsonObject { ["mode"] = compaction.Mode, ["retention"] = compaction.Retention };
@@ -142,20 +142,20 @@ public static partial class EtcdSpecFields
 
         foreach (var option in EtcdOptions.Numbers)
         {
-            Add(node, option.Name, option.Of(options));
+            AddIfSet(node, option.Name, option.GetValue(options));
         }
 
         AddUnlessEmpty(node, "extraFlags", new(options.ExtraFlags.Select(flag => KeyValuePair.Create(flag.Key, (JsonNode?)flag.Value))));
         return node;
     }
 
-    private static JsonObject? Quantities(IEnumerable<KeyValuePair<string, Quantity>> quantities)
+    private static JsonObject? WriteQuantities(IEnumerable<KeyValuePair<string, Quantity>> quantities)
     {
         var node = new JsonObject(quantities.Select(quantity => KeyValuePair.Create(quantity.Key, (JsonNode?)quantity.Value.ToString())));
         return node.Count > 0 ? node : null;
     }
 
-    private static void Add(JsonObject node, string name, long? value)
+    private static void AddIfSet(JsonObject node, string name, long? value)
     {
         if (value is { } number)
         {
@@ -165,9 +165,9 @@ public static partial class EtcdSpecFields
 
     private static void AddUnlessEmpty(JsonObject node, string name, JsonObject value)
     {
-        foreach (var absent in value.Where(field => field.Value is null).Select(field => field.Key).ToList())
+        foreach (var unsetKey in value.Where(field => field.Value is null).Select(field => field.Key).ToList())
         {
-            value.Remove(absent);
+            value.Remove(unsetKey);
         }
 
         if (value.Count > 0)

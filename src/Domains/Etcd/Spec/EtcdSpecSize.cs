@@ -7,24 +7,24 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 internal static class EtcdSpecSize
 {
     /// <summary>The maximum size in bytes of the spec as serialized in the cluster record.</summary>
-    public const int Most = 192 * 1024;
+    public const int MaxBytes = 192 * 1024;
 
     /// <summary>Returns whether further specs fit into a cluster record that already holds four specs of the maximum size.</summary>
-    public static bool FitInSpareRoom(IEnumerable<EtcdSpec> specs) => specs.Sum(Measure) <= Most / 4;
+    public static bool FitInSpareCapacity(IEnumerable<EtcdSpec> specs) => specs.Sum(MeasureBytes) <= MaxBytes / 4;
 
-    private static int Measure(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, StoredJson.Record).Length;
+    private static int MeasureBytes(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, StoredJson.Record).Length;
 
-    public static void Check(Fields spec, EtcdSpec read)
+    public static void Check(Fields spec, EtcdSpec parsed)
     {
-        var size = Measure(read);
-        if (size > Most)
+        var size = MeasureBytes(parsed);
+        if (size > MaxBytes)
         {
-            spec.Findings.Error(
+            spec.Findings.AddError(
                 spec.Location,
                 "spec",
-                $"the spec is too large for the operator to store in a ConfigMap ({size} bytes, limit {Most}). "
+                $"the spec is too large for the operator to store in a ConfigMap ({size} bytes, limit {MaxBytes}). "
                     + "Reduce the size of the annotations, podTemplate or auth",
-                EtcdRules.SpecSize
+                EtcdValidationRules.SpecSize
             );
         }
     }

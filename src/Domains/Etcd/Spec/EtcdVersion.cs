@@ -13,15 +13,15 @@ public readonly partial record struct EtcdVersion(int Major, int Minor, int Patc
     public static bool TryParse([NotNullWhen(true)] string? text, out EtcdVersion version)
     {
         version = default;
-        if (text is null || Pattern().Match(text) is not { Success: true } match)
+        if (text is null || VersionRegex().Match(text) is not { Success: true } match)
         {
             return false;
         }
 
-        version = new(Number(match.Groups[1]), Number(match.Groups[2]), Number(match.Groups[3]));
+        version = new(ParseNumber(match.Groups[1]), ParseNumber(match.Groups[2]), ParseNumber(match.Groups[3]));
         return true;
 
-        static int Number(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
+        static int ParseNumber(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
     }
 
     public override string ToString() => $"{Major}.{Minor}.{Patch}";
@@ -32,7 +32,7 @@ public readonly partial record struct EtcdVersion(int Major, int Minor, int Patc
     /// <summary>This version with the patch number set to 0. etcd uses this form to identify a minor release.</summary>
     public EtcdVersion FirstOfMinor => this with { Patch = 0 };
 
-    public bool IsOfNewerMinorThan(EtcdVersion other) => (Major, Minor).CompareTo((other.Major, other.Minor)) > 0;
+    public bool HasNewerMinorThan(EtcdVersion other) => (Major, Minor).CompareTo((other.Major, other.Minor)) > 0;
 
     public int CompareTo(EtcdVersion other) => (Major, Minor, Patch).CompareTo((other.Major, other.Minor, other.Patch));
 
@@ -45,7 +45,7 @@ public readonly partial record struct EtcdVersion(int Major, int Minor, int Patc
     public static bool operator >=(EtcdVersion left, EtcdVersion right) => left.CompareTo(right) >= 0;
 
     [GeneratedRegex(@"\Av?(0|[1-9][0-9]{0,4})\.(0|[1-9][0-9]{0,4})\.(0|[1-9][0-9]{0,4})\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Pattern();
+    private static partial Regex VersionRegex();
 }
 
 internal sealed class EtcdVersionJsonConverter : JsonConverter<EtcdVersion>

@@ -34,8 +34,8 @@ internal static class StoredJson
 
         foreach (var property in type.Properties.Where(IsOptional))
         {
-            var unset = property.PropertyType.IsValueType ? Activator.CreateInstance(property.PropertyType) : null;
-            property.ShouldSerialize = (_, value) => !Equals(value, unset);
+            var defaultValue = property.PropertyType.IsValueType ? Activator.CreateInstance(property.PropertyType) : null;
+            property.ShouldSerialize = (_, value) => !Equals(value, defaultValue);
         }
     }
 

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// <summary>Determines whether a disruptive step must wait for a maintenance window.</summary>
 internal static class EtcdAdmission
 {
-    /// <returns>The values of <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasBegun"/> for the step.</returns>
-    public static (bool Urgent, bool? HasBegun) Classify(EtcdLive live, EtcdStep step) =>
+    /// <returns>The values of <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasStarted"/> for the step.</returns>
+    public static (bool Urgent, bool? HasStarted) Classify(EtcdLive live, EtcdStep step) =>
         step switch
         {
             // A fault never makes a pending change urgent. The planner offers a limited repair instead.
@@ -19,7 +19,7 @@ internal static class EtcdAdmission
             EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore } or EtcdStep.EndRestore => (HasLostQuorum(live), false),
             EtcdStep.UpdateMember { IsRepair: true } => (true, false),
             // A restart or removal passed the maintenance window when it was recorded.
-            _ when live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove } or { HasBegun: true } => (IsDegraded(live), true),
+            _ when live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove } or { HasStarted: true } => (IsDegraded(live), true),
             _ => (IsDegraded(live), null),
         };
 
@@ -31,8 +31,10 @@ internal static class EtcdAdmission
 
     /// <summary>A downgrade starts with the migration of the data, before the first restart is recorded.</summary>
     private static bool IsRollingOut(EtcdLive live) =>
-        live.Record is { HasBegun: true }
-        || (live.Record?.DowngradedFrom is not null && live.Voters.Any(voter => MemberHealth.Status(voter)?.DowngradeTarget is not null));
+        live.Record is { HasStarted: true }
+        || (
+            live.Record?.DowngradedFrom is not null && live.Voters.Any(voter => MemberHealth.GetStatus(voter)?.DowngradeTarget is not null)
+        );
 
     /// <summary>A member with a ready pod is not counted, because it may serve clients although the operator cannot reach it.</summary>
     private static bool HasLostQuorum(EtcdLive live)
@@ -43,7 +45,7 @@ internal static class EtcdAdmission
         }
 
         var members = live.Members.Where(member => member.Index != successor.Seed).ToArray();
-        var down = members.Count(MemberHealth.IsDown);
-        return successor.OnlyWithoutQuorum || members.Length - down < Quorum.Majority(members.Length);
+        var downCount = members.Count(MemberHealth.IsDown);
+        return successor.OnlyWithoutQuorum || members.Length - downCount < Quorum.GetMajority(members.Length);
     }
 }

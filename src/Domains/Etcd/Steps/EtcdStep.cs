@@ -33,7 +33,7 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
     /// <summary>Sends a cluster-wide change to a healthy voter.</summary>
     private static async Task<StepOutcome> CallVoterAsync(EtcdExecution execution, Func<IEtcdEndpoint, Task> change)
     {
-        if (execution.Voter() is not { } voter)
+        if (execution.FindVoter() is not { } voter)
         {
             return NoVoter;
         }
@@ -43,5 +43,5 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
         return Done;
     }
 
-    private static EtcdNames Names(EtcdLive live) => new(live.Cluster);
+    private static EtcdNames GetNames(EtcdLive live) => new(live.Cluster);
 }

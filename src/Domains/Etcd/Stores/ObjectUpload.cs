@@ -11,57 +11,57 @@ namespace GitOpsOperator.Domains.Etcd.Stores;
 internal static class ObjectUpload
 {
     /// <summary>The minimum part size. A failed part is resent in full, and a store accepts at most 10,000 parts per upload.</summary>
-    private const long SmallestPart = 16 * 1024 * 1024;
+    private const long MinPartBytes = 16 * 1024 * 1024;
 
-    private const int MostParts = 9_000;
+    private const int MaxParts = 9_000;
 
     private const int BufferSize = 1024 * 1024;
 
     public static async Task SendAsync(
         AmazonS3Client client,
         string path,
-        StoredObject to,
+        StoredObject target,
         TimeSpan cleanupLimit,
         CancellationToken cancellationToken
     )
     {
         var length = new FileInfo(path).Length;
-        if (length <= SmallestPart)
+        if (length <= MinPartBytes)
         {
-            var whole = new PutObjectRequest
+            var putRequest = new PutObjectRequest
             {
-                BucketName = to.Bucket,
-                Key = to.Name,
+                BucketName = target.Bucket,
+                Key = target.Name,
                 FilePath = path,
-                MD5Digest = await HashAsync(path, 0, length, cancellationToken),
+                MD5Digest = await ComputeMd5Async(path, 0, length, cancellationToken),
                 UseChunkEncoding = false,
             };
-            whole.Metadata[to.HashKey] = to.Hash;
-            await client.PutObjectAsync(whole, cancellationToken);
+            putRequest.Metadata[target.HashKey] = target.Hash;
+            await client.PutObjectAsync(putRequest, cancellationToken);
             return;
         }
 
-        var begin = new InitiateMultipartUploadRequest { BucketName = to.Bucket, Key = to.Name };
-        begin.Metadata[to.HashKey] = to.Hash;
-        var upload = (await client.InitiateMultipartUploadAsync(begin, cancellationToken)).UploadId;
+        var initiateRequest = new InitiateMultipartUploadRequest { BucketName = target.Bucket, Key = target.Name };
+        initiateRequest.Metadata[target.HashKey] = target.Hash;
+        var uploadId = (await client.InitiateMultipartUploadAsync(initiateRequest, cancellationToken)).UploadId;
         try
         {
-            var size = Math.Max(SmallestPart, (length / MostParts) + 1);
+            var size = Math.Max(MinPartBytes, (length / MaxParts) + 1);
             var parts = new List<PartETag>();
             for (long position = 0; position < length; position += size)
             {
-                var left = Math.Min(size, length - position);
+                var partSize = Math.Min(size, length - position);
                 var part = await client.UploadPartAsync(
                     new UploadPartRequest
                     {
-                        BucketName = to.Bucket,
-                        Key = to.Name,
-                        UploadId = upload,
+                        BucketName = target.Bucket,
+                        Key = target.Name,
+                        UploadId = uploadId,
                         PartNumber = parts.Count + 1,
                         FilePath = path,
                         FilePosition = position,
-                        PartSize = left,
-                        MD5Digest = await HashAsync(path, position, left, cancellationToken),
+                        PartSize = partSize,
+                        MD5Digest = await ComputeMd5Async(path, position, partSize, cancellationToken),
                         UseChunkEncoding = false,
                     },
                     cancellationToken
@@ -72,9 +72,9 @@ internal static class ObjectUpload
             await client.CompleteMultipartUploadAsync(
                 new()
                 {
-                    BucketName = to.Bucket,
-                    Key = to.Name,
-                    UploadId = upload,
+                    BucketName = target.Bucket,
+                    Key = target.Name,
+                    UploadId = uploadId,
                     PartETags = parts,
                 },
                 cancellationToken
@@ -84,13 +84,13 @@ internal static class ObjectUpload
         {
             // Abort the upload, because the parts of an incomplete upload incur storage costs but do not appear in object listings.
             using var cleanup = new CancellationTokenSource(cleanupLimit);
-            await client.AbortMultipartUploadAsync(to.Bucket, to.Name, upload, cleanup.Token);
+            await client.AbortMultipartUploadAsync(target.Bucket, target.Name, uploadId, cleanup.Token);
             throw;
         }
     }
 
     /// <summary>Returns the MD5 hash of a range of the file, formatted for the Content-MD5 header.</summary>
-    private static async Task<string> HashAsync(string path, long position, long length, CancellationToken cancellationToken)
+    private static async Task<string> ComputeMd5Async(string path, long position, long length, CancellationToken cancellationToken)
     {
         await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0, useAsync: true);
         file.Position = position;
@@ -98,16 +98,16 @@ internal static class ObjectUpload
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
 #pragma warning restore CA5351
         var buffer = new byte[BufferSize];
-        for (var left = length; left > 0; )
+        for (var remainingBytes = length; remainingBytes > 0; )
         {
-            var read = await file.ReadAsync(buffer.AsMemory(0, (int)Math.Min(buffer.Length, left)), cancellationToken);
-            if (read == 0)
+            var bytesRead = await file.ReadAsync(buffer.AsMemory(0, (int)Math.Min(buffer.Length, remainingBytes)), cancellationToken);
+            if (bytesRead == 0)
             {
-                throw new EndOfStreamException($"{path} was truncated during the upload (at least {left} bytes are missing)");
+                throw new EndOfStreamException($"{path} was truncated during the upload (at least {remainingBytes} bytes are missing)");
             }
 
-            hash.AppendData(buffer, 0, read);
-            left -= read;
+            hash.AppendData(buffer, 0, bytesRead);
+            remainingBytes -= bytesRead;
         }
 
         return Convert.ToBase64String(hash.GetHashAndReset());

@@ -20,7 +20,7 @@ namespace GitOpsOperator.Domains.Etcd.Stores;
 /// </exception>
 internal sealed partial class SnapshotStore : IDisposable
 {
-    private const int Readings = 3;
+    private const int MaxReadAttempts = 3;
     private const int MaxStalls = 3;
 
     private const string HashKey = "sha256";
@@ -71,7 +71,7 @@ internal sealed partial class SnapshotStore : IDisposable
     /// <param name="folder">The cluster's folder, relative to the store's prefix and without a trailing slash.</param>
     /// <param name="purpose">The purpose of the snapshot, which becomes part of the object name.</param>
     /// <param name="keep">The number of most recent snapshots to keep, including this one.</param>
-    /// <param name="retain">The policy for keeping older snapshots.</param>
+    /// <param name="retention">The policy for keeping older snapshots.</param>
     /// <param name="warn">Receives a warning if old snapshots cannot be deleted. The backup still succeeds in that case.</param>
     /// <returns>The full name of the object.</returns>
     public Task<string> PutAsync(
@@ -79,7 +79,7 @@ internal sealed partial class SnapshotStore : IDisposable
         string folder,
         string purpose,
         int keep,
-        SnapshotRetention retain,
+        SnapshotRetention retention,
         Action<string> warn,
         CancellationToken cancellationToken
     ) =>
@@ -92,7 +92,7 @@ internal sealed partial class SnapshotStore : IDisposable
                 await ObjectUpload.SendAsync(_client, path, new(_store.Bucket, name, HashKey, hash), _stallLimit, cancellationToken);
                 try
                 {
-                    if (await StoredHashAsync(name, cancellationToken) != hash)
+                    if (await HashObjectAsync(name, cancellationToken) != hash)
                     {
                         throw new SnapshotStoreException($"checksum mismatch after uploading {name}. The corrupt object was deleted");
                     }
@@ -108,11 +108,12 @@ internal sealed partial class SnapshotStore : IDisposable
 
                 try
                 {
-                    await DeleteOldAsync($"{_store.Prefix}{folder}/", name, keep, retain, cancellationToken);
+                    await DeleteExpiredAsync($"{_store.Prefix}{folder}/", name, keep, retention, cancellationToken);
                 }
-                catch (Exception e) when (e is AmazonServiceException or HttpRequestException || _tooManyStalls.Task.IsCompleted)
+                catch (Exception exception)
+                    when (exception is AmazonServiceException or HttpRequestException || _tooManyStalls.Task.IsCompleted)
                 {
-                    warn($"Cannot delete old snapshots: {e.Message}");
+                    warn($"Cannot delete old snapshots: {exception.Message}");
                 }
 
                 return name;
@@ -125,50 +126,50 @@ internal sealed partial class SnapshotStore : IDisposable
         RunWithLocationInErrorsAsync(
             async cancellationToken =>
             {
-                string? told = null;
+                string? expectedHash = null;
                 await using (var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write))
                 {
                     await ReadAsync(
                         name,
-                        async found =>
+                        async response =>
                         {
                             file.SetLength(0);
-                            await found.ResponseStream.CopyToAsync(file, cancellationToken);
-                            return told = found.Metadata[HashKey];
+                            await response.ResponseStream.CopyToAsync(file, cancellationToken);
+                            return expectedHash = response.Metadata[HashKey];
                         },
                         cancellationToken
                     );
                 }
 
-                return told is null || told == await HashAsync(File.OpenRead(path), cancellationToken)
+                return expectedHash is null || expectedHash == await HashAsync(File.OpenRead(path), cancellationToken)
                     ? name
                     : throw new SnapshotStoreException($"checksum mismatch: {name} differs from the snapshot that was originally uploaded");
             },
             cancellationToken
         );
 
-    private Task<string?> StoredHashAsync(string name, CancellationToken cancellationToken) =>
-        ReadAsync(name, async stored => (string?)await HashAsync(stored.ResponseStream, cancellationToken), cancellationToken);
+    private Task<string?> HashObjectAsync(string name, CancellationToken cancellationToken) =>
+        ReadAsync(name, async response => (string?)await HashAsync(response.ResponseStream, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Reads an object and retries if the response body is truncated. The AWS SDK retries failed requests but not truncated responses.
     /// </summary>
     private async Task<string?> ReadAsync(string name, Func<GetObjectResponse, Task<string?>> read, CancellationToken cancellationToken)
     {
-        for (var left = Readings - 1; ; left--)
+        for (var retriesLeft = MaxReadAttempts - 1; ; retriesLeft--)
         {
             try
             {
-                using var stored = await _client.GetObjectAsync(_store.Bucket, name, cancellationToken);
-                return await read(stored);
+                using var response = await _client.GetObjectAsync(_store.Bucket, name, cancellationToken);
+                return await read(response);
             }
-            catch (IOException) when (left > 0)
+            catch (IOException) when (retriesLeft > 0)
             {
                 // Retry from the start of the object.
             }
-            catch (IOException e)
+            catch (IOException exception)
             {
-                throw new SnapshotStoreException($"cannot finish reading {name}: {e.Message}", e);
+                throw new SnapshotStoreException($"cannot finish reading {name}: {exception.Message}", exception);
             }
         }
     }
@@ -177,20 +178,26 @@ internal sealed partial class SnapshotStore : IDisposable
     /// Deletes expired snapshots. Objects whose names do not follow the snapshot naming scheme are ignored. The snapshot that was just
     /// uploaded is kept regardless of its timestamp.
     /// </summary>
-    private async Task DeleteOldAsync(string folder, string newest, int keep, SnapshotRetention retain, CancellationToken cancellationToken)
+    private async Task DeleteExpiredAsync(
+        string folder,
+        string newest,
+        int keep,
+        SnapshotRetention retention,
+        CancellationToken cancellationToken
+    )
     {
-        var taken = new Dictionary<string, DateTime>(StringComparer.Ordinal);
+        var timestamps = new Dictionary<string, DateTime>(StringComparer.Ordinal);
         var request = new ListObjectsV2Request { BucketName = _store.Bucket, Prefix = folder };
         do
         {
             var page = await _client.ListObjectsV2Async(request, cancellationToken);
             foreach (var item in page.S3Objects ?? [])
             {
-                if (TimeOf(item.Key[folder.Length..]) is { } time)
+                if (ParseTimestamp(item.Key[folder.Length..]) is { } time)
                 {
                     // Use the object's modification time if it is earlier than the timestamp in the name. Otherwise, a snapshot with a
                     // future timestamp in its name would be kept in place of newer snapshots.
-                    taken[item.Key] = item.LastModified?.ToUniversalTime() is { } stored && stored < time ? stored : time;
+                    timestamps[item.Key] = item.LastModified?.ToUniversalTime() is { } modifiedAt && modifiedAt < time ? modifiedAt : time;
                 }
             }
 
@@ -198,16 +205,16 @@ internal sealed partial class SnapshotStore : IDisposable
         } while (request.ContinuationToken is not null);
 
         // Delete objects individually. Older stores require a checksum for bulk deletes, and this client does not send that checksum.
-        var kept = retain.Kept(taken.Values, keep);
-        foreach (var (old, _) in taken.Where(one => one.Key != newest && !kept.Contains(one.Value)))
+        var retainedTimes = retention.SelectRetained(timestamps.Values, keep);
+        foreach (var (key, _) in timestamps.Where(entry => entry.Key != newest && !retainedTimes.Contains(entry.Value)))
         {
-            await _client.DeleteObjectAsync(_store.Bucket, old, cancellationToken);
+            await _client.DeleteObjectAsync(_store.Bucket, key, cancellationToken);
         }
     }
 
     /// <summary>Returns the timestamp in a snapshot's name, or null if the name has another format.</summary>
-    private static DateTime? TimeOf(string name) =>
-        Own().IsMatch(name)
+    private static DateTime? ParseTimestamp(string name) =>
+        SnapshotNameRegex().IsMatch(name)
         && DateTime.TryParseExact(name[..TimeFormat.Length], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
             ? time
             : null;
@@ -230,7 +237,7 @@ internal sealed partial class SnapshotStore : IDisposable
 
     private async Task<string> RunWithLocationInErrorsAsync(Func<CancellationToken, Task<string>> call, CancellationToken cancellationToken)
     {
-        var where = $"bucket {_store.Bucket}{(_store.Endpoint is { } endpoint ? $" at {endpoint}" : "")}";
+        var location = $"bucket {_store.Bucket}{(_store.Endpoint is { } endpoint ? $" at {endpoint}" : "")}";
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
@@ -239,33 +246,36 @@ internal sealed partial class SnapshotStore : IDisposable
             await abort.CancelAsync();
             return await transfer;
         }
-        catch (Exception e)
-            when ((e is OperationCanceledException or TimeoutException || _tooManyStalls.Task.IsCompleted)
+        catch (Exception exception)
+            when ((exception is OperationCanceledException or TimeoutException || _tooManyStalls.Task.IsCompleted)
                 && !cancellationToken.IsCancellationRequested
             )
         {
-            throw new SnapshotStoreException($"{where}: the transfer timed out. Check the store and any proxy or firewall in between", e);
+            throw new SnapshotStoreException(
+                $"{location}: the transfer timed out. Check the store and any proxy or firewall in between",
+                exception
+            );
         }
-        catch (AmazonServiceException e)
+        catch (AmazonServiceException exception)
         {
-            throw new SnapshotStoreException($"{where}: {e.Message.TrimEnd('.')}{Advice(e)}", e);
+            throw new SnapshotStoreException($"{location}: {exception.Message.TrimEnd('.')}{SuggestFix(exception)}", exception);
         }
-        catch (AmazonClientException e) when (e.InnerException is AmazonSecurityTokenServiceException refused)
+        catch (AmazonClientException exception) when (exception.InnerException is AmazonSecurityTokenServiceException stsError)
         {
             // The SDK's own message names only the role, and omits the reason that STS returned.
             throw new SnapshotStoreException(
-                $"{where}: {e.Message}: {refused.Message.TrimEnd('.')}. Check that the role's trust policy allows the pod's ServiceAccount",
-                e
+                $"{location}: {exception.Message}: {stsError.Message.TrimEnd('.')}. Check that the role's trust policy allows the pod's ServiceAccount",
+                exception
             );
         }
-        catch (Exception e) when (e is AmazonClientException or HttpRequestException or WebException)
+        catch (Exception exception) when (exception is AmazonClientException or HttpRequestException or WebException)
         {
-            throw new SnapshotStoreException($"{where}: {e.Message}", e);
+            throw new SnapshotStoreException($"{location}: {exception.Message}", exception);
         }
     }
 
-    private static string Advice(AmazonServiceException e) =>
-        e.ErrorCode switch
+    private static string SuggestFix(AmazonServiceException exception) =>
+        exception.ErrorCode switch
         {
             "NoSuchBucket" => ". Create the bucket, or specify an existing bucket",
             "InvalidAccessKeyId" or "SignatureDoesNotMatch" => ". Check the Secret that contains the credentials",
@@ -276,7 +286,7 @@ internal sealed partial class SnapshotStore : IDisposable
         };
 
     [GeneratedRegex(@"\A[0-9]{8}-[0-9]{6}-[^/]+\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Own();
+    private static partial Regex SnapshotNameRegex();
 }
 
 /// <summary>Thrown when a snapshot cannot be uploaded or downloaded. The message includes the location and the cause.</summary>

@@ -22,35 +22,35 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     /// Secrets in <c>Result</c> are masked. <c>Monitors</c> contains the error of each invalid monitor, keyed by <c>Kind
     /// namespace/name</c>. The dictionary is empty if no monitor caused an error.
     /// </returns>
-    public async Task<(ToolResult Result, Dictionary<string, string> Monitors)> ReadAsync(
+    public async Task<(ToolResult Result, Dictionary<string, string> Monitors)> ValidateAsync(
         ConfigMapping configuration,
         CancellationToken cancellationToken
     )
     {
-        var monitors = new Dictionary<string, string>();
+        var monitorErrors = new Dictionary<string, string>();
         var jobs = (configuration["scrape_configs"] as ConfigSequence)?.ToArray() ?? [];
-        var isDivided = jobs.Length > JobsPerBatch;
-        var whole = ShardConfiguration.TextOf(isDivided ? configuration.Without("scrape_configs") : configuration, 0, input.Spec);
-        var result = await RunPromtoolAsync([whole], () => whole, cancellationToken);
+        var isBatched = jobs.Length > JobsPerBatch;
+        var configText = ShardConfiguration.RenderText(isBatched ? configuration.Without("scrape_configs") : configuration, 0, input.Spec);
+        var result = await RunPromtoolAsync([configText], () => configText, cancellationToken);
         var global = configuration["global"]!;
-        if (result is ToolResult.Valid ? !isDivided : await RunPromtoolAsync(global, [], cancellationToken) is not ToolResult.Valid)
+        if (result is ToolResult.Valid ? !isBatched : await RunPromtoolAsync(global, [], cancellationToken) is not ToolResult.Valid)
         {
             // No search for invalid monitors is needed: either the configuration is valid or its global section is invalid. Every batch
             // includes the global section, so an error in that section would make every monitor appear invalid.
-            return (result, monitors);
+            return (result, monitorErrors);
         }
 
-        foreach (var part in SplitIntoBatches(jobs))
+        foreach (var batch in SplitIntoBatches(jobs))
         {
-            var found = await RunPromtoolAsync(global, part, cancellationToken);
-            result = result.Combine(found);
-            if (found is not ToolResult.Valid)
+            var batchResult = await RunPromtoolAsync(global, batch, cancellationToken);
+            result = result.Combine(batchResult);
+            if (batchResult is not ToolResult.Valid)
             {
-                await SearchAsync(global, ByMonitor(part), monitors, cancellationToken);
+                await BisectMonitorsAsync(global, GroupByMonitor(batch), monitorErrors, cancellationToken);
             }
         }
 
-        return (result, monitors);
+        return (result, monitorErrors);
     }
 
     /// <summary>
@@ -60,27 +60,27 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     private static IEnumerable<ConfigNode[]> SplitIntoBatches(ConfigNode[] jobs)
     {
         var count = BitOperations.RoundUpToPowerOf2((uint)((jobs.Length / JobsPerBatch) + 1));
-        return jobs.GroupBy(job => JobText.Render(job).Place % count).Select(part => part.ToArray());
+        return jobs.GroupBy(job => JobText.Render(job).MonitorHash % count).Select(batch => batch.ToArray());
     }
 
-    private static (string Monitor, ConfigNode[] Jobs)[] ByMonitor(IEnumerable<ConfigNode> jobs) =>
+    private static (string Monitor, ConfigNode[] RenderJobs)[] GroupByMonitor(IEnumerable<ConfigNode> jobs) =>
         [
-            .. jobs.GroupBy(job => RenderingWithValues.MonitorOf(JobText.NameOf(job)))
-                .Where(some => some.Key is not null)
-                .Select(some => (some.Key!, some.ToArray())),
+            .. jobs.GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
+                .Where(group => group.Key is not null)
+                .Select(group => (group.Key!, group.ToArray())),
         ];
 
     /// <summary>
     /// Finds the invalid monitors by bisection. A few dozen promtool runs are enough to find a few invalid monitors among hundreds.
     /// </summary>
-    private async Task SearchAsync(
+    private async Task BisectMonitorsAsync(
         ConfigNode global,
-        (string Monitor, ConfigNode[] Jobs)[] monitors,
-        Dictionary<string, string> faults,
+        (string Monitor, ConfigNode[] RenderJobs)[] monitors,
+        Dictionary<string, string> errors,
         CancellationToken cancellationToken
     )
     {
-        var jobs = monitors.SelectMany(monitor => monitor.Jobs);
+        var jobs = monitors.SelectMany(monitor => monitor.RenderJobs);
         var result = monitors.Length == 0 ? null : await RunPromtoolAsync(global, jobs, cancellationToken);
         if (result is null or ToolResult.Valid)
         {
@@ -89,24 +89,28 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
 
         if (monitors.Length > 1)
         {
-            await SearchAsync(global, monitors[..(monitors.Length / 2)], faults, cancellationToken);
-            await SearchAsync(global, monitors[(monitors.Length / 2)..], faults, cancellationToken);
+            await BisectMonitorsAsync(global, monitors[..(monitors.Length / 2)], errors, cancellationToken);
+            await BisectMonitorsAsync(global, monitors[(monitors.Length / 2)..], errors, cancellationToken);
         }
         else if (result is ToolResult.Invalid invalid)
         {
-            faults[monitors[0].Monitor] = $"promtool validation failed: {invalid.Error}";
+            errors[monitors[0].Monitor] = $"promtool validation failed: {invalid.Error}";
         }
     }
 
     private Task<ToolResult> RunPromtoolAsync(ConfigNode global, IEnumerable<ConfigNode> jobs, CancellationToken cancellationToken)
     {
-        var rest = new ConfigMapping { { "global", global } };
-        return RunPromtoolAsync(JobText.IdentityOf(rest, jobs, input.Spec), () => JobText.Join(rest, jobs, input.Spec), cancellationToken);
+        var baseConfig = new ConfigMapping { { "global", global } };
+        return RunPromtoolAsync(
+            JobText.GetCacheKey(baseConfig, jobs, input.Spec),
+            () => JobText.RenderConfiguration(baseConfig, jobs, input.Spec),
+            cancellationToken
+        );
     }
 
     private async Task<ToolResult> RunPromtoolAsync(IEnumerable<string> content, Func<string> text, CancellationToken cancellationToken)
     {
-        var result = await promtool.ConfigurationAsync(input.Version, content, text, input.IsAgent, cancellationToken);
-        return result.Mask(message => ConfigurationSecrets.MaskIn(message, text()));
+        var result = await promtool.CheckConfigurationAsync(input.Version, content, text, input.IsAgent, cancellationToken);
+        return result.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, text()));
     }
 }

@@ -10,16 +10,16 @@ internal static class ConfigurationMark
 {
     private const string RuleFolder = "/etc/prometheus/rules";
 
-    /// <param name="scraping">The number of shards that share the targets, or 0 if this shard scrapes no targets.</param>
-    public static void AddTo(ConfigMapping configuration, string digest, int scraping, bool isAgent)
+    /// <param name="scrapingShards">The number of shards that share the targets, or 0 if this shard scrapes no targets.</param>
+    public static void AddTo(ConfigMapping configuration, string digest, int scrapingShards, bool isAgent)
     {
-        var marker = PrometheusMarkers.Configuration(digest, scraping);
+        var marker = PrometheusMarkers.FormatConfiguration(digest, scrapingShards);
         if (isAgent)
         {
             // Agents reject rule_files, so the digest marker is stored in a URL parameter of a dummy scrape job. The dummy job has no
             // targets and sends no requests. Its scrape interval is short, because the operator reads the longest interval of any job from
             // the configuration.
-            SequenceIn(configuration, "scrape_configs")
+            GetOrAddSequence(configuration, "scrape_configs")
                 .Add(
                     new ConfigMapping
                     {
@@ -34,11 +34,11 @@ internal static class ConfigurationMark
         }
         else
         {
-            SequenceIn(configuration, "rule_files").Add($"{RuleFolder}/{marker}/*.yaml");
+            GetOrAddSequence(configuration, "rule_files").Add($"{RuleFolder}/{marker}/*.yaml");
         }
     }
 
-    private static ConfigSequence SequenceIn(ConfigMapping configuration, string key)
+    private static ConfigSequence GetOrAddSequence(ConfigMapping configuration, string key)
     {
         if (configuration[key] is not ConfigSequence sequence)
         {

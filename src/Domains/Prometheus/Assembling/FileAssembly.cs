@@ -21,7 +21,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     /// <param name="shards">The number of shards that need a configuration.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
-    /// <param name="former">
+    /// <param name="fallback">
     /// The last known good Prometheus settings. If set, rendering uses the Secret and ConfigMap values that were stored with those
     /// settings. If null, the current values are read from Kubernetes.
     /// </param>
@@ -29,19 +29,24 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         PrometheusDocument document,
         int shards,
         PrometheusLive? live,
-        OwnSettings? former,
+        OwnSettings? fallback,
         CancellationToken cancellationToken
     )
     {
         var ledger = new PrometheusLedger(document.Key, live?.Confirmed, _incomplete);
-        ledger.Select(document, cluster);
-        var selected = ledger.List(ResourceForm.Current).Select(resource => (MonitoringDocument)resource.Document!);
-        var input = SelectedObjects.InputOf(document.Prometheus, [.. selected], live?.VersionInForce) with { OwnValues = former?.Values };
+        ledger.SelectResources(document, cluster);
+        var resources = ledger.ListResources(ResourceForm.Current).Select(resource => (MonitoringDocument)resource.Document!);
+        var input = SelectedObjects.CreateInput(document.Prometheus, [.. resources], live?.EffectiveVersion) with
+        {
+            OwnValues = fallback?.Values,
+        };
         var ruleFiles = await ValidatedRuleFiles.RenderAsync(input, ledger, live, promtool, cancellationToken);
         var hasRules = input.Spec["ruleSelector"].Exists;
-        var rules = hasRules ? RuleFile.Distribute(ruleFiles, live?.Confirmed?.Rules ?? [], PrometheusLayout.Mounted(live).RuleMaps) : [];
+        var rules = hasRules
+            ? RuleFile.Distribute(ruleFiles, live?.Confirmed?.Rules ?? [], PrometheusLayout.GetMounted(live).RuleMaps)
+            : [];
         var names = new PrometheusNames(document.Key);
-        input = input with { RuleFolders = [.. rules.Select((_, index) => names.RuleFolder(index))] };
+        input = input with { RuleFolders = [.. rules.Select((_, index) => names.GetRuleFolder(index))] };
         return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
     }
 
@@ -57,51 +62,53 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     {
         var (rendering, validation) = await ValidatedRendering.RenderAsync(input, referenced, ledger, promtool, cancellationToken);
         var notes = ledger.Notes;
-        if (rendering.Missing is { } missing)
+        if (rendering.Missing is { } missingError)
         {
-            return Refuse(missing);
+            return Refuse(missingError);
         }
 
         var rendered = rendering.Result;
         var assets = rendering.Assets;
-        notes = notes.AddRange(rendered.Notes.Where(note => !note.Refuses).Select(note => $"{note.Job}: {note.Message}"));
+        notes = notes.AddRange(rendered.Notes.Where(note => !note.IsError).Select(note => $"{note.Job}: {note.Message}"));
         if (rendered.Configuration is not { } configuration)
         {
-            return Refuse(string.Join("; ", rendered.Notes.Where(note => note.Refuses).Select(note => $"{note.Job}: {note.Message}")));
+            return Refuse(string.Join("; ", rendered.Notes.Where(note => note.IsError).Select(note => $"{note.Job}: {note.Message}")));
         }
 
         var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
-        var canDivide = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Admits(input.Version);
-        var rest = configuration.Without("scrape_configs");
-        var all = (ConfigSequence)configuration["scrape_configs"]!;
-        var bytes = Encoding.UTF8.GetByteCount(ConfigWriter.Write(rest)) + all.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
+        var canSplit = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Supports(input.Version);
+        var baseConfig = configuration.Without("scrape_configs");
+        var allJobs = (ConfigSequence)configuration["scrape_configs"]!;
+        var bytes =
+            Encoding.UTF8.GetByteCount(ConfigWriter.Write(baseConfig)) + allJobs.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
         ImmutableArray<MarkedJobs> jobs =
-            canDivide && (bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false)
-                ? RenderedJobs.Create(input).Divide(all, live?.Confirmed?.Jobs.Length ?? 0)
+            canSplit && (bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false)
+                ? RenderedJobs.Create(input).SplitIntoFiles(allJobs, live?.Confirmed?.Jobs.Length ?? 0)
                 : [];
         if (!jobs.IsEmpty)
         {
-            configuration = rest;
-            configuration.Add("scrape_config_files", ConfigSequence.FromTexts([JobFiles.Pattern(jobs.Length)]));
+            configuration = baseConfig;
+            configuration.Add("scrape_config_files", ConfigSequence.FromTexts([JobFiles.GetGlob(jobs.Length)]));
         }
-        else if (bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarnedShare)
+        else if (bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarningRatio)
         {
-            notes = notes.AddRange(WarnAboutSize(bytes, input.Version, canDivide, live));
+            notes = notes.AddRange(WarnAboutSize(bytes, input.Version, canSplit, live));
         }
 
-        var texts = Enumerable.Range(0, shards).Select(shard => Mark(configuration, shard, input, assets, jobs)).ToImmutableArray();
+        var texts = Enumerable.Range(0, shards).Select(shard => RenderShard(configuration, shard, input, assets, jobs)).ToImmutableArray();
         var excess = Encoding.UTF8.GetByteCount(texts[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
-        if (excess > 0 && LargeMonitors.Reject(ledger, excess, assets, rendered.Uses, live?.Confirmed))
+        if (excess > 0 && LargeMonitors.RejectToFit(ledger, excess, assets, rendered.Uses, live?.Confirmed))
         {
             return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
         }
 
-        var allBytes = texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(one => (long)one.Text.Length) + rules.Sum(SizeOf);
-        var refusal = RefuseSize(excess, allBytes, shards, canDivide);
-        if (validation is ToolResult.Invalid { Error: var error } && promtool.IsOlder(input.Version))
+        var allBytes =
+            texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(file => (long)file.Text.Length) + rules.Sum(GetSize);
+        var refusal = FindSizeError(excess, allBytes, shards, canSplit);
+        if (validation is ToolResult.Invalid { Error: var error } && promtool.IsToolOlder(input.Version))
         {
             validation = new ToolResult.NotChecked(
-                $"promtool {promtool.Reader(input.Version)} rejects it, but is older than Prometheus: {error}"
+                $"promtool {promtool.FindToolVersion(input.Version)} rejects it, but is older than Prometheus: {error}"
             );
         }
 
@@ -113,21 +120,21 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         var files = new PrometheusFiles(texts, rules)
         {
-            ShownLater = ShownLater(rendering.Shown, isDivided: !jobs.IsEmpty, input.Spec),
+            LazyRedactedText = DeferDisplayText(rendering.Redacted, isDivided: !jobs.IsEmpty, input.Spec),
             Jobs = jobs,
-            Own = new(input.Spec, rendering.OwnValues),
+            Settings = new(input.Spec, rendering.OwnValues),
             Sources = ledger.Sources,
         };
-        return ledger.RejectAll(SuspectsIn(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current))
+        return ledger.RejectAll(FindSuspects(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current))
             ? await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken)
             : new(files, null, ledger.Selection, notes) { Validation = validation };
 
         // Rules are stored in separate files. The operator can therefore update the rules even if it cannot render a configuration from the
         // new or the last known good Prometheus settings.
-        RenderedFiles Refuse(string why) =>
-            new(null, why, ledger.Selection, notes)
+        RenderedFiles Refuse(string reason) =>
+            new(null, reason, ledger.Selection, notes)
             {
-                ForWhatRuns =
+                ForRunningPods =
                     live?.Confirmed is { } confirmed && confirmed.Rules.Length == rules.Length
                         ? confirmed with
                         {
@@ -138,15 +145,15 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             };
     }
 
-    private static IEnumerable<string> WarnAboutSize(long bytes, PrometheusVersion version, bool canDivide, PrometheusLive? live)
+    private static IEnumerable<string> WarnAboutSize(long bytes, PrometheusVersion version, bool canSplit, PrometheusLive? live)
     {
         var usage = $"the configuration uses {bytes >> 10} KiB of the {PrometheusLimits.ConfigurationBytes >> 10} KiB limit";
-        if (!canDivide)
+        if (!canSplit)
         {
             yield return $"{usage} for Prometheus {version}. To use any number of monitors, "
                 + $"upgrade to {VersionGates.ScrapeConfigFiles.Range}";
         }
-        else if (PrometheusLayout.Mounted(live).JobSecrets == 0)
+        else if (PrometheusLayout.GetMounted(live).JobSecrets == 0)
         {
             yield return $"{usage} for one Secret. Beyond that limit, the pods must restart to mount more Secrets";
         }
@@ -154,11 +161,11 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     /// <summary>Returns a message that explains which size limit the files exceed, or null if the files are within all limits.</summary>
     /// <param name="excess">The number of bytes by which the configuration exceeds the capacity of a Secret.</param>
-    private static string? RefuseSize(long excess, long allBytes, int shards, bool canDivide)
+    private static string? FindSizeError(long excess, long allBytes, int shards, bool canSplit)
     {
         if (excess > 0)
         {
-            var remediation = canDivide
+            var remediation = canSplit
                 ? "Reduce the size of the certificates or the largest monitor"
                 : "Select fewer monitors or use a newer Prometheus version";
             return "the configuration and its certificates exceed the Secret size limit of "
@@ -175,7 +182,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     }
 
     /// <summary>Returns the monitors whose current version was rejected by a running Prometheus.</summary>
-    private static IEnumerable<KeyValuePair<string, string>> SuspectsIn(PrometheusFiles files, PrometheusLive? live)
+    private static IEnumerable<KeyValuePair<string, string>> FindSuspects(PrometheusFiles files, PrometheusLive? live)
     {
         if (live is null || live.Suspects.ByName.IsEmpty)
         {
@@ -183,30 +190,30 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         }
 
         return from monitor in LastKnownGoodMonitors.FromFiles(files).Keys
-            let why = live.GetPostponementReason(monitor, ResourceDigests.GetDigests(files)[monitor])
-            where why is not null
-            select KeyValuePair.Create(monitor, why);
+            let reason = live.GetPostponementReason(monitor, ResourceDigests.GetDigests(files)[monitor])
+            where reason is not null
+            select KeyValuePair.Create(monitor, reason);
     }
 
-    private static long SizeOf(MarkedRules rules) => rules.Files.Sum(file => (long)file.Value.Length);
+    private static long GetSize(MarkedRules rules) => rules.Files.Sum(file => (long)file.Value.Length);
 
     /// <summary>
     /// Defers rendering of the configuration text that is displayed to users. This is a separate method so that the closure captures only
     /// these three arguments.
     /// </summary>
-    private static Lazy<string?> ShownLater(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
-        new(() => tree is null ? null : Show(tree, isDivided, spec));
+    private static Lazy<string?> DeferDisplayText(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
+        new(() => tree is null ? null : RenderDisplayText(tree, isDivided, spec));
 
-    private static string Show(ConfigMapping tree, bool isDivided, SpecNode spec) =>
+    private static string RenderDisplayText(ConfigMapping tree, bool isDivided, SpecNode spec) =>
         isDivided
-            ? JobText.Join(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
-            : ShardConfiguration.TextOf(tree, 0, spec);
+            ? JobText.RenderConfiguration(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
+            : ShardConfiguration.RenderText(tree, 0, spec);
 
     /// <summary>
     /// Renders the configuration of one shard and embeds the configuration's digest. A shard that is retained only for its data after a
     /// scale-down gets a configuration without scrape jobs. That shard also sends no alerts, because its rules evaluate stale data.
     /// </summary>
-    private static MarkedText Mark(
+    private static MarkedText RenderShard(
         ConfigMapping configuration,
         int shard,
         RenderingInput input,
@@ -214,17 +221,17 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         ImmutableArray<MarkedJobs> jobs
     )
     {
-        var scraping = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
-        var isKept = shard >= scraping;
-        var mapping = ShardConfiguration.ForShard(configuration, shard, input.Spec);
-        mapping = isKept ? mapping.Without("scrape_configs").Without("scrape_config_files").Without("alerting") : mapping;
+        var scrapingShards = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
+        var isRetained = shard >= scrapingShards;
+        var mapping = ShardConfiguration.ExpandForShard(configuration, shard, input.Spec);
+        mapping = isRetained ? mapping.Without("scrape_configs").Without("scrape_config_files").Without("alerting") : mapping;
 
         var digest = Digests.Combine([
             ConfigWriter.Write(mapping),
             .. assets.SelectMany(asset => new[] { asset.Key, asset.Value }),
-            .. isKept ? [] : jobs.Select(one => one.Digest),
+            .. isRetained ? [] : jobs.Select(file => file.Digest),
         ]);
-        ConfigurationMark.AddTo(mapping, digest, isKept ? 0 : scraping, input.IsAgent);
+        ConfigurationMark.AddTo(mapping, digest, isRetained ? 0 : scrapingShards, input.IsAgent);
         return new(digest, ConfigWriter.Write(mapping)) { Assets = assets };
     }
 }

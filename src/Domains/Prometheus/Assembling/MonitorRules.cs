@@ -15,7 +15,7 @@ internal static class MonitorRules
     /// (https://github.com/prometheus/prometheus/blob/main/CHANGELOG.md). If Prometheus is older than the minimum version, the entire
     /// scrape job is rejected. If <c>Field</c> is null, the entry applies to the whole service discovery.
     /// </summary>
-    private static readonly (string Discovery, string? Field, PrometheusVersion Since)[] Needed =
+    private static readonly (string Discovery, string? Field, PrometheusVersion Since)[] MinVersions =
     [
         ("scalewaySDConfigs", null, PrometheusVersion.Parse("2.26.0")),
         ("dockerSDConfigs", null, PrometheusVersion.Parse("2.27.0")),
@@ -55,23 +55,23 @@ internal static class MonitorRules
     /// <returns>The error messages. Each message starts with the field path and has no trailing period.</returns>
     public static IEnumerable<string> FindErrors(RenderingInput input, MonitorObject monitor)
     {
-        var classes = input.Spec["scrapeClasses"].Items.Select(known => known["name"].Text).ToArray();
+        var classes = input.Spec["scrapeClasses"].Items.Select(scrapeClass => scrapeClass["name"].Text).ToArray();
         if (monitor.Spec["scrapeClass"].Text is { } name && !classes.Contains(name))
         {
             yield return $"scrapeClass: this Prometheus does not define scrape class {name}"
                 + (classes.Length == 0 ? "" : $". Available classes: {string.Join(", ", classes)}");
         }
 
-        foreach (var fault in Within("", monitor.Spec, input.Version))
+        foreach (var error in FindNestedErrors("", monitor.Spec, input.Version))
         {
-            yield return fault;
+            yield return error;
         }
 
-        foreach (var (discovery, field, since) in Needed.Where(needed => input.Version < needed.Since))
+        foreach (var (discovery, field, minVersion) in MinVersions.Where(entry => input.Version < entry.Since))
         {
             if (monitor.Spec[discovery].Items.Any(item => field is null || item[field].Exists))
             {
-                yield return $"{discovery}{(field is null ? "" : $".{field}")}: requires Prometheus {since} or later "
+                yield return $"{discovery}{(field is null ? "" : $".{field}")}: requires Prometheus {minVersion} or later "
                     + $"(current version: {input.Version})";
             }
         }
@@ -82,42 +82,42 @@ internal static class MonitorRules
                 + $"(current version: {input.Version})";
         }
 
-        foreach (var fault in monitor.Spec["azureSDConfigs"].Items.Select(azure => FindAzureError(azure, input.Version)).OfType<string>())
+        foreach (var error in monitor.Spec["azureSDConfigs"].Items.Select(azure => FindAzureError(azure, input.Version)).OfType<string>())
         {
-            yield return $"azureSDConfigs: {fault}";
+            yield return $"azureSDConfigs: {error}";
         }
     }
 
     /// <summary>Recursively checks the fields that can appear at any depth of a spec.</summary>
-    private static IEnumerable<string> Within(string path, SpecNode node, PrometheusVersion version)
+    private static IEnumerable<string> FindNestedErrors(string path, SpecNode node, PrometheusVersion version)
     {
         if (node["proxyFromEnvironment"].Boolean == true && node["proxyUrl"].NonEmptyText is not null)
         {
             yield return $"{path}proxyUrl: cannot be combined with proxyFromEnvironment: true. Remove one of these fields";
         }
 
-        if (node["action"].Text is { } action && ActionsSince.TryGetValue(action, out var since) && version < since)
+        if (node["action"].Text is { } action && ActionsSince.TryGetValue(action, out var minVersion) && version < minVersion)
         {
-            yield return $"{path}action: {action} requires Prometheus {since} or later (current version: {version})";
+            yield return $"{path}action: {action} requires Prometheus {minVersion} or later (current version: {version})";
         }
 
-        var below = node
-            .Fields.SelectMany(field => Within($"{path}{field.Key}.", field.Value, version))
-            .Concat(node.Items.SelectMany((item, index) => Within($"{path[..^1]}[{index}].", item, version)));
-        foreach (var fault in below)
+        var nestedErrors = node
+            .Fields.SelectMany(field => FindNestedErrors($"{path}{field.Key}.", field.Value, version))
+            .Concat(node.Items.SelectMany((item, index) => FindNestedErrors($"{path[..^1]}[{index}].", item, version)));
+        foreach (var error in nestedErrors)
         {
-            yield return fault;
+            yield return error;
         }
     }
 
     private static string? FindAzureError(SpecNode azure, PrometheusVersion version)
     {
-        string[] needed = azure["authenticationMethod"].NonEmptyText switch
+        string[] requiredFields = azure["authenticationMethod"].NonEmptyText switch
         {
             null or "OAuth" => ["tenantID", "clientID", "clientSecret"],
             _ => [],
         };
-        if (needed.FirstOrDefault(field => azure[field].IsBlank) is { } missing)
+        if (requiredFields.FirstOrDefault(field => azure[field].IsBlank) is { } missing)
         {
             return $"{missing}: this field is required for OAuth authentication";
         }

@@ -37,7 +37,7 @@ public sealed class PrometheusAssembly(
         CancellationToken cancellationToken
     )
     {
-        var rendered = await _files.RenderAsync(document, shards, live, former: null, cancellationToken);
+        var rendered = await _files.RenderAsync(document, shards, live, fallback: null, cancellationToken);
         if (live is null)
         {
             return rendered;
@@ -45,29 +45,29 @@ public sealed class PrometheusAssembly(
 
         if (rendered.Files is not { } desired)
         {
-            return await FallbackAsync(document, live, cancellationToken) is { } former
-                ? former with
+            return await RenderFallbackAsync(document, live, cancellationToken) is { } fallback
+                ? fallback with
                 {
                     Files = null,
                     Refusal = rendered.Refusal,
-                    ForWhatRuns = former.Files,
-                    Fallback = former.Files,
+                    ForRunningPods = fallback.Files,
+                    Fallback = fallback.Files,
                 }
                 : rendered;
         }
 
-        var running = await ForWhatRunsAsync(desired, document, shards, live, cancellationToken);
-        var isOwnSuspect = live.HasRefusal && live.Confirmed?.Own != desired.Own;
+        var compatibleFiles = await RenderForRunningPodsAsync(desired, document, shards, live, cancellationToken);
+        var areSettingsSuspect = live.HasRefusal && live.Confirmed?.Settings != desired.Settings;
         return rendered with
         {
-            ForWhatRuns = running?.Digest == desired.Digest ? null : running,
-            Fallback = isOwnSuspect ? (await FallbackAsync(document, live, cancellationToken))?.Files : null,
+            ForRunningPods = compatibleFiles?.Digest == desired.Digest ? null : compatibleFiles,
+            Fallback = areSettingsSuspect ? (await RenderFallbackAsync(document, live, cancellationToken))?.Files : null,
         };
     }
 
     /// <summary>Returns configuration and rule files that the running pods can load, or null if no such files can be rendered.</summary>
     /// <param name="desired">The files that were rendered from the unmodified manifest in Git.</param>
-    private async Task<PrometheusFiles?> ForWhatRunsAsync(
+    private async Task<PrometheusFiles?> RenderForRunningPodsAsync(
         PrometheusFiles desired,
         PrometheusDocument document,
         int shards,
@@ -76,15 +76,15 @@ public sealed class PrometheusAssembly(
     )
     {
         var files = RunningSpec.Find(document.Prometheus.Spec, live) is { } spec
-            ? (await _files.RenderAsync(WithSpec(document, spec), shards, live, former: null, cancellationToken)).Files
+            ? (await _files.RenderAsync(WithSpec(document, spec), shards, live, fallback: null, cancellationToken)).Files
             : desired;
         if (files is null)
         {
             return null;
         }
 
-        var mounted = PrometheusLayout.Mounted(live);
-        if (files.Jobs.Length > mounted.JobSecrets && live.Confirmed is { Shards: [{ ScrapingShards: > 0 }, ..] } confirmed)
+        var layout = PrometheusLayout.GetMounted(live);
+        if (files.Jobs.Length > layout.JobSecrets && live.Confirmed is { Shards: [{ ScrapingShards: > 0 }, ..] } confirmed)
         {
             // The running pods do not mount all Secrets that the new scrape jobs need. Keep the current jobs until the pods are replaced,
             // but update the rules now.
@@ -95,35 +95,44 @@ public sealed class PrometheusAssembly(
             };
         }
 
-        return WithMountedRules(files, mounted).WithNewShardsOf(desired);
+        return WithMountedRules(files, layout).WithNewShardsFrom(desired);
     }
 
     /// <summary>
     /// Renders the monitors and rules from Git with the last known good Prometheus settings. Returns null if those settings are unknown or
     /// if rendering fails. Also returns null if the scrape jobs need more Secrets than the pods mount.
     /// </summary>
-    private async Task<RenderedFiles?> FallbackAsync(PrometheusDocument document, PrometheusLive live, CancellationToken cancellationToken)
+    private async Task<RenderedFiles?> RenderFallbackAsync(
+        PrometheusDocument document,
+        PrometheusLive live,
+        CancellationToken cancellationToken
+    )
     {
-        if (live.Confirmed is not { Own: { } own } confirmed)
+        if (live.Confirmed is not { Settings: { } settings } confirmed)
         {
             return null;
         }
 
-        var former = Selectors.CopyFromGit(own.Spec, document.Prometheus.Spec, MonitorSelection.Prefixes, MonitorSelection.Restrictions);
-        var spec = RunningSpec.Find(former, live) ?? former;
-        var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, own, cancellationToken);
-        var mounted = PrometheusLayout.Mounted(live);
-        return rendered.Files is { } files && files.Jobs.Length <= mounted.JobSecrets
+        var fallbackSpec = Selectors.CopyFromGit(
+            settings.Spec,
+            document.Prometheus.Spec,
+            MonitorSelection.Prefixes,
+            MonitorSelection.Restrictions
+        );
+        var spec = RunningSpec.Find(fallbackSpec, live) ?? fallbackSpec;
+        var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, settings, cancellationToken);
+        var layout = PrometheusLayout.GetMounted(live);
+        return rendered.Files is { } files && files.Jobs.Length <= layout.JobSecrets
             ? rendered with
             {
-                Files = WithMountedRules(files, mounted),
+                Files = WithMountedRules(files, layout),
             }
             : null;
     }
 
     /// <summary>Omits the rule ConfigMaps that the running pods do not mount yet. The remaining rules can be loaded immediately.</summary>
-    private static PrometheusFiles WithMountedRules(PrometheusFiles files, FileLayout mounted) =>
-        files.Rules.Length > mounted.RuleMaps ? files with { Rules = files.Rules[..mounted.RuleMaps] } : files;
+    private static PrometheusFiles WithMountedRules(PrometheusFiles files, FileLayout layout) =>
+        files.Rules.Length > layout.RuleMaps ? files with { Rules = files.Rules[..layout.RuleMaps] } : files;
 
     private static PrometheusDocument WithSpec(PrometheusDocument document, SpecNode spec) =>
         document with

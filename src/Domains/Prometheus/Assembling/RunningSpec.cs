@@ -15,53 +15,56 @@ internal static class RunningSpec
     /// <summary>Returns the derived spec, or null if the running pods can use the given spec unchanged.</summary>
     public static SpecNode? Find(SpecNode spec, PrometheusLive live)
     {
-        if (live.Confirmed is not { Shards: [var first, ..] } || (live.VersionLeftServing ?? live.Version) is not { } runs)
+        if (live.Confirmed is not { Shards: [var firstShard, ..] } || (live.VersionStillServing ?? live.Version) is not { } liveVersion)
         {
             return null;
         }
 
-        var changed = new JsonObject();
-        var desired = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : live.VersionInForce;
-        if (desired != runs)
+        var overrides = new JsonObject();
+        var desired = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : live.EffectiveVersion;
+        if (desired != liveVersion)
         {
-            changed["version"] = $"v{runs}";
+            overrides["version"] = $"v{liveVersion}";
         }
 
-        if (spec["replicas"].WholeNumber != 0 && live.WaitsForShares((int)(spec["shards"].WholeNumber ?? 1)))
+        if (spec["replicas"].WholeNumber != 0 && live.WaitsForTargets((int)(spec["shards"].WholeNumber ?? 1)))
         {
-            changed["shards"] = first.ScrapingShards;
+            overrides["shards"] = firstShard.ScrapingShards;
 
             // Keep the old sharding strategy too. The old shard count may be lower than the number of zones in Git, which would leave a
             // zone unscraped.
-            if (live.Confirmed.Own?.Spec["shardingStrategy"] is { } strategy)
+            if (live.Confirmed.Settings?.Spec["shardingStrategy"] is { } strategy)
             {
-                changed["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
+                overrides["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
             }
         }
 
-        if (VersionGates.Storage.Retention.Admits(runs) && LongestKept(Retention.Desired(spec, runs), live) is { } kept)
+        if (
+            VersionGates.Storage.Retention.Supports(liveVersion)
+            && FindMaxRetention(Retention.FromSpec(spec, liveVersion), live) is { } retention
+        )
         {
-            changed["retention"] = kept.TimeText ?? "";
-            changed["retentionSize"] = kept.SizeText ?? "";
-            if (kept.Percentage is not null || spec["retentionPercentage"].Exists)
+            overrides["retention"] = retention.TimeText ?? "";
+            overrides["retentionSize"] = retention.SizeText ?? "";
+            if (retention.Percentage is not null || spec["retentionPercentage"].Exists)
             {
-                changed["retentionPercentage"] = kept.Percentage;
+                overrides["retentionPercentage"] = retention.Percentage;
             }
         }
 
-        return changed.Count == 0 ? null : spec.With(changed);
+        return overrides.Count == 0 ? null : spec.With(overrides);
     }
 
     /// <summary>
     /// Returns the longest retention currently in use, if the desired retention is shorter than that. Otherwise, returns null. Newer
     /// Prometheus versions apply a shorter retention as soon as they reload the configuration, and the deleted data cannot be recovered.
     /// </summary>
-    private static Retention? LongestKept(Retention desired, PrometheusLive live) =>
+    private static Retention? FindMaxRetention(Retention desired, PrometheusLive live) =>
         live
             .Shards.SelectMany(shard => shard.Replicas)
-            .Select(replica => replica.Process()?.Retention)
-            .Append(live.Kept?.Retention)
+            .Select(replica => replica.GetProcess()?.Retention)
+            .Append(live.KeptHistory?.Retention)
             .OfType<Retention>()
-            .Where(kept => kept != Retention.None && desired.IsShorterThan(kept))
-            .MaxBy(kept => (kept.Time ?? TimeSpan.MaxValue, kept.Bytes ?? long.MaxValue, kept.Percentage ?? 100));
+            .Where(retention => retention != Retention.None && desired.IsShorterThan(retention))
+            .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue, retention.Percentage ?? 100));
 }

@@ -20,10 +20,10 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         CancellationToken cancellationToken
     )
     {
-        var known = RenderedJobs.Create(input);
+        var jobCache = RenderedJobs.Create(input);
         foreach (var (name, monitor) in input.Monitors.Where(monitor => ledger.GetForm(monitor.Name) == ResourceForm.Current))
         {
-            if (known.FindErrors(monitor, one => MonitorRules.FindErrors(input, one)) is { Length: > 0 } errors)
+            if (jobCache.FindErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate)) is { Length: > 0 } errors)
             {
                 ledger.Reject(name, errors);
             }
@@ -32,15 +32,15 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         while (true)
         {
             var rendering = await RenderingWithValues.RenderAsync(ledger.Apply(input), referenced, ledger, cancellationToken);
-            var faults = Refused(rendering.Result);
+            var monitorErrors = FindRenderErrors(rendering.Result);
             ToolResult? validation = null;
-            if (faults.Count == 0 && rendering is { Missing: null, Result.Configuration: { } configuration })
+            if (monitorErrors.Count == 0 && rendering is { Missing: null, Result.Configuration: { } configuration })
             {
-                (validation, faults) = await new ConfigurationCheck(promtool, input).ReadAsync(configuration, cancellationToken);
+                (validation, monitorErrors) = await new ConfigurationCheck(promtool, input).ValidateAsync(configuration, cancellationToken);
             }
 
             // A job in additionalScrapeConfigs can be named like a monitor's job. The ledger ignores such names.
-            if (!ledger.RejectAll(faults))
+            if (!ledger.RejectAll(monitorErrors))
             {
                 return new(rendering, validation);
             }
@@ -48,10 +48,10 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
     }
 
     /// <summary>Returns the monitors that failed to render, each with the reason.</summary>
-    private static Dictionary<string, string> Refused(RenderingResult result) =>
+    private static Dictionary<string, string> FindRenderErrors(RenderingResult result) =>
         result
-            .Notes.Where(note => note.Refuses)
-            .GroupBy(note => RenderingWithValues.MonitorOf(note.Job))
+            .Notes.Where(note => note.IsError)
+            .GroupBy(note => RenderingWithValues.FindMonitor(note.Job))
             .Where(notes => notes.Key is not null)
             .ToDictionary(notes => notes.Key!, notes => string.Join("; ", notes.Select(note => note.Message).Distinct()));
 }

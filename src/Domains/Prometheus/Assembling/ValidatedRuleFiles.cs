@@ -30,40 +30,45 @@ internal static class ValidatedRuleFiles
         CancellationToken cancellationToken
     )
     {
-        var names = RuleFile.NamesOf(ListRules(ResourceForm.Current, ResourceForm.LastKnownGood).Select(rule => rule.Key));
+        var names = RuleFile.AssignFileNames(ListRules(ResourceForm.Current, ResourceForm.LastKnownGood).Select(rule => rule.Key));
         var features = input.Spec["enableFeatures"].Texts;
         var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        ledger.Warn(
+        ledger.AddWarnings(
             from rule in ListRules(ResourceForm.Current)
-            from gate in RuleFile.UnknownTo(input.Version, (MonitoringDocument)rule.Document!)
+            from gate in RuleFile.FindUnsupportedFields(input.Version, (MonitoringDocument)rule.Document!)
             select $"{rule.Name}: the group field {gate.Name} is ignored, because it requires Prometheus {gate.Range} "
                 + $"(current version: {input.Version})"
         );
-        await AddAsync(ResourceForm.Current, rule => RuleFile.TextOf((MonitoringDocument)rule.Document!, input));
+        await AddValidFilesAsync(ResourceForm.Current, rule => RuleFile.Render((MonitoringDocument)rule.Document!, input));
 
         // Validate the last known good files too, because the Prometheus version may have changed since those files were loaded.
-        await AddAsync(ResourceForm.LastKnownGood, rule => RuleFile.Renew(ledger.FindRuleFile(rule)!, rule.Key, input));
+        await AddValidFilesAsync(
+            ResourceForm.LastKnownGood,
+            rule => RuleFile.EnforceNamespace(ledger.FindRuleFile(rule)!, rule.Key, input)
+        );
         return files.ToImmutable();
 
-        IEnumerable<Candidate> ListRules(params ResourceForm[] forms) => ledger.List(forms).Where(PrometheusLedger.IsRule);
+        IEnumerable<Candidate> ListRules(params ResourceForm[] forms) => ledger.ListResources(forms).Where(PrometheusLedger.IsRule);
 
-        async Task AddAsync(ResourceForm form, Func<Candidate, string> render)
+        async Task AddValidFilesAsync(ResourceForm form, Func<Candidate, string> render)
         {
             var rules = ListRules(form).Select(rule => (rule.Name, File: names[rule.Key], Text: render(rule))).ToArray();
             var texts = rules.Select(rule => rule.Text).Where(text => !IsTooLarge(text));
-            await promtool.ReadAheadAsync(input.Version, texts, features, cancellationToken);
+            await promtool.PrecheckRulesAsync(input.Version, texts, features, cancellationToken);
             var results = await Task.WhenAll(rules.Select(rule => ValidateAsync(rule.Text)));
             foreach (var (rule, result) in rules.Zip(results))
             {
                 // A missing promtool is reported once for the whole configuration.
-                if (result is ToolResult.NotChecked skipped && promtool.Reader(input.Version) is not null)
+                if (result is ToolResult.NotChecked skipped && promtool.FindToolVersion(input.Version) is not null)
                 {
-                    ledger.Warn([$"{rule.Name} was not validated: {skipped.Reason}"]);
+                    ledger.AddWarnings([$"{rule.Name} was not validated: {skipped.Reason}"]);
                 }
 
                 var error = (result as ToolResult.Invalid)?.Error;
                 var isSuspect = error is null && form == ResourceForm.Current;
-                if ((isSuspect ? live?.GetPostponementReason(rule.File, ResourceDigests.DigestOfRule(rule.Text)) : error) is { } reason)
+                if (
+                    (isSuspect ? live?.GetPostponementReason(rule.File, ResourceDigests.ComputeRuleDigest(rule.Text)) : error) is { } reason
+                )
                 {
                     ledger.Reject(rule.Name, reason);
                 }
@@ -84,7 +89,7 @@ internal static class ValidatedRuleFiles
                 );
             }
 
-            var result = await promtool.RulesAsync(input.Version, text, features, cancellationToken);
+            var result = await promtool.CheckRulesAsync(input.Version, text, features, cancellationToken);
             return result is ToolResult.Invalid invalid ? new ToolResult.Invalid($"promtool validation failed: {invalid.Error}") : result;
         }
     }

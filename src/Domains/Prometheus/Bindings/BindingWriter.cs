@@ -40,12 +40,12 @@ public sealed partial class BindingWriter(
     private bool _failing;
 
     /// <summary>The kinds whose status cannot be written, each with the timestamp of the last rejection.</summary>
-    private readonly Dictionary<string, long> _refused = [];
+    private readonly Dictionary<string, long> _rejectionTimes = [];
 
     /// <summary>
     /// Queues the selection results of a Prometheus, to be written to the status of the monitors and rules. This method is thread-safe.
     /// </summary>
-    public void Offer(ClusterKey prometheus, ImmutableArray<SelectedObject> selection)
+    public void Enqueue(ClusterKey prometheus, ImmutableArray<SelectedObject> selection)
     {
         _pending[prometheus] = selection;
         _changes.Notify();
@@ -55,7 +55,7 @@ public sealed partial class BindingWriter(
     {
         while (true)
         {
-            var seen = _changes.Count;
+            var changeCount = _changes.Count;
             foreach (var prometheus in _pending.Keys)
             {
                 if (_pending.TryRemove(prometheus, out var selection))
@@ -64,7 +64,7 @@ public sealed partial class BindingWriter(
                 }
             }
 
-            await _changes.WaitAsync(seen, cancellationToken);
+            await _changes.WaitAsync(changeCount, cancellationToken);
         }
     }
 
@@ -74,18 +74,18 @@ public sealed partial class BindingWriter(
     internal async Task WriteAsync(ClusterKey prometheus, ImmutableArray<SelectedObject> selection, CancellationToken cancellationToken)
     {
         // If a resource exists both in Git and in the cluster, only the Git version was evaluated.
-        var judged = selection.Where(item => item.Place == SelectableObjects.Place).ToLookup(item => item.Name);
+        var resultsByName = selection.Where(item => item.Location == SelectableObjects.LocationText).ToLookup(item => item.Name);
         foreach (var (kind, item) in objects.Items)
         {
             var key = $"{kind} {item.Metadata.NamespaceProperty}/{item.Metadata.Name}";
-            var next = WorkloadBindings.Next(
+            var bindings = WorkloadBindings.ComputeUpdate(
                 item.Status,
                 prometheus,
-                judged[key].FirstOrDefault(),
+                resultsByName[key].FirstOrDefault(),
                 item.Metadata.Generation ?? 0,
                 time.GetUtcNow()
             );
-            if (next is null || IsRefused(kind))
+            if (bindings is null || IsRefused(kind))
             {
                 continue;
             }
@@ -97,22 +97,22 @@ public sealed partial class BindingWriter(
 
             try
             {
-                if (await PatchAsync(kind, item, next, cancellationToken) is { } refusal)
+                if (await PatchAsync(kind, item, bindings, cancellationToken) is { } refusal)
                 {
-                    _refused[kind] = time.GetTimestamp();
+                    _rejectionTimes[kind] = time.GetTimestamp();
                     LogRefused(kind, refusal);
                 }
 
                 _failing = false;
             }
-            catch (Exception e)
-                when (e is HttpOperationException or HttpRequestException or IOException
-                    || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            catch (Exception exception)
+                when (exception is HttpOperationException or HttpRequestException or IOException
+                    || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 )
             {
                 if (!_failing)
                 {
-                    LogFailed(key, (e as HttpOperationException)?.Response.Content ?? e.Message);
+                    LogFailed(key, (exception as HttpOperationException)?.Response.Content ?? exception.Message);
                 }
 
                 _failing = true;
@@ -121,7 +121,8 @@ public sealed partial class BindingWriter(
         }
     }
 
-    private bool IsRefused(string kind) => _refused.TryGetValue(kind, out var since) && time.GetElapsedTime(since) < RetryDelay;
+    private bool IsRefused(string kind) =>
+        _rejectionTimes.TryGetValue(kind, out var rejectedAt) && time.GetElapsedTime(rejectedAt) < RetryDelay;
 
     /// <returns>The reason that the status of this kind cannot be written, or null if it is writable.</returns>
     private async Task<string?> PatchAsync(string kind, CustomObject item, JsonArray bindings, CancellationToken cancellationToken)
@@ -132,32 +133,32 @@ public sealed partial class BindingWriter(
             ["metadata"] = new JsonObject { ["resourceVersion"] = item.Metadata.ResourceVersion, ["uid"] = item.Metadata.Uid },
             ["status"] = new JsonObject { ["bindings"] = bindings },
         };
-        var of = MonitoringKind.InCluster.First(known => known.Name == kind);
+        var resourceKind = MonitoringKind.InCluster.First(candidate => candidate.Name == kind);
         try
         {
-            var written = await client.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
+            var response = await client.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
                 new V1Patch(patch.ToJsonString(), V1Patch.PatchType.MergePatch),
-                of.ApiGroup,
-                of.Version,
+                resourceKind.ApiGroup,
+                resourceKind.Version,
                 item.Metadata.NamespaceProperty,
-                of.Resource,
+                resourceKind.Resource,
                 item.Metadata.Name,
                 fieldManager: ObjectLabels.FieldManager,
                 cancellationToken: cancellationToken
             );
-            return bindings.Count > 0 && written.Status?["bindings"] is null ? "the CRD has no status.bindings field" : null;
+            return bindings.Count > 0 && response.Status?["bindings"] is null ? "the CRD has no status.bindings field" : null;
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Conflict)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Conflict)
         {
             return null;
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             return "the operator does not have permission to patch the status";
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return objects.Items.Any(known => known.Item == item) ? "the CRD has no status subresource" : null;
+            return objects.Items.Any(candidate => candidate.Item == item) ? "the CRD has no status subresource" : null;
         }
     }
 

@@ -21,30 +21,36 @@ public static class WorkloadBindings
     /// <summary>
     /// Updates the entry for one Prometheus and returns all bindings of the resource. Returns null if the entry is already up to date.
     /// </summary>
-    /// <param name="selected">The selection result, or null if this Prometheus does not select the resource.</param>
+    /// <param name="selection">The selection result, or null if this Prometheus does not select the resource.</param>
     /// <param name="generation">The generation of the resource that was evaluated.</param>
-    public static JsonArray? Next(JsonObject? status, ClusterKey prometheus, SelectedObject? selected, long generation, DateTimeOffset now)
+    public static JsonArray? ComputeUpdate(
+        JsonObject? status,
+        ClusterKey prometheus,
+        SelectedObject? selection,
+        long generation,
+        DateTimeOffset now
+    )
     {
         var bindings = status?["bindings"] as JsonArray ?? [];
-        var own = bindings.FirstOrDefault(binding => IsOf(binding, prometheus));
-        var known = (own?["conditions"] as JsonArray)?.FirstOrDefault(condition => Text(condition, "type") == Accepted);
-        if (selected is not ({ IsIn: true } or { Fault: not null }))
+        var ownBinding = bindings.FirstOrDefault(binding => BelongsTo(binding, prometheus));
+        var liveCondition = (ownBinding?["conditions"] as JsonArray)?.FirstOrDefault(condition => GetText(condition, "type") == Accepted);
+        if (selection is not ({ IsIncluded: true } or { Error: not null }))
         {
-            return own is null ? null : Without(bindings, own);
+            return ownBinding is null ? null : WithoutBinding(bindings, ownBinding);
         }
 
         var condition = new JsonObject
         {
             ["type"] = Accepted,
-            ["status"] = selected.Fault is null ? "True" : "False",
+            ["status"] = selection.Error is null ? "True" : "False",
             ["observedGeneration"] = generation,
         };
-        if (selected.Fault is { } fault)
+        if (selection.Error is { } error)
         {
-            (condition["reason"], condition["message"]) = (Invalid, fault);
+            (condition["reason"], condition["message"]) = (Invalid, error);
         }
 
-        var before = known?.DeepClone() as JsonObject;
+        var before = liveCondition?.DeepClone() as JsonObject;
         before?.Remove("lastTransitionTime");
         if (JsonNode.DeepEquals(before, condition))
         {
@@ -52,34 +58,35 @@ public static class WorkloadBindings
         }
 
         condition["lastTransitionTime"] =
-            Text(known, "status") == Text(condition, "status") && Text(known, "lastTransitionTime") is { } since
-                ? since
-                : DriftTime.Shown(now);
-        var next = Without(bindings, own);
-        next.Add(
+            GetText(liveCondition, "status") == GetText(condition, "status")
+            && GetText(liveCondition, "lastTransitionTime") is { } transitionTime
+                ? transitionTime
+                : DriftTime.ToText(now);
+        var newBindings = WithoutBinding(bindings, ownBinding);
+        newBindings.Add(
             new JsonObject
             {
                 ["group"] = Group,
-                ["resource"] = ResourceOf(prometheus),
+                ["resource"] = GetResourceName(prometheus),
                 ["name"] = prometheus.Name,
                 ["namespace"] = prometheus.Namespace,
                 ["conditions"] = new JsonArray(condition),
             }
         );
-        return next;
+        return newBindings;
     }
 
-    private static JsonArray Without(JsonArray bindings, JsonNode? own) =>
-        [.. bindings.Where(binding => binding != own).Select(binding => binding?.DeepClone())];
+    private static JsonArray WithoutBinding(JsonArray bindings, JsonNode? ownBinding) =>
+        [.. bindings.Where(binding => binding != ownBinding).Select(binding => binding?.DeepClone())];
 
-    private static bool IsOf(JsonNode? binding, ClusterKey prometheus) =>
-        Text(binding, "group") == Group
-        && Text(binding, "resource") == ResourceOf(prometheus)
-        && Text(binding, "name") == prometheus.Name
-        && Text(binding, "namespace") == prometheus.Namespace;
+    private static bool BelongsTo(JsonNode? binding, ClusterKey prometheus) =>
+        GetText(binding, "group") == Group
+        && GetText(binding, "resource") == GetResourceName(prometheus)
+        && GetText(binding, "name") == prometheus.Name
+        && GetText(binding, "namespace") == prometheus.Namespace;
 
-    private static string ResourceOf(ClusterKey prometheus) =>
+    private static string GetResourceName(ClusterKey prometheus) =>
         PrometheusMode.FromKey(prometheus).IsAgent ? "prometheusagents" : "prometheuses";
 
-    private static string? Text(JsonNode? node, string field) => (node as JsonObject)?[field]?.ToString();
+    private static string? GetText(JsonNode? node, string field) => (node as JsonObject)?[field]?.ToString();
 }

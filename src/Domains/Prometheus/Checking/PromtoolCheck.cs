@@ -15,12 +15,12 @@ public sealed class PromtoolCheck : IDisposable
     /// The time and memory limits for validating one resource. Validating the largest possible Kubernetes object takes about a second, but
     /// promtool never finishes on some user-written expressions.
     /// </summary>
-    private static readonly ReadingCost SingleResourceLimits = new(TimeSpan.FromSeconds(5), 256L << 20);
+    private static readonly ParsingLimits SingleResourceLimits = new(TimeSpan.FromSeconds(5), 256L << 20);
 
     /// <summary>
     /// The time and memory limits for validating a whole configuration. Validating ten thousand scrape jobs takes a few seconds.
     /// </summary>
-    private static readonly ReadingCost WholeConfigurationLimits = new(TimeSpan.FromSeconds(20), 384L << 20);
+    private static readonly ParsingLimits ConfigurationLimits = new(TimeSpan.FromSeconds(20), 384L << 20);
 
     /// <summary>The feature flags that promtool supports. promtool prints a warning for any other flag.</summary>
     private static readonly string[] PromqlFeatures =
@@ -32,19 +32,19 @@ public sealed class PromtoolCheck : IDisposable
         "promql-extended-range-selectors",
     ];
 
-    private const int MaxRemembered = 20_000;
+    private const int MaxCacheEntries = 20_000;
 
     /// <summary>The maximum number of rule files for one promtool process.</summary>
-    private const int AtOnce = 200;
+    private const int MaxBatchFiles = 200;
 
     /// <summary>
     /// The maximum total length, in characters, of the rule files for one promtool process. A batch with only one file may exceed this
     /// limit.
     /// </summary>
-    private const int LengthAtOnce = 8 << 20;
+    private const int MaxBatchLength = 8 << 20;
 
-    private readonly ConcurrentDictionary<(PrometheusVersion, string), ToolResult> _known = [];
-    private readonly SemaphoreSlim _few = new(2);
+    private readonly ConcurrentDictionary<(PrometheusVersion, string), ToolResult> _cache = [];
+    private readonly SemaphoreSlim _processSlots = new(2);
     private readonly string _folder;
     private readonly PrometheusVersion[] _versions;
 
@@ -54,33 +54,34 @@ public sealed class PromtoolCheck : IDisposable
     public PromtoolCheck(string folder)
     {
         _folder = folder;
-        _versions = ConfigurationTool.VersionsIn<PrometheusVersion>(
+        _versions = ConfigurationTool.ListVersions<PrometheusVersion>(
             folder,
             "promtool",
             name => PrometheusVersion.TryParse(name, out var version) ? version : null
         );
     }
 
-    public void Dispose() => _few.Dispose();
+    public void Dispose() => _processSlots.Dispose();
 
     /// <summary>
     /// Returns the promtool version to use for a Prometheus version. Returns null if no installed promtool has the same major version as
     /// that Prometheus.
     /// </summary>
-    public PrometheusVersion? Reader(PrometheusVersion version)
+    public PrometheusVersion? FindToolVersion(PrometheusVersion version)
     {
-        var ofMajor = _versions.Where(candidate => candidate.Major == version.Major).ToArray();
-        return ofMajor.Length == 0 ? null : ofMajor.Where(candidate => candidate >= version).DefaultIfEmpty(ofMajor[^1]).First();
+        var sameMajor = _versions.Where(candidate => candidate.Major == version.Major).ToArray();
+        return sameMajor.Length == 0 ? null : sameMajor.Where(candidate => candidate >= version).DefaultIfEmpty(sameMajor[^1]).First();
     }
 
     /// <summary>
     /// Returns true if the available promtool is from an older minor release than the given Prometheus version. Such a promtool may not
     /// support every feature of that Prometheus.
     /// </summary>
-    public bool IsOlder(PrometheusVersion version) => Reader(version) is { } reader && CompareReleases(reader, version) < 0;
+    public bool IsToolOlder(PrometheusVersion version) =>
+        FindToolVersion(version) is { } toolVersion && CompareReleases(toolVersion, version) < 0;
 
     /// <param name="features">The <c>--enable-feature</c> values of the Prometheus. Some PromQL functions require a feature flag.</param>
-    public Task<ToolResult> RulesAsync(
+    public Task<ToolResult> CheckRulesAsync(
         PrometheusVersion version,
         string text,
         IEnumerable<string> features,
@@ -91,47 +92,47 @@ public sealed class PromtoolCheck : IDisposable
     /// Validates many rule files in batches and caches the result for each valid file. Batching saves time, because starting promtool takes
     /// longer than validating a typical file.
     /// </summary>
-    public async Task ReadAheadAsync(
+    public async Task PrecheckRulesAsync(
         PrometheusVersion version,
         IEnumerable<string> texts,
         IEnumerable<string> features,
         CancellationToken cancellationToken
     )
     {
-        if (Reader(version) is not { } reader)
+        if (FindToolVersion(version) is not { } toolVersion)
         {
             return;
         }
 
         var command = BuildRuleCheckArguments(features);
-        var unknown = texts.Distinct().Where(text => !_known.ContainsKey(KeyOf(version, command, text))).ToArray();
-        foreach (var some in Divide(unknown).Where(some => some.Length > 1))
+        var uncachedTexts = texts.Distinct().Where(text => !_cache.ContainsKey(GetCacheKey(version, command, text))).ToArray();
+        foreach (var batch in SplitIntoBatches(uncachedTexts).Where(batch => batch.Length > 1))
         {
-            await ReadTogetherAsync(version, reader, some, command, cancellationToken);
+            await CheckBatchAsync(version, toolVersion, batch, command, cancellationToken);
         }
     }
 
     /// <summary>Splits the rule files into batches. Each batch is limited in both file count and total size.</summary>
-    internal static IEnumerable<string[]> Divide(IEnumerable<string> texts)
+    internal static IEnumerable<string[]> SplitIntoBatches(IEnumerable<string> texts)
     {
-        var some = new List<string>();
+        var batch = new List<string>();
         var length = 0L;
         foreach (var text in texts)
         {
-            if (some.Count == AtOnce || (some.Count > 0 && length + text.Length > LengthAtOnce))
+            if (batch.Count == MaxBatchFiles || (batch.Count > 0 && length + text.Length > MaxBatchLength))
             {
-                yield return [.. some];
-                some.Clear();
+                yield return [.. batch];
+                batch.Clear();
                 length = 0;
             }
 
-            some.Add(text);
+            batch.Add(text);
             length += text.Length;
         }
 
-        if (some.Count > 0)
+        if (batch.Count > 0)
         {
-            yield return [.. some];
+            yield return [.. batch];
         }
     }
 
@@ -140,50 +141,50 @@ public sealed class PromtoolCheck : IDisposable
     /// their error messages. A batch has the same time and memory limits as a single file, so a file that makes promtool hang is found
     /// quickly. If a valid batch exceeds those limits, its smaller parts pass after the split.
     /// </summary>
-    private async Task ReadTogetherAsync(
+    private async Task CheckBatchAsync(
         PrometheusVersion version,
-        PrometheusVersion reader,
+        PrometheusVersion toolVersion,
         string[] texts,
         string[] command,
         CancellationToken cancellationToken
     )
     {
-        bool areGood;
-        await _few.WaitAsync(cancellationToken);
+        bool areValid;
+        await _processSlots.WaitAsync(cancellationToken);
         try
         {
-            areGood =
-                await ConfigurationTool.ReadAsync(ProgramOf(reader), texts, command, SingleResourceLimits, cancellationToken)
+            areValid =
+                await ConfigurationTool.ValidateAsync(GetToolPath(toolVersion), texts, command, SingleResourceLimits, cancellationToken)
                     is (true, null);
         }
         finally
         {
-            _few.Release();
+            _processSlots.Release();
         }
 
-        if (areGood)
+        if (areValid)
         {
             foreach (var text in texts)
             {
-                Remember(KeyOf(version, command, text), Interpret(version, reader, isDone: true, error: null));
+                CacheResult(GetCacheKey(version, command, text), InterpretResult(version, toolVersion, isDone: true, error: null));
             }
         }
         else if (texts.Length > 2)
         {
-            await ReadTogetherAsync(version, reader, texts[..(texts.Length / 2)], command, cancellationToken);
-            await ReadTogetherAsync(version, reader, texts[(texts.Length / 2)..], command, cancellationToken);
+            await CheckBatchAsync(version, toolVersion, texts[..(texts.Length / 2)], command, cancellationToken);
+            await CheckBatchAsync(version, toolVersion, texts[(texts.Length / 2)..], command, cancellationToken);
         }
     }
 
     /// <param name="content">The strings that identify the configuration in the cache. On a cache hit, the full text is not built.</param>
     /// <param name="isAgent">True to validate for agent mode, which accepts fewer settings than server mode.</param>
-    public Task<ToolResult> ConfigurationAsync(
+    public Task<ToolResult> CheckConfigurationAsync(
         PrometheusVersion version,
         IEnumerable<string> content,
         Func<string> text,
         bool isAgent,
         CancellationToken cancellationToken
-    ) => CheckAsync(version, content, text, BuildConfigurationCheckArguments(isAgent), WholeConfigurationLimits, cancellationToken);
+    ) => CheckAsync(version, content, text, BuildConfigurationCheckArguments(isAgent), ConfigurationLimits, cancellationToken);
 
     /// <summary>A full check also requires each credentials file to exist, although Prometheus starts without them.</summary>
     internal static string[] BuildConfigurationCheckArguments(bool isAgent) =>
@@ -197,30 +198,33 @@ public sealed class PromtoolCheck : IDisposable
             "--lint=none",
         ];
 
-    private static (PrometheusVersion, string) KeyOf(PrometheusVersion version, string[] command, params IEnumerable<string> content) =>
-        (version, Digests.Combine(command.Concat(content)));
+    private static (PrometheusVersion, string) GetCacheKey(
+        PrometheusVersion version,
+        string[] command,
+        params IEnumerable<string> content
+    ) => (version, Digests.Combine(command.Concat(content)));
 
-    private static int CompareReleases(PrometheusVersion reader, PrometheusVersion version) =>
-        (reader.Major, reader.Minor).CompareTo((version.Major, version.Minor));
+    private static int CompareReleases(PrometheusVersion toolVersion, PrometheusVersion version) =>
+        (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
 
-    private static ToolResult Interpret(PrometheusVersion version, PrometheusVersion reader, bool isDone, string? error) =>
+    private static ToolResult InterpretResult(PrometheusVersion version, PrometheusVersion toolVersion, bool isDone, string? error) =>
         ToolResult.Interpret(
-            $"promtool {reader}",
-            CompareReleases(reader, version),
+            $"promtool {toolVersion}",
+            CompareReleases(toolVersion, version),
             isDone,
             error is null ? null : PromtoolError.RemovePosition(error)
         );
 
-    private string ProgramOf(PrometheusVersion reader) => Path.Combine(_folder, reader.ToString(), "promtool");
+    private string GetToolPath(PrometheusVersion toolVersion) => Path.Combine(_folder, toolVersion.ToString(), "promtool");
 
-    private ToolResult Remember((PrometheusVersion, string) key, ToolResult found)
+    private ToolResult CacheResult((PrometheusVersion, string) key, ToolResult result)
     {
-        if (_known.Count >= MaxRemembered)
+        if (_cache.Count >= MaxCacheEntries)
         {
-            _known.Clear();
+            _cache.Clear();
         }
 
-        return _known[key] = found;
+        return _cache[key] = result;
     }
 
     private async Task<ToolResult> CheckAsync(
@@ -228,37 +232,43 @@ public sealed class PromtoolCheck : IDisposable
         IEnumerable<string> content,
         Func<string> text,
         string[] command,
-        ReadingCost limits,
+        ParsingLimits limits,
         CancellationToken cancellationToken
     )
     {
-        if (Reader(version) is not { } reader)
+        if (FindToolVersion(version) is not { } toolVersion)
         {
             return new ToolResult.NotChecked($"promtool {version.Major}.x is not installed");
         }
 
-        var key = KeyOf(version, command, content);
-        if (_known.TryGetValue(key, out var known))
+        var key = GetCacheKey(version, command, content);
+        if (_cache.TryGetValue(key, out var cachedResult))
         {
-            return known;
+            return cachedResult;
         }
 
-        await _few.WaitAsync(cancellationToken);
+        await _processSlots.WaitAsync(cancellationToken);
         try
         {
             // Another caller may have validated the same content while this call waited for the semaphore.
-            if (_known.TryGetValue(key, out known))
+            if (_cache.TryGetValue(key, out cachedResult))
             {
-                return known;
+                return cachedResult;
             }
 
-            var (isDone, error) = await ConfigurationTool.ReadAsync(ProgramOf(reader), [text()], command, limits, cancellationToken);
-            var result = Interpret(version, reader, isDone, error);
-            return isDone ? Remember(key, result) : result;
+            var (isDone, error) = await ConfigurationTool.ValidateAsync(
+                GetToolPath(toolVersion),
+                [text()],
+                command,
+                limits,
+                cancellationToken
+            );
+            var result = InterpretResult(version, toolVersion, isDone, error);
+            return isDone ? CacheResult(key, result) : result;
         }
         finally
         {
-            _few.Release();
+            _processSlots.Release();
         }
     }
 }

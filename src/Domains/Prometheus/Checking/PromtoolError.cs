@@ -6,23 +6,23 @@ namespace GitOpsOperator.Domains.Prometheus.Checking;
 /// <summary>Reads promtool's error messages.</summary>
 internal static partial class PromtoolError
 {
-    public static string RemovePosition(string error) => RenderedRulePosition().Replace(error, "");
+    public static string RemovePosition(string error) => RulePositionRegex().Replace(error, "");
 
     /// <summary>
     /// Returns the group name and zero-based index of the rule that the message identifies, or null if the message identifies no rule.
     /// </summary>
     public static (string Group, int Index)? FindRule(string error) =>
-        NamedRule().Match(error) is { Success: true } named
-            ? (Escaped().Replace(named.Groups[1].Value, "$1"), int.Parse(named.Groups[2].Value, CultureInfo.InvariantCulture) - 1)
+        RuleNameRegex().Match(error) is { Success: true } match
+            ? (EscapeRegex().Replace(match.Groups[1].Value, "$1"), int.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture) - 1)
             : null;
 
     /// <summary>Matches a position in the rendered rule file. That position does not correspond to the user's manifest.</summary>
     [GeneratedRegex("""the file: (?:[0-9]+:[0-9]+: )*(?=group ")""", RegexOptions.CultureInvariant)]
-    private static partial Regex RenderedRulePosition();
+    private static partial Regex RulePositionRegex();
 
     [GeneratedRegex("""^group "((?:[^"\\]|\\.)*)", rule ([0-9]{1,9}),""", RegexOptions.CultureInvariant)]
-    private static partial Regex NamedRule();
+    private static partial Regex RuleNameRegex();
 
     [GeneratedRegex(@"\\(.)", RegexOptions.CultureInvariant)]
-    private static partial Regex Escaped();
+    private static partial Regex EscapeRegex();
 }

@@ -32,38 +32,46 @@ internal sealed class ExpressionCheck : IDocumentCheck
         CancellationToken cancellationToken
     )
     {
-        var rules = state.Parts.OfType<MonitoringDocument>().Where(part => part.Kind == MonitoringKind.PrometheusRule.Name).ToArray();
+        var rules = state
+            .Resources.OfType<MonitoringDocument>()
+            .Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
+            .ToArray();
         using var promtool = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
         var servers = state.Documents.OfType<PrometheusDocument>().Select(document => document.Prometheus).ToArray();
         foreach (
-            var same in rules
-                .SelectMany(rule => ReadersOf(rule, servers).Select(reader => (Rule: rule, Reader: reader)))
-                .GroupBy(one => (one.Reader.Version, Features: string.Join(',', one.Reader.Features)))
+            var batch in rules
+                .SelectMany(rule => ListTargetVersions(rule, servers).Select(server => (Rule: rule, Reader: server)))
+                .GroupBy(entry => (entry.Reader.Version, Features: string.Join(',', entry.Reader.Features)))
         )
         {
-            var (version, features) = same.First().Reader;
-            await promtool.ReadAheadAsync(version, same.Select(one => RuleFile.TextOf(one.Rule, version)), features, cancellationToken);
+            var (version, features) = batch.First().Reader;
+            await promtool.PrecheckRulesAsync(
+                version,
+                batch.Select(entry => RuleFile.Render(entry.Rule, version)),
+                features,
+                cancellationToken
+            );
         }
 
         var findings = ImmutableArray.CreateBuilder<Finding>();
-        var unread = 0;
+        var uncheckedCount = 0;
         foreach (var rule in rules)
         {
             var results = new HashSet<ToolResult>();
-            foreach (var (version, features) in ReadersOf(rule, servers))
+            foreach (var (version, features) in ListTargetVersions(rule, servers))
             {
-                results.Add(await promtool.RulesAsync(version, RuleFile.TextOf(rule, version), features, cancellationToken));
+                results.Add(await promtool.CheckRulesAsync(version, RuleFile.Render(rule, version), features, cancellationToken));
             }
 
-            unread += results.OfType<ToolResult.NotChecked>().Any() ? 1 : 0;
-            findings.AddRange(results.OfType<ToolResult.Invalid>().Select(invalid => Describe(rule, invalid.Error)));
+            uncheckedCount += results.OfType<ToolResult.NotChecked>().Any() ? 1 : 0;
+            findings.AddRange(results.OfType<ToolResult.Invalid>().Select(invalid => CreateFinding(rule, invalid.Error)));
         }
 
         return new(
             findings.DrainToImmutable(),
-            unread == 0
+            uncheckedCount == 0
                 ? null
-                : $"The expressions in {ReviewMessages.Count(unread, "PrometheusRule")} were not validated. To validate them, set "
+                : $"The expressions in {ReviewMessages.FormatCount(uncheckedCount, "PrometheusRule")} were not validated. To validate them, set "
                     + "--promtool to a directory that contains VERSION/promtool for your Prometheus version."
         );
     }
@@ -72,14 +80,14 @@ internal sealed class ExpressionCheck : IDocumentCheck
     /// Creates a validation finding for a promtool error. The finding points to the expression of the invalid rule. If the error identifies
     /// no rule, the finding points to the manifest.
     /// </summary>
-    internal static Finding Describe(MonitoringDocument document, string error)
+    internal static Finding CreateFinding(MonitoringDocument document, string error)
     {
         var finding = new Finding(
             FindingSeverity.Error,
             document.Location,
             "spec.groups",
             $"promtool validation failed: {error}",
-            PrometheusRules.RefusedByPrometheus.Id,
+            PrometheusValidationRules.RefusedByPrometheus.Id,
             document.Key
         );
         if (PromtoolError.FindRule(error) is not var (name, index))
@@ -88,10 +96,10 @@ internal sealed class ExpressionCheck : IDocumentCheck
         }
 
         var group = document.Spec["groups"].Items.Select(item => item["name"].Text).ToList().IndexOf(name);
-        return document.RulesAt.Find(group, index) is { } place
+        return document.ExpressionLocations.Find(group, index) is { } location
             ? finding with
             {
-                Location = place,
+                Location = location,
                 Field = $"spec.groups[{group}].rules[{index}]",
             }
             : finding;
@@ -101,12 +109,12 @@ internal sealed class ExpressionCheck : IDocumentCheck
     /// Returns the version and feature flags of each Prometheus that selects the rule. If no Prometheus selects it, returns the default
     /// version.
     /// </summary>
-    private static IEnumerable<(PrometheusVersion Version, IEnumerable<string> Features)> ReadersOf(
+    private static IEnumerable<(PrometheusVersion Version, IEnumerable<string> Features)> ListTargetVersions(
         MonitoringDocument rule,
         MonitoringDocument[] servers
     ) =>
         servers
-            .Where(server => MonitorSelection.Evaluate(server, rule, NamespaceLabels.Known(rule.Key.Namespace)).IsSelected)
+            .Where(server => MonitorSelection.Evaluate(server, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected)
             .Select(server =>
                 (
                     PrometheusVersion.TryParse(server.Spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion,

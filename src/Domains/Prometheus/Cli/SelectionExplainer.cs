@@ -36,6 +36,6 @@ internal sealed class SelectionExplainer : IDocumentExplainer, IOfflineAlertSour
             live: null,
             cancellationToken
         );
-        return new(string.Join('\n', SelectionExplanation.Lines(rendered)), rendered.Files is not null);
+        return new(string.Join('\n', SelectionExplanation.FormatLines(rendered)), rendered.Files is not null);
     }
 }

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <summary>Renders the authentication and proxy settings of Prometheus' HTTP clients. Credentials come from Secrets.</summary>
 internal static class AccessSettings
 {
-    public static void AddBasicAuth(this ConfigMapping target, RenderingContext context, string space, SpecNode basicAuth)
+    public static void AddBasicAuth(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode basicAuth)
     {
         if (basicAuth.Exists)
         {
@@ -13,22 +13,33 @@ internal static class AccessSettings
                 "basic_auth",
                 new ConfigMapping
                 {
-                    { "username", context.Secret(space, basicAuth["username"]) ?? "" },
-                    { "password", context.Secret(space, basicAuth["password"]) ?? "" },
+                    { "username", context.ReadSecret(namespaceName, basicAuth["username"]) ?? "" },
+                    { "password", context.ReadSecret(namespaceName, basicAuth["password"]) ?? "" },
                 }
             );
         }
     }
 
     /// <param name="authorization">The authorization settings, which may refer to a file in the pod (<c>credentialsFile</c>).</param>
-    public static void AddAuthorization(this ConfigMapping target, RenderingContext context, string space, SpecNode authorization) =>
-        target.AddAuthorization(context, space, authorization, authorization["credentials"], authorization["credentialsFile"].NonEmptyText);
+    public static void AddAuthorization(
+        this ConfigMapping target,
+        RenderingContext context,
+        string namespaceName,
+        SpecNode authorization
+    ) =>
+        target.AddAuthorization(
+            context,
+            namespaceName,
+            authorization,
+            authorization["credentials"],
+            authorization["credentialsFile"].NonEmptyText
+        );
 
     /// <summary>Adds the authorization of a job. The scrape class supplies defaults for the settings that the job omits.</summary>
     public static void AddJobAuthorization(
         this ConfigMapping target,
         RenderingContext context,
-        string space,
+        string namespaceName,
         SpecNode authorization,
         SpecNode scrapeClass
     )
@@ -36,21 +47,21 @@ internal static class AccessSettings
         var defaults = scrapeClass["authorization"];
         if (authorization.IsBlank)
         {
-            target.AddAuthorization(context, space, defaults);
+            target.AddAuthorization(context, namespaceName, defaults);
             return;
         }
 
         var credentials = authorization["credentials"].Exists ? authorization["credentials"] : defaults["credentials"];
         var file = credentials.Exists ? null : defaults["credentialsFile"].NonEmptyText;
-        target.AddAuthorization(context, space, authorization, credentials, file);
+        target.AddAuthorization(context, namespaceName, authorization, credentials, file);
     }
 
-    public static void AddOAuth2(this ConfigMapping target, RenderingContext context, string space, SpecNode oauth2)
+    public static void AddOAuth2(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode oauth2)
     {
         if (
             !oauth2.Exists
-            || context.SecretOrConfigMap(space, oauth2["clientId"]) is not { } id
-            || context.Secret(space, oauth2["clientSecret"]) is not { } secret
+            || context.ReadSecretOrConfigMap(namespaceName, oauth2["clientId"]) is not { } id
+            || context.ReadSecret(namespaceName, oauth2["clientSecret"]) is not { } secret
         )
         {
             return;
@@ -64,25 +75,25 @@ internal static class AccessSettings
         };
         rendered.CopyNonEmpty("scopes", oauth2["scopes"]);
         rendered.CopyNonEmpty("endpoint_params", oauth2["endpointParams"]);
-        if ((HasProxy(oauth2) || oauth2["tlsConfig"].Exists) && context.Admits(VersionGates.Access.OAuth2ClientSettings))
+        if ((HasProxy(oauth2) || oauth2["tlsConfig"].Exists) && context.CheckSupport(VersionGates.Access.OAuth2ClientSettings))
         {
-            rendered.AddProxy(context, space, oauth2);
-            TlsSettings.FromSecrets(oauth2["tlsConfig"]).AddTo(rendered, context, space);
+            rendered.AddProxy(context, namespaceName, oauth2);
+            TlsSettings.FromSecrets(oauth2["tlsConfig"]).AddTo(rendered, context, namespaceName);
         }
 
-        if (context.Admits(VersionGates.Access.OAuth2))
+        if (context.CheckSupport(VersionGates.Access.OAuth2))
         {
             target.Add("oauth2", rendered);
         }
     }
 
     /// <param name="owner">The section of the manifest that contains the proxy fields.</param>
-    public static void AddProxy(this ConfigMapping target, RenderingContext context, string space, SpecNode owner)
+    public static void AddProxy(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode owner)
     {
         target.Copy("proxy_url", owner["proxyUrl"]);
         if (
             !(owner["noProxy"].Exists || owner["proxyFromEnvironment"].Exists || owner["proxyConnectHeader"].Exists)
-            || !context.Admits(VersionGates.Access.ProxySettings)
+            || !context.CheckSupport(VersionGates.Access.ProxySettings)
         )
         {
             return;
@@ -95,16 +106,16 @@ internal static class AccessSettings
             var headers = new ConfigMapping();
             foreach (var (name, values) in owner["proxyConnectHeader"].SortedFields)
             {
-                headers.Add(name, ConfigSequence.FromTexts(values.Items.Select(value => context.Secret(space, value) ?? "")));
+                headers.Add(name, ConfigSequence.FromTexts(values.Items.Select(value => context.ReadSecret(namespaceName, value) ?? "")));
             }
 
             target.Add("proxy_connect_header", headers);
         }
     }
 
-    public static void AddSigv4(this ConfigMapping target, RenderingContext context, VersionGate gate, string space, SpecNode sigv4)
+    public static void AddSigv4(this ConfigMapping target, RenderingContext context, VersionGate gate, string namespaceName, SpecNode sigv4)
     {
-        if (!sigv4.Exists || !context.Admits(gate))
+        if (!sigv4.Exists || !context.CheckSupport(gate))
         {
             return;
         }
@@ -114,12 +125,12 @@ internal static class AccessSettings
         if (
             sigv4["accessKey"].Exists
             && sigv4["secretKey"].Exists
-            && context.Secret(space, sigv4["accessKey"]) is { Length: > 0 } access
-            && context.Secret(space, sigv4["secretKey"]) is { Length: > 0 } secret
+            && context.ReadSecret(namespaceName, sigv4["accessKey"]) is { Length: > 0 } accessKey
+            && context.ReadSecret(namespaceName, sigv4["secretKey"]) is { Length: > 0 } secretKey
         )
         {
-            rendered.Add("access_key", access);
-            rendered.Add("secret_key", secret);
+            rendered.Add("access_key", accessKey);
+            rendered.Add("secret_key", secretKey);
         }
 
         rendered.CopyNonEmpty("profile", sigv4["profile"]);
@@ -130,9 +141,9 @@ internal static class AccessSettings
     }
 
     /// <summary>Adds the token from the deprecated <c>bearerTokenSecret</c> field.</summary>
-    public static void AddBearerToken(this ConfigMapping target, RenderingContext context, string space, SpecNode selector)
+    public static void AddBearerToken(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode selector)
     {
-        if (selector["name"].NonEmptyText is not null && context.Secret(space, selector) is { } token)
+        if (selector["name"].NonEmptyText is not null && context.ReadSecret(namespaceName, selector) is { } token)
         {
             target.Add("bearer_token", token);
         }
@@ -144,19 +155,19 @@ internal static class AccessSettings
     private static void AddAuthorization(
         this ConfigMapping target,
         RenderingContext context,
-        string space,
+        string namespaceName,
         SpecNode authorization,
         SpecNode credentials,
         string? file
     )
     {
-        if (!authorization.Exists || !context.Admits(VersionGates.Access.Authorization))
+        if (!authorization.Exists || !context.CheckSupport(VersionGates.Access.Authorization))
         {
             return;
         }
 
         var rendered = new ConfigMapping { { "type", authorization["type"].NonEmptyText?.Trim() ?? "Bearer" } };
-        if (credentials.Exists && context.Secret(space, credentials) is { } value)
+        if (credentials.Exists && context.ReadSecret(namespaceName, credentials) is { } value)
         {
             rendered.Add("credentials", value);
         }

@@ -7,7 +7,7 @@ internal static class ConfigAdditions
 {
     public static void Copy(this ConfigMapping target, RenderingContext context, VersionGate gate, SpecNode value)
     {
-        if (value.Exists && context.Admits(gate))
+        if (value.Exists && context.CheckSupport(gate))
         {
             target.Add(gate.Name, CopiedFields.Copy(value));
         }

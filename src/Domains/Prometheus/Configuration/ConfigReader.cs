@@ -21,12 +21,12 @@ internal static class ConfigReader
                 null => [],
                 ConfigSequence list when list.All(item => item is ConfigMapping) => [.. list.Cast<ConfigMapping>()],
                 ConfigScalar { IsText: false, Text: "" or "~" or "null" } => [],
-                _ => Refused(context, $"{field} must be a list of mappings"),
+                _ => RejectFragment(context, $"{field} must be a list of mappings"),
             };
         }
-        catch (InvalidDataException unreadable)
+        catch (InvalidDataException exception)
         {
-            return Refused(context, $"{field} {unreadable.Message}");
+            return RejectFragment(context, $"{field} {exception.Message}");
         }
     }
 
@@ -43,7 +43,7 @@ internal static class ConfigReader
         }
     }
 
-    private static ConfigMapping[] Refused(RenderingContext context, string message)
+    private static ConfigMapping[] RejectFragment(RenderingContext context, string message)
     {
         context.Refuse(message);
         return [];

@@ -11,9 +11,9 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// </summary>
 public static partial class ConfigurationSecrets
 {
-    public const string Mark = SecretMask.Mark;
+    public const string Mark = SecretMask.Placeholder;
 
-    private static readonly FrozenSet<string> Fields = new[]
+    private static readonly FrozenSet<string> SecretFields = new[]
     {
         "access_key",
         "application_credential_secret",
@@ -33,16 +33,16 @@ public static partial class ConfigurationSecrets
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>The sections in which every value is treated as sensitive.</summary>
-    private static readonly FrozenSet<string> Sections = new[] { "headers", "http_headers", "proxy_connect_header" }.ToFrozenSet(
+    private static readonly FrozenSet<string> SecretSections = new[] { "headers", "http_headers", "proxy_connect_header" }.ToFrozenSet(
         StringComparer.Ordinal
     );
 
     /// <summary>Returns a copy of the node in which every sensitive value is replaced with a placeholder.</summary>
-    public static ConfigNode Mask(ConfigNode node) => Mask(node, within: false);
+    public static ConfigNode Mask(ConfigNode node) => Mask(node, inSecret: false);
 
     /// <summary>Masks a configuration's sensitive values wherever they appear in a message.</summary>
     /// <param name="configuration">The unmasked configuration text.</param>
-    public static string MaskIn(string words, string configuration)
+    public static string MaskMessage(string message, string configuration)
     {
         if (ConfigReader.Read(configuration) is not { } node)
         {
@@ -50,54 +50,54 @@ public static partial class ConfigurationSecrets
         }
 
         var secrets = new HashSet<string>(StringComparer.Ordinal);
-        Collect(node, within: false, secrets);
+        CollectSecrets(node, inSecret: false, secrets);
 
-        return WithoutUser(SecretMask.Hide(words, secrets));
+        return MaskUserInfo(SecretMask.Redact(message, secrets));
     }
 
-    private static ConfigNode Mask(ConfigNode node, bool within) =>
+    private static ConfigNode Mask(ConfigNode node, bool inSecret) =>
         node switch
         {
-            ConfigMapping mapping => Masked(mapping, within),
-            ConfigSequence sequence => new ConfigSequence(sequence.Select(item => Mask(item, within))),
-            ConfigScalar scalar when within => scalar.Text.Length == 0 ? scalar : Mark,
+            ConfigMapping mapping => MaskMapping(mapping, inSecret),
+            ConfigSequence sequence => new ConfigSequence(sequence.Select(item => Mask(item, inSecret))),
+            ConfigScalar scalar when inSecret => scalar.Text.Length == 0 ? scalar : Mark,
             ConfigScalar scalar when scalar.Text.Contains("://", StringComparison.Ordinal) => new ConfigScalar(
-                WithoutUser(scalar.Text),
+                MaskUserInfo(scalar.Text),
                 scalar.IsText
             ),
             _ => node,
         };
 
-    private static ConfigMapping Masked(ConfigMapping mapping, bool within)
+    private static ConfigMapping MaskMapping(ConfigMapping mapping, bool inSecret)
     {
         var masked = new ConfigMapping();
         foreach (var (key, value) in mapping)
         {
-            masked.Add(key, Mask(value, within || IsSecret(key, value)));
+            masked.Add(key, Mask(value, inSecret || IsSecret(key, value)));
         }
 
         return masked;
     }
 
-    private static void Collect(ConfigNode node, bool within, HashSet<string> secrets)
+    private static void CollectSecrets(ConfigNode node, bool inSecret, HashSet<string> secrets)
     {
         switch (node)
         {
             case ConfigMapping mapping:
                 foreach (var (key, value) in mapping)
                 {
-                    Collect(value, within || IsSecret(key, value), secrets);
+                    CollectSecrets(value, inSecret || IsSecret(key, value), secrets);
                 }
 
                 break;
             case ConfigSequence sequence:
                 foreach (var item in sequence)
                 {
-                    Collect(item, within, secrets);
+                    CollectSecrets(item, inSecret, secrets);
                 }
 
                 break;
-            case ConfigScalar scalar when within:
+            case ConfigScalar scalar when inSecret:
                 secrets.Add(scalar.Text);
                 break;
         }
@@ -108,10 +108,10 @@ public static partial class ConfigurationSecrets
     /// and may contain a token.
     /// </summary>
     private static bool IsSecret(string key, ConfigNode value) =>
-        Sections.Contains(key) || (value is ConfigScalar or ConfigSequence && Fields.Contains(key));
+        SecretSections.Contains(key) || (value is ConfigScalar or ConfigSequence && SecretFields.Contains(key));
 
-    private static string WithoutUser(string text) => User().Replace(text, $"$1{Mark}@");
+    private static string MaskUserInfo(string text) => UserInfoRegex().Replace(text, $"$1{Mark}@");
 
     [GeneratedRegex(@"([A-Za-z][A-Za-z0-9+.-]*://)[^/@\s]+@", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex User();
+    private static partial Regex UserInfoRegex();
 }

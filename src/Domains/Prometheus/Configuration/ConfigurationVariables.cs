@@ -17,11 +17,13 @@ internal sealed class ConfigurationVariables(RenderingContext context)
     /// any of them. A missing value is an error only if the configuration uses the variable.
     /// </summary>
     public static IEnumerable<ValueUse> FindUses(RenderingInput input) =>
-        PrometheusVariables.Read(input.Spec, input.Namespace).Sources.Select(source => new ValueUse(Section, Locate(input, source), null));
+        PrometheusVariables
+            .Read(input.Spec, input.Namespace)
+            .Sources.Select(source => new ValueUse(Section, ToReference(input, source), null));
 
     /// <summary>Expands a monitor's scrape jobs. An error affects only that monitor.</summary>
     public ImmutableArray<ConfigNode> ExpandJobs(ImmutableArray<ConfigNode> jobs) =>
-        _variables.IsEmpty ? jobs : [.. jobs.Select(job => Expand(job, JobText.NameOf(job), allowSecrets: false).Node)];
+        _variables.IsEmpty ? jobs : [.. jobs.Select(job => Expand(job, JobText.GetName(job), allowSecrets: false).Node)];
 
     /// <summary>Expands a section that comes from the Prometheus manifest or from a Secret that the manifest references.</summary>
     public ConfigNode ExpandSection(ConfigNode section)
@@ -31,7 +33,7 @@ internal sealed class ConfigurationVariables(RenderingContext context)
         {
             if (PrometheusVariables.FindProblem(_variables, context.Spec, name, "the Prometheus manifest", true) is { } problem)
             {
-                context.Warn(ReloaderVariables.Describe(name, problem));
+                context.Warn(ReloaderVariables.DescribeProblem(name, problem));
             }
         }
 
@@ -41,17 +43,17 @@ internal sealed class ConfigurationVariables(RenderingContext context)
     /// <summary>Expands the <c>global</c> section, whose external labels contain a pod name that Prometheus expands.</summary>
     public ConfigNode ExpandGlobal(ConfigNode section) => Expand(section, Section, allowSecrets: true).Node;
 
-    private static ValueReference Locate(RenderingInput input, VariableSource source) =>
+    private static ValueReference ToReference(RenderingInput input, VariableSource source) =>
         new(source.IsSecret, input.Namespace, source.Name, source.Key);
 
     private (ConfigNode Node, IEnumerable<string> Unexpanded) Expand(ConfigNode node, string job, bool allowSecrets)
     {
         context.Job = job;
-        var expansion = new VariableExpansion(_variables, Read, allowSecrets);
+        var expansion = new VariableExpansion(_variables, ReadValue, allowSecrets);
         var expanded = expansion.Expand(node);
-        foreach (var source in expansion.Sources.Where(source => Read(source) is null))
+        foreach (var source in expansion.Sources.Where(source => ReadValue(source) is null))
         {
-            context.Refuse($"cannot expand a variable: {Locate(context.Input, source)} is missing or unreadable");
+            context.Refuse($"cannot expand a variable: {ToReference(context.Input, source)} is missing or unreadable");
         }
 
         if (expansion.SizeError is { } error)
@@ -62,5 +64,5 @@ internal sealed class ConfigurationVariables(RenderingContext context)
         return (expanded, expansion.Unexpanded);
     }
 
-    private string? Read(VariableSource source) => context.Input.Values.Find(Locate(context.Input, source));
+    private string? ReadValue(VariableSource source) => context.Input.Values.Find(ToReference(context.Input, source));
 }

@@ -17,12 +17,12 @@ public static class PrometheusConfiguration
     public static RenderingResult Render(RenderingInput input)
     {
         var context = new RenderingContext(input);
-        Check(context);
+        CheckGlobalSettings(context);
         var configuration = new ConfigMapping { { "global", GlobalSection.Render(context) } };
         GlobalSection.AddRuntime(configuration, context);
         GlobalSection.AddRuleFiles(configuration, context);
         var variables = new ConfigurationVariables(context);
-        configuration.Add("scrape_configs", Jobs(context, variables));
+        configuration.Add("scrape_configs", RenderJobs(context, variables));
         StorageSection.AddTo(configuration, context);
         AlertingSection.AddTo(configuration, context);
         RemoteWriteSection.AddTo(configuration, context);
@@ -53,37 +53,45 @@ public static class PrometheusConfiguration
         return expanded;
     }
 
-    private static ConfigSequence Jobs(RenderingContext context, ConfigurationVariables variables)
+    private static ConfigSequence RenderJobs(RenderingContext context, ConfigurationVariables variables)
     {
         var input = context.Input;
-        var known = RenderedJobs.Create(context.Input);
+        var cache = RenderedJobs.Create(context.Input);
         var jobs = new ConfigSequence();
-        Add(MonitoringKind.ServiceMonitor, input.ServiceMonitors, ServiceMonitorJob.Render);
-        Add(MonitoringKind.PodMonitor, input.PodMonitors, PodMonitorJob.Render);
-        Add(MonitoringKind.Probe, input.Probes, (all, probe) => [ProbeJob.Render(all, probe)]);
-        Add(MonitoringKind.ScrapeConfig, input.ScrapeConfigs, (all, scrapeConfig) => [ScrapeConfigJob.Render(all, scrapeConfig)]);
+        AddJobs(MonitoringKind.ServiceMonitor, input.ServiceMonitors, ServiceMonitorJob.Render);
+        AddJobs(MonitoringKind.PodMonitor, input.PodMonitors, PodMonitorJob.Render);
+        AddJobs(MonitoringKind.Probe, input.Probes, (scope, probe) => [ProbeJob.Render(scope, probe)]);
+        AddJobs(MonitoringKind.ScrapeConfig, input.ScrapeConfigs, (scope, scrapeConfig) => [ScrapeConfigJob.Render(scope, scrapeConfig)]);
         jobs.AddRange((ConfigSequence)variables.ExpandSection(new ConfigSequence(AdditionalJobs.Render(context))));
         return jobs;
 
-        void Add(
+        void AddJobs(
             MonitoringKind kind,
             ImmutableSortedDictionary<string, MonitorObject> monitors,
             Func<RenderingContext, MonitorObject, IEnumerable<ConfigNode>> render
         )
         {
-            var rendered = monitors.Select(monitor => (monitor.Key, Jobs: variables.ExpandJobs(known.Get(context, monitor.Value, render))));
-            var kept = input
-                .Kept.Where(monitor => monitor.Kind == kind.Name)
+            var rendered = monitors.Select(monitor =>
+                (monitor.Key, RenderJobs: variables.ExpandJobs(cache.GetOrRender(context, monitor.Value, render)))
+            );
+            var lastKnownGood = input
+                .LastKnownGood.Where(monitor => monitor.Kind == kind.Name)
                 .Select(monitor =>
-                    (Key: monitor.Name, Jobs: monitor.Jobs.Select(job => (ConfigNode)Sharding.Renew(job, context)).ToImmutableArray())
+                    (
+                        Key: monitor.Name,
+                        RenderJobs: monitor.Jobs.Select(job => (ConfigNode)Sharding.UpdateSharding(job, context)).ToImmutableArray()
+                    )
                 )
                 .ToList();
-            var all = kept.Count == 0 ? rendered : rendered.Concat(kept).OrderBy(monitor => monitor.Key, StringComparer.Ordinal);
-            jobs.AddRange(all.SelectMany(monitor => monitor.Jobs));
+            var allMonitors =
+                lastKnownGood.Count == 0
+                    ? rendered
+                    : rendered.Concat(lastKnownGood).OrderBy(monitor => monitor.Key, StringComparer.Ordinal);
+            jobs.AddRange(allMonitors.SelectMany(monitor => monitor.RenderJobs));
         }
     }
 
-    private static void Check(RenderingContext context)
+    private static void CheckGlobalSettings(RenderingContext context)
     {
         var spec = context.Spec;
         context.Job = "global";
@@ -92,7 +100,7 @@ public static class PrometheusConfiguration
             context.Refuse($"Prometheus {context.Version} is not supported. Use a 2.x or 3.x release");
         }
 
-        ScrapeClasses.Check(context);
+        ScrapeClasses.CheckSingleDefault(context);
         if (spec["scrapeTimeout"].NonEmptyText is not { } timeout)
         {
             return;

@@ -29,25 +29,25 @@ public sealed class ReferencedValues
     /// <summary>
     /// Returns the name of the file that stores a value. Identical content, such as a CA that many namespaces use, is stored only once.
     /// </summary>
-    /// <param name="own">The file name to use if no other file has the same content.</param>
-    public string FileOf(ValueReference reference, string own)
+    /// <param name="defaultName">The file name to use if no other file has the same content.</param>
+    public string GetOrAddFileName(ValueReference reference, string defaultName)
     {
         if (Original is not null)
         {
-            return Original.FileOf(reference, own);
+            return Original.GetOrAddFileName(reference, defaultName);
         }
 
         if (_files is null || _find(reference) is not { } content)
         {
-            return own;
+            return defaultName;
         }
 
-        _files.TryAdd(content, own);
+        _files.TryAdd(content, defaultName);
         return _files[content];
     }
 
     /// <summary>Returns a copy in which each Secret value is replaced with a placeholder, for display to users.</summary>
-    public ReferencedValues Masked() => new(Mask) { Original = this };
+    public ReferencedValues WithMaskedSecrets() => new(FindMasked) { Original = this };
 
     /// <summary>
     /// The instance from which this masked copy was made, or null if this instance is not masked. The masked copy takes its file names from
@@ -55,7 +55,7 @@ public sealed class ReferencedValues
     /// </summary>
     private ReferencedValues? Original { get; init; }
 
-    private string? Mask(ValueReference reference)
+    private string? FindMasked(ValueReference reference)
     {
         if (_find(reference) is { Length: > 0 } value)
         {

@@ -27,27 +27,27 @@ internal sealed class RenderingContext(RenderingInput input)
     /// <summary>The settings for zone-aware sharding, or null if targets are sharded by address only.</summary>
     public ZoneShards? Zones { get; } = ZoneShards.FromSpec(input.Spec);
 
-    public bool IsRefused => _notes.Exists(note => note.Refuses);
+    public bool IsRefused => _notes.Exists(note => note.IsError);
 
     public ImmutableArray<RenderingNote> Notes => [.. _notes];
 
     public ImmutableArray<ValueUse> Uses => [.. _uses];
 
     /// <summary>The number of messages (warnings and errors) and the number of Secret or ConfigMap references recorded so far.</summary>
-    public (int Notes, int Uses) Left => (_notes.Count, _uses.Count);
+    public (int Notes, int Uses) Counts => (_notes.Count, _uses.Count);
 
-    public ImmutableArray<RenderingNote> NotesSince(int count) => [.. _notes.Skip(count)];
+    public ImmutableArray<RenderingNote> GetNotesSince(int count) => [.. _notes.Skip(count)];
 
-    public void Add(IEnumerable<RenderingNote> notes) => _notes.AddRange(notes);
+    public void AddNotes(IEnumerable<RenderingNote> notes) => _notes.AddRange(notes);
 
-    public void Warn(string message) => _notes.Add(new(Refuses: false, Job, message));
+    public void Warn(string message) => _notes.Add(new(IsError: false, Job, message));
 
-    public void Refuse(string message) => _notes.Add(new(Refuses: true, Job, message));
+    public void Refuse(string message) => _notes.Add(new(IsError: true, Job, message));
 
     /// <summary>Returns true if this Prometheus version supports a setting. Otherwise, records a warning and returns false.</summary>
-    public bool Admits(VersionGate gate)
+    public bool CheckSupport(VersionGate gate)
     {
-        if (input.Options.IgnoreVersions || gate.Admits(Version))
+        if (input.Options.IgnoreVersions || gate.Supports(Version))
         {
             return true;
         }
@@ -56,29 +56,29 @@ internal sealed class RenderingContext(RenderingInput input)
         return false;
     }
 
-    public string? Secret(string space, SpecNode selector) => Value(isSecret: true, space, selector);
+    public string? ReadSecret(string namespaceName, SpecNode selector) => ReadValue(isSecret: true, namespaceName, selector);
 
-    public string? ConfigMap(string space, SpecNode selector) => Value(isSecret: false, space, selector);
+    public string? ReadConfigMap(string namespaceName, SpecNode selector) => ReadValue(isSecret: false, namespaceName, selector);
 
     /// <summary>Returns the value of a field that has the form <c>{secret: …}</c> or <c>{configMap: …}</c>.</summary>
-    public string? SecretOrConfigMap(string space, SpecNode choice) =>
-        choice["secret"].Exists ? Secret(space, choice["secret"]) : ConfigMap(space, choice["configMap"]);
+    public string? ReadSecretOrConfigMap(string namespaceName, SpecNode choice) =>
+        choice["secret"].Exists ? ReadSecret(namespaceName, choice["secret"]) : ReadConfigMap(namespaceName, choice["configMap"]);
 
     /// <summary>
     /// Returns the name of the file that stores a Secret or ConfigMap value. The name follows prometheus-operator's convention, so that a
     /// pod's mounts do not change during a migration from prometheus-operator.
     /// </summary>
-    public string File(bool isSecret, string space, SpecNode selector)
+    public string RegisterFile(bool isSecret, string namespaceName, SpecNode selector)
     {
-        var reference = Reference(isSecret, space, selector);
-        var name = input.Values.FileOf(reference, $"{(isSecret ? 0 : 1)}_{space}_{reference.Name}_{reference.Key}");
+        var reference = CreateReference(isSecret, namespaceName, selector);
+        var name = input.Values.GetOrAddFileName(reference, $"{(isSecret ? 0 : 1)}_{namespaceName}_{reference.Name}_{reference.Key}");
         _uses.Add(new(Job, reference, name));
         return name;
     }
 
-    private string? Value(bool isSecret, string space, SpecNode selector)
+    private string? ReadValue(bool isSecret, string namespaceName, SpecNode selector)
     {
-        var reference = Reference(isSecret, space, selector);
+        var reference = CreateReference(isSecret, namespaceName, selector);
         _uses.Add(new(Job, reference, null));
         var value = input.Values.Find(reference);
         if (value is null)
@@ -89,6 +89,6 @@ internal sealed class RenderingContext(RenderingInput input)
         return value;
     }
 
-    private static ValueReference Reference(bool isSecret, string space, SpecNode selector) =>
-        new(isSecret, space, selector["name"].Text ?? "", selector["key"].Text ?? "");
+    private static ValueReference CreateReference(bool isSecret, string namespaceName, SpecNode selector) =>
+        new(isSecret, namespaceName, selector["name"].Text ?? "", selector["key"].Text ?? "");
 }

@@ -31,7 +31,7 @@ public sealed record RenderingInput
     public ImmutableSortedDictionary<string, MonitorObject> ScrapeConfigs { get; init; } = MonitorObject.None;
 
     /// <summary>The last known good versions of the monitors whose current manifests cannot be used.</summary>
-    public ImmutableArray<KeptMonitor> Kept { get; init; } = [];
+    public ImmutableArray<KeptMonitor> LastKnownGood { get; init; } = [];
 
     /// <summary>The folders under <c>/etc/prometheus/rules</c> in which rule files are mounted.</summary>
     public ImmutableArray<string> RuleFolders { get; init; } = [];
@@ -59,42 +59,44 @@ public sealed record RenderingInput
     /// <summary>The monitors of all kinds, with names in the format <c>Kind namespace/name</c>.</summary>
     public IEnumerable<(string Name, MonitorObject Object)> Monitors =>
         [
-            .. Named(ServiceMonitors, MonitoringKind.ServiceMonitor),
-            .. Named(PodMonitors, MonitoringKind.PodMonitor),
-            .. Named(Probes, MonitoringKind.Probe),
-            .. Named(ScrapeConfigs, MonitoringKind.ScrapeConfig),
+            .. WithFullNames(ServiceMonitors, MonitoringKind.ServiceMonitor),
+            .. WithFullNames(PodMonitors, MonitoringKind.PodMonitor),
+            .. WithFullNames(Probes, MonitoringKind.Probe),
+            .. WithFullNames(ScrapeConfigs, MonitoringKind.ScrapeConfig),
         ];
 
-    private static IEnumerable<(string, MonitorObject)> Named(
+    private static IEnumerable<(string, MonitorObject)> WithFullNames(
         ImmutableSortedDictionary<string, MonitorObject> monitors,
         MonitoringKind kind
     ) => monitors.Select(monitor => ($"{kind.Name} {monitor.Key}", monitor.Value));
 
     /// <summary>Returns a copy of this input in which the given last known good versions replace the current monitors.</summary>
-    public RenderingInput With(IEnumerable<KeptMonitor> monitors)
+    public RenderingInput WithLastKnownGood(IEnumerable<KeptMonitor> monitors)
     {
-        var former = monitors.ToImmutableArray();
-        var without = Without(former.Select(monitor => monitor.FullName));
-        return without with { Kept = without.Kept.AddRange(former) };
+        var replacements = monitors.ToImmutableArray();
+        var trimmed = WithoutMonitors(replacements.Select(monitor => monitor.FullName));
+        return trimmed with { LastKnownGood = trimmed.LastKnownGood.AddRange(replacements) };
     }
 
     /// <param name="monitors">The monitors to remove, in the format <c>Kind namespace/name</c>.</param>
-    public RenderingInput Without(IEnumerable<string> monitors)
+    public RenderingInput WithoutMonitors(IEnumerable<string> monitors)
     {
-        var gone = monitors.ToHashSet();
-        return gone.Count == 0
+        var removedNames = monitors.ToHashSet();
+        return removedNames.Count == 0
             ? this
             : this with
             {
-                ServiceMonitors = Left(ServiceMonitors, MonitoringKind.ServiceMonitor),
-                PodMonitors = Left(PodMonitors, MonitoringKind.PodMonitor),
-                Probes = Left(Probes, MonitoringKind.Probe),
-                ScrapeConfigs = Left(ScrapeConfigs, MonitoringKind.ScrapeConfig),
-                Kept = Kept.RemoveAll(monitor => gone.Contains(monitor.FullName)),
+                ServiceMonitors = RemoveFrom(ServiceMonitors, MonitoringKind.ServiceMonitor),
+                PodMonitors = RemoveFrom(PodMonitors, MonitoringKind.PodMonitor),
+                Probes = RemoveFrom(Probes, MonitoringKind.Probe),
+                ScrapeConfigs = RemoveFrom(ScrapeConfigs, MonitoringKind.ScrapeConfig),
+                LastKnownGood = LastKnownGood.RemoveAll(monitor => removedNames.Contains(monitor.FullName)),
             };
 
-        ImmutableSortedDictionary<string, MonitorObject> Left(ImmutableSortedDictionary<string, MonitorObject> all, MonitoringKind kind) =>
-            all.RemoveRange(all.Keys.Where(monitor => gone.Contains($"{kind.Name} {monitor}")));
+        ImmutableSortedDictionary<string, MonitorObject> RemoveFrom(
+            ImmutableSortedDictionary<string, MonitorObject> byName,
+            MonitoringKind kind
+        ) => byName.RemoveRange(byName.Keys.Where(monitor => removedNames.Contains($"{kind.Name} {monitor}")));
     }
 }
 

@@ -13,6 +13,6 @@ public sealed record RenderingResult(ConfigMapping? Configuration, ImmutableArra
 }
 
 /// <summary>A warning or error for the author of a manifest.</summary>
-/// <param name="Refuses">True for an error, which prevents the configuration from being rendered.</param>
+/// <param name="IsError">True for an error, which prevents the configuration from being rendered.</param>
 /// <param name="Job">The job or section that the message refers to.</param>
-public sealed record RenderingNote(bool Refuses, string Job, string Message);
+public sealed record RenderingNote(bool IsError, string Job, string Message);

@@ -14,12 +14,12 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// keeps its last known good version for a few minutes. After that, the monitor is skipped, as in prometheus-operator. If the Prometheus
 /// resource itself refers to a missing value, the configuration cannot be used.
 /// </summary>
-/// <param name="Shown">The configuration with Secret values masked, for display to users.</param>
+/// <param name="Redacted">The configuration with Secret values masked, for display to users.</param>
 /// <param name="Assets">The certificate and key files, keyed by file name.</param>
 /// <param name="Missing">A description of the required values that are missing, or null if all are available.</param>
 internal sealed record RenderingWithValues(
     RenderingResult Result,
-    ConfigMapping? Shown,
+    ConfigMapping? Redacted,
     ImmutableSortedDictionary<string, string> Assets,
     string? Missing
 )
@@ -29,7 +29,7 @@ internal sealed record RenderingWithValues(
     /// </summary>
     public ImmutableSortedDictionary<string, string> OwnValues { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    private const int MaxAtOnce = 8;
+    private const int MaxParallelReads = 8;
 
     /// <exception cref="KubernetesCallException">A request to read a Secret or ConfigMap failed.</exception>
     public static async Task<RenderingWithValues> RenderAsync(
@@ -40,10 +40,10 @@ internal sealed record RenderingWithValues(
     )
     {
         ImmutableArray<Fragment> fragments = [.. Fragment.Fields.Select(field => Fragment.Read(input, field)).OfType<Fragment>()];
-        var bare = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
-        ImmutableArray<ValueUse> configured =
+        var draft = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
+        ImmutableArray<ValueUse> configUses =
         [
-            .. bare.Uses,
+            .. draft.Uses,
             .. fragments.Select(fragment => fragment.Use),
             .. ConfigurationVariables.FindUses(input),
         ];
@@ -51,69 +51,80 @@ internal sealed record RenderingWithValues(
         // While the last known good Prometheus settings are in use, the operator does not create or change pods. Secret values that are
         // needed only to start a pod may therefore be missing.
         var isForPods = input.OwnValues is null;
-        var web = isForPods ? PrometheusServer.Web(input.Spec) : null;
+        var web = isForPods ? PrometheusServer.RenderWebConfig(input.Spec) : null;
         ImmutableArray<ValueUse> uses =
         [
-            .. configured,
-            .. web?.Entries.Select(named => Use(input.Namespace, named)) ?? [],
-            .. isForPods ? ThanosBlocks.Uses(input.Spec, input.Namespace) : [],
+            .. configUses,
+            .. web?.Entries.Select(mount => CreateUse(input.Namespace, mount)) ?? [],
+            .. isForPods ? ThanosBlocks.ListSecretUses(input.Spec, input.Namespace) : [],
         ];
-        var referencing = uses.Select(use => MonitorOf(use.Job)).OfType<string>().ToHashSet();
+        var referringMonitors = uses.Select(use => FindMonitor(use.Job)).OfType<string>().ToHashSet();
 
         // A plan for another version of a monitor may have started the monitor's grace period.
-        foreach (var monitor in ledger.List(ResourceForm.Current).Where(monitor => !referencing.Contains(monitor.Name)))
+        foreach (var monitor in ledger.ListResources(ResourceForm.Current).Where(monitor => !referringMonitors.Contains(monitor.Name)))
         {
             ledger.RecordReferences(monitor.Name, reference: null);
         }
 
         if (referenced is null || uses.IsEmpty)
         {
-            var masked = input.Kept.Select(monitor => monitor.Masked()).ToImmutableArray();
+            var masked = input.LastKnownGood.Select(monitor => monitor.WithMaskedSecrets()).ToImmutableArray();
             return new(
-                bare,
-                masked.IsEmpty ? bare.Configuration : PrometheusConfiguration.Render(input with { Kept = masked }).Configuration,
-                Files([], ReferencedValues.None, input.Kept),
+                draft,
+                masked.IsEmpty ? draft.Configuration : PrometheusConfiguration.Render(input with { LastKnownGood = masked }).Configuration,
+                CollectAssets([], ReferencedValues.None, input.LastKnownGood),
                 null
             );
         }
 
-        var (values, forbidden) = await ReadAsync(uses, input.OwnValues, referenced, cancellationToken);
-        var missing = uses.Where(use =>
+        var (values, forbidden) = await ReadValuesAsync(uses, input.OwnValues, referenced, cancellationToken);
+        var missingUses = uses.Where(use =>
                 use.Job != ConfigurationVariables.Section
                 && FindError(use, values) is not null
                 && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use)
             )
             .ToList();
-        var lacks = missing
+        var missingByMonitor = missingUses
             .DistinctBy(use => (use.Job, use.Reference))
-            .ToLookup(use => MonitorOf(use.Job), use => (use.Job, MissingReference: DescribeMissingReference(use, values, forbidden)));
-        var whole = lacks[null].Select(entry => $"{entry.Job}: {entry.MissingReference.Reason}").ToList();
-        foreach (var monitor in referencing)
+            .ToLookup(use => FindMonitor(use.Job), use => (use.Job, MissingReference: DescribeMissingReference(use, values, forbidden)));
+        var globalErrors = missingByMonitor[null].Select(entry => $"{entry.Job}: {entry.MissingReference.Reason}").ToList();
+        foreach (var monitor in referringMonitors)
         {
-            ledger.RecordReferences(monitor, Join(lacks[monitor].Select(entry => entry.MissingReference)));
+            ledger.RecordReferences(monitor, CombineMissing(missingByMonitor[monitor].Select(entry => entry.MissingReference)));
         }
 
-        if (web?.FindError(input.Namespace, entry => values.Find(Reference(input.Namespace, entry))) is { } fault)
+        if (web?.FindError(input.Namespace, entry => values.Find(ToReference(input.Namespace, entry))) is { } error)
         {
-            whole.Add(fault);
+            globalErrors.Add(error);
         }
 
-        var without = ledger.Apply(input);
+        var filteredInput = ledger.Apply(input);
         var result = PrometheusConfiguration.Render(
-            without with
+            filteredInput with
             {
                 Values = values,
-                AdditionalScrapeConfigs = Text("additionalScrapeConfigs"),
-                AdditionalAlertRelabelConfigs = Text("additionalAlertRelabelConfigs"),
-                AdditionalAlertManagerConfigs = Text("additionalAlertManagerConfigs"),
+                AdditionalScrapeConfigs = FindFragmentText("additionalScrapeConfigs"),
+                AdditionalAlertRelabelConfigs = FindFragmentText("additionalAlertRelabelConfigs"),
+                AdditionalAlertManagerConfigs = FindFragmentText("additionalAlertManagerConfigs"),
             }
         );
-        var shown = PrometheusConfiguration
-            .Render(without with { Values = values.Masked(), Kept = [.. without.Kept.Select(monitor => monitor.Masked())] })
+        var redacted = PrometheusConfiguration
+            .Render(
+                filteredInput with
+                {
+                    Values = values.WithMaskedSecrets(),
+                    LastKnownGood = [.. filteredInput.LastKnownGood.Select(monitor => monitor.WithMaskedSecrets())],
+                }
+            )
             .Configuration;
-        return new(result, shown, Files(result.Uses, values, without.Kept), whole.Count == 0 ? null : string.Join("; ", whole))
+        return new(
+            result,
+            redacted,
+            CollectAssets(result.Uses, values, filteredInput.LastKnownGood),
+            globalErrors.Count == 0 ? null : string.Join("; ", globalErrors)
+        )
         {
-            OwnValues = OwnReferences(configured)
+            OwnValues = ListOwnReferences(configUses)
                 .Where(reference => values.Find(reference) is not null)
                 .ToImmutableSortedDictionary(
                     reference => reference.StoredName,
@@ -122,7 +133,7 @@ internal sealed record RenderingWithValues(
                 ),
         };
 
-        string? Text(string field) =>
+        string? FindFragmentText(string field) =>
             fragments.FirstOrDefault(fragment => fragment.Use.Job == field) is { } fragment ? values.Find(fragment.Use.Reference) : null;
     }
 
@@ -130,10 +141,10 @@ internal sealed record RenderingWithValues(
     /// Creates a reference to a value that a pod mounts. The value must exist before the pod is created, because a pod waits indefinitely
     /// for a missing Secret.
     /// </summary>
-    private static ValueUse Use(string @namespace, NamedEntry named) =>
-        new($"{named.Section}.{named.Field}", Reference(@namespace, named.Entry), named.Path);
+    private static ValueUse CreateUse(string @namespace, NamedEntry mount) =>
+        new($"{mount.Section}.{mount.Field}", ToReference(@namespace, mount.Entry), mount.Path);
 
-    private static ValueReference Reference(string @namespace, MountedEntry entry) =>
+    private static ValueReference ToReference(string @namespace, MountedEntry entry) =>
         new(entry.IsSecret, @namespace, entry.Name, entry.Key);
 
     /// <summary>
@@ -159,52 +170,52 @@ internal sealed record RenderingWithValues(
     }
 
     /// <summary>Combines several missing references into one. Returns null if the sequence is empty.</summary>
-    private static MissingReference? Join(IEnumerable<MissingReference> lacks) =>
-        lacks.ToArray() is { Length: > 0 } all
-            ? new(string.Join("; ", all.Select(lack => lack.Reason).Distinct()), all.Any(lack => lack.IsMissing))
+    private static MissingReference? CombineMissing(IEnumerable<MissingReference> references) =>
+        references.ToArray() is { Length: > 0 } items
+            ? new(string.Join("; ", items.Select(item => item.Reason).Distinct()), items.Any(item => item.IsMissing))
             : null;
 
-    private static ImmutableSortedDictionary<string, string> Files(
+    private static ImmutableSortedDictionary<string, string> CollectAssets(
         IEnumerable<ValueUse> uses,
         ReferencedValues values,
-        ImmutableArray<KeptMonitor> kept
+        ImmutableArray<KeptMonitor> lastKnownGood
     ) =>
         uses.Where(use => use.File is not null)
             .DistinctBy(use => use.File)
             .Select(use => KeyValuePair.Create(use.File!, values.Find(use.Reference)!))
             .Where(file => file.Value is not null)
-            .Concat(kept.SelectMany(monitor => monitor.Assets))
+            .Concat(lastKnownGood.SelectMany(monitor => monitor.Assets))
             .DistinctBy(file => file.Key)
             .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    private static IEnumerable<ValueReference> OwnReferences(IEnumerable<ValueUse> uses) =>
-        uses.Where(use => MonitorOf(use.Job) is null).Select(use => use.Reference).Distinct();
+    private static IEnumerable<ValueReference> ListOwnReferences(IEnumerable<ValueUse> uses) =>
+        uses.Where(use => FindMonitor(use.Job) is null).Select(use => use.Reference).Distinct();
 
-    /// <param name="own">See <see cref="RenderingInput.OwnValues"/>.</param>
-    private static async Task<(ReferencedValues Values, HashSet<ValueReference> Forbidden)> ReadAsync(
+    /// <param name="storedValues">See <see cref="RenderingInput.OwnValues"/>.</param>
+    private static async Task<(ReferencedValues Values, HashSet<ValueReference> Forbidden)> ReadValuesAsync(
         ImmutableArray<ValueUse> uses,
-        ImmutableSortedDictionary<string, string>? own,
+        ImmutableSortedDictionary<string, string>? storedValues,
         IReferencedObjects referenced,
         CancellationToken cancellationToken
     )
     {
-        ValueReference[] kept = own is null ? [] : [.. OwnReferences(uses)];
+        ValueReference[] storedReferences = storedValues is null ? [] : [.. ListOwnReferences(uses)];
         var byObject = uses.Select(use => use.Reference)
-            .Except(kept)
+            .Except(storedReferences)
             .ToLookup(reference => new ReferencedObject(reference.IsSecret, reference.Namespace, reference.Name));
         var values = ImmutableDictionary.CreateBuilder<ValueReference, string>();
-        foreach (var reference in kept.Where(reference => own!.ContainsKey(reference.StoredName)))
+        foreach (var reference in storedReferences.Where(reference => storedValues!.ContainsKey(reference.StoredName)))
         {
-            values[reference] = own![reference.StoredName];
+            values[reference] = storedValues![reference.StoredName];
         }
 
         var forbidden = new HashSet<ValueReference>();
-        foreach (var some in byObject.Chunk(MaxAtOnce))
+        foreach (var batch in byObject.Chunk(MaxParallelReads))
         {
-            var read = await Task.WhenAll(
-                some.Select(async group => (group, Object: await ReadAsync(group.Key, referenced, cancellationToken)))
+            var results = await Task.WhenAll(
+                batch.Select(async group => (group, Object: await ReadObjectAsync(group.Key, referenced, cancellationToken)))
             );
-            foreach (var (group, (entries, isForbidden)) in read)
+            foreach (var (group, (entries, isForbidden)) in results)
             {
                 foreach (var reference in group)
                 {
@@ -227,7 +238,7 @@ internal sealed record RenderingWithValues(
     /// Reads a Secret or ConfigMap. A permission error is returned instead of thrown, so that the operator can keep reconciling the other
     /// resources while access is denied.
     /// </summary>
-    private static async Task<(IReadOnlyDictionary<string, string>? Entries, bool IsForbidden)> ReadAsync(
+    private static async Task<(IReadOnlyDictionary<string, string>? Entries, bool IsForbidden)> ReadObjectAsync(
         ReferencedObject reference,
         IReferencedObjects referenced,
         CancellationToken cancellationToken
@@ -237,7 +248,7 @@ internal sealed record RenderingWithValues(
         {
             return (await referenced.ReadAsync(reference, cancellationToken), false);
         }
-        catch (KubernetesCallException refused) when (refused.StatusCode == HttpStatusCode.Forbidden)
+        catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {
             return (null, true);
         }
@@ -247,13 +258,13 @@ internal sealed record RenderingWithValues(
     /// Returns the monitor that a scrape job belongs to, as <c>Kind namespace/name</c>. Returns null if the name identifies a configuration
     /// section that comes from the Prometheus resource itself.
     /// </summary>
-    internal static string? MonitorOf(string job) =>
+    internal static string? FindMonitor(string job) =>
         job.Split('/') switch
         {
-            ["serviceMonitor", var space, var name, ..] => $"{MonitoringKind.ServiceMonitor.Name} {space}/{name}",
-            ["podMonitor", var space, var name, ..] => $"{MonitoringKind.PodMonitor.Name} {space}/{name}",
-            ["probe", var space, var name, ..] => $"{MonitoringKind.Probe.Name} {space}/{name}",
-            ["scrapeConfig", var space, var name, ..] => $"{MonitoringKind.ScrapeConfig.Name} {space}/{name}",
+            ["serviceMonitor", var namespaceName, var name, ..] => $"{MonitoringKind.ServiceMonitor.Name} {namespaceName}/{name}",
+            ["podMonitor", var namespaceName, var name, ..] => $"{MonitoringKind.PodMonitor.Name} {namespaceName}/{name}",
+            ["probe", var namespaceName, var name, ..] => $"{MonitoringKind.Probe.Name} {namespaceName}/{name}",
+            ["scrapeConfig", var namespaceName, var name, ..] => $"{MonitoringKind.ScrapeConfig.Name} {namespaceName}/{name}",
             _ => null,
         };
 

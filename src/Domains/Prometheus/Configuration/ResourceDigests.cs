@@ -12,40 +12,46 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal static class ResourceDigests
 {
     /// <summary>Caches the digests, so that each set of files is parsed only once.</summary>
-    private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableSortedDictionary<string, string>> Known = [];
+    private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableSortedDictionary<string, string>> Cache = [];
 
-    public static ImmutableSortedDictionary<string, string> GetDigests(PrometheusFiles files) => Known.GetValue(files, Read);
+    public static ImmutableSortedDictionary<string, string> GetDigests(PrometheusFiles files) => Cache.GetValue(files, ComputeDigests);
 
-    public static string DigestOfRule(string text) => Digests.Combine([text]);
+    public static string ComputeRuleDigest(string text) => Digests.Combine([text]);
 
-    private static ImmutableSortedDictionary<string, string> Read(PrometheusFiles files) =>
+    private static ImmutableSortedDictionary<string, string> ComputeDigests(PrometheusFiles files) =>
         LastKnownGoodMonitors
             .FromFiles(files)
-            .Select(monitor => KeyValuePair.Create(monitor.Key, DigestOf(monitor.Value.Jobs, monitor.Value.Assets)))
+            .Select(monitor => KeyValuePair.Create(monitor.Key, ComputeDigest(monitor.Value.Jobs, monitor.Value.Assets)))
             .Concat(
                 files
                     .Rules.SelectMany(map => map.Files)
                     .Where(file => file.Key != RuleFile.MarkerFile)
-                    .Select(file => KeyValuePair.Create(file.Key, DigestOfRule(file.Value)))
+                    .Select(file => KeyValuePair.Create(file.Key, ComputeRuleDigest(file.Value)))
             )
-            .Append(KeyValuePair.Create(SuspectResources.Own, DigestOfOwn(files.Shards[0])))
+            .Append(KeyValuePair.Create(SuspectResources.ManifestKey, ComputeSettingsDigest(files.Shards[0])))
             .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    private static string DigestOf(IEnumerable<ConfigMapping> parts, IEnumerable<KeyValuePair<string, string>> assets) =>
-        Digests.Combine([.. parts.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
+    private static string ComputeDigest(IEnumerable<ConfigMapping> sections, IEnumerable<KeyValuePair<string, string>> assets) =>
+        Digests.Combine([.. sections.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
 
     /// <summary>
     /// Returns the digest of the settings that come from the Prometheus resource itself. The digest does not cover the lists of rule files
     /// and job files, because those lists depend on the selected monitors and rules.
     /// </summary>
-    private static string DigestOfOwn(MarkedText configuration)
+    private static string ComputeSettingsDigest(MarkedText configuration)
     {
         var root = ConfigParser.Parse(configuration.Text) as ConfigMapping ?? [];
         var jobs = (root["scrape_configs"] as ConfigSequence ?? [])
             .OfType<ConfigMapping>()
-            .Where(job => RenderingWithValues.MonitorOf(JobText.NameOf(job)) is null && JobText.NameOf(job) != PrometheusMarkers.AgentJob);
-        ImmutableArray<ConfigMapping> own = [root.Without("scrape_configs").Without("scrape_config_files").Without("rule_files"), .. jobs];
-        var text = string.Concat(own.Select(ConfigWriter.Write));
-        return DigestOf(own, configuration.Assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal)));
+            .Where(job =>
+                RenderingWithValues.FindMonitor(JobText.GetName(job)) is null && JobText.GetName(job) != PrometheusMarkers.AgentJob
+            );
+        ImmutableArray<ConfigMapping> settings =
+        [
+            root.Without("scrape_configs").Without("scrape_config_files").Without("rule_files"),
+            .. jobs,
+        ];
+        var text = string.Concat(settings.Select(ConfigWriter.Write));
+        return ComputeDigest(settings, configuration.Assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal)));
     }
 }

@@ -12,13 +12,16 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 public static class ShardConfiguration
 {
     /// <param name="spec">The Prometheus spec, which may assign shards to zones.</param>
-    public static ConfigMapping ForShard(ConfigMapping configuration, int shard, SpecNode spec)
+    public static ConfigMapping ExpandForShard(ConfigMapping configuration, int shard, SpecNode spec)
     {
-        var replaced = (ConfigMapping)Replace(configuration, ValuesOf(shard, spec));
+        var replaced = (ConfigMapping)ReplacePlaceholders(configuration, GetPlaceholderValues(shard, spec));
 
         // Prometheus expands variables only in external labels. A relabeling rule would read ${POD_NAME} as an empty capture group.
         return replaced["global"] is ConfigMapping global && global["external_labels"] is { } labels
-            ? replaced.With("global", global.With("external_labels", Replace(labels, [(GlobalSection.PodNamePlaceholder, "${POD_NAME}")])))
+            ? replaced.With(
+                "global",
+                global.With("external_labels", ReplacePlaceholders(labels, [(GlobalSection.PodNamePlaceholder, "${POD_NAME}")]))
+            )
             : replaced;
     }
 
@@ -26,23 +29,24 @@ public static class ShardConfiguration
     /// Replaces the shard placeholders in serialized YAML. If a placeholder makes up an entire YAML value, the replacement is quoted so
     /// that it is not parsed as a number.
     /// </summary>
-    public static string ForShard(string text, int shard, SpecNode spec) =>
-        ValuesOf(shard, spec)
+    public static string ExpandForShard(string text, int shard, SpecNode spec) =>
+        GetPlaceholderValues(shard, spec)
             .Aggregate(
                 text,
-                (all, one) =>
-                    all.Replace($": {one.Placeholder}\n", $": \"{one.Value}\"\n", StringComparison.Ordinal)
-                        .Replace(one.Placeholder, one.Value, StringComparison.Ordinal)
+                (result, pair) =>
+                    result
+                        .Replace($": {pair.Placeholder}\n", $": \"{pair.Value}\"\n", StringComparison.Ordinal)
+                        .Replace(pair.Placeholder, pair.Value, StringComparison.Ordinal)
             );
 
-    private static (string Placeholder, string Value)[] ValuesOf(int shard, SpecNode spec)
+    private static (string Placeholder, string Value)[] GetPlaceholderValues(int shard, SpecNode spec)
     {
         var zones = ZoneShards.FromSpec(spec);
         return
         [
             (Sharding.ShardPlaceholder, shard.ToString(CultureInfo.InvariantCulture)),
-            (Sharding.ZonePlaceholder, zones?.ZoneOf(shard) ?? ""),
-            (Sharding.PlacePlaceholder, zones?.GetIndexInZone(shard).ToString(CultureInfo.InvariantCulture) ?? ""),
+            (Sharding.ZonePlaceholder, zones?.GetZone(shard) ?? ""),
+            (Sharding.ZoneIndexPlaceholder, zones?.GetIndexInZone(shard).ToString(CultureInfo.InvariantCulture) ?? ""),
         ];
     }
 
@@ -50,10 +54,10 @@ public static class ShardConfiguration
     public const string ExpandFeature = "expand-external-labels";
 
     /// <summary>Returns the content of the configuration file for one shard.</summary>
-    public static string TextOf(ConfigMapping configuration, int shard, SpecNode spec) =>
-        ConfigWriter.Write(ForShard(configuration, shard, spec));
+    public static string RenderText(ConfigMapping configuration, int shard, SpecNode spec) =>
+        ConfigWriter.Write(ExpandForShard(configuration, shard, spec));
 
-    private static ConfigNode Replace(ConfigNode node, (string Placeholder, string Value)[] values)
+    private static ConfigNode ReplacePlaceholders(ConfigNode node, (string Placeholder, string Value)[] values)
     {
         switch (node)
         {
@@ -61,15 +65,15 @@ public static class ShardConfiguration
                 var replaced = new ConfigMapping();
                 foreach (var (key, value) in mapping)
                 {
-                    replaced.Add(key, Replace(value, values));
+                    replaced.Add(key, ReplacePlaceholders(value, values));
                 }
 
                 return replaced;
             case ConfigSequence sequence:
-                return new ConfigSequence(sequence.Select(item => Replace(item, values)));
+                return new ConfigSequence(sequence.Select(item => ReplacePlaceholders(item, values)));
             case ConfigScalar scalar when scalar.Text.Contains("$(", StringComparison.Ordinal):
                 return new ConfigScalar(
-                    values.Aggregate(scalar.Text, (text, one) => text.Replace(one.Placeholder, one.Value, StringComparison.Ordinal)),
+                    values.Aggregate(scalar.Text, (text, pair) => text.Replace(pair.Placeholder, pair.Value, StringComparison.Ordinal)),
                     isText: true
                 );
             default:

@@ -11,7 +11,7 @@ internal static class Sharding
 {
     public const string ShardPlaceholder = "$(SHARD)";
     public const string ZonePlaceholder = "$(TOPOLOGY_ZONE)";
-    public const string PlacePlaceholder = "$(INZONE_SHARD)";
+    public const string ZoneIndexPlaceholder = "$(INZONE_SHARD)";
     private const string Zone = "__tmp_topology";
     private const string Hash = "__tmp_hash";
     private const string EveryShard = "__tmp_disable_sharding";
@@ -30,55 +30,59 @@ internal static class Sharding
         }
 
         rules.AddActiveShards(context);
-        var (of, present) = context.Input.Options.PodsHaveZones ? ("pod_label", "pod_labelpresent") : ("node_label", "node_labelpresent");
-        var label = Relabeling.LabelName(ZoneShards.NodeLabel);
-        rules.Add(Unless(Zone, "(.+);", "__meta_kubernetes_endpointslice_endpoint_zone"));
-        rules.Add(Unless(Zone, "(.+);true;", $"__meta_kubernetes_{of}_{label}", $"__meta_kubernetes_{present}_{label}"));
-        rules.Add(KeepOwn(Zone, ZonePlaceholder));
-        rules.AddHash("__address__", zones.PerZone, PlacePlaceholder);
+        var (valuePrefix, presencePrefix) = context.Input.Options.PodsHaveZones
+            ? ("pod_label", "pod_labelpresent")
+            : ("node_label", "node_labelpresent");
+        var label = Relabeling.ToLabelName(ZoneShards.NodeLabel);
+        rules.Add(SetIfEmpty(Zone, "(.+);", "__meta_kubernetes_endpointslice_endpoint_zone"));
+        rules.Add(
+            SetIfEmpty(Zone, "(.+);true;", $"__meta_kubernetes_{valuePrefix}_{label}", $"__meta_kubernetes_{presencePrefix}_{label}")
+        );
+        rules.Add(KeepShardTargets(Zone, ZonePlaceholder));
+        rules.AddHash("__address__", zones.PerZone, ZoneIndexPlaceholder);
     }
 
-    /// <param name="hashed">The label whose value is hashed.</param>
-    public static void AddSharding(this ConfigSequence rules, RenderingContext context, string hashed = "__address__")
+    /// <param name="hashedLabel">The label whose value is hashed.</param>
+    public static void AddSharding(this ConfigSequence rules, RenderingContext context, string hashedLabel = "__address__")
     {
         rules.AddActiveShards(context);
-        rules.AddHash(hashed, context.Shards, ShardPlaceholder);
+        rules.AddHash(hashedLabel, context.Shards, ShardPlaceholder);
     }
 
     /// <summary>Updates the sharding rules of a previously rendered job for the current number of shards.</summary>
-    public static ConfigMapping Renew(ConfigMapping job, RenderingContext context)
+    public static ConfigMapping UpdateSharding(ConfigMapping job, RenderingContext context)
     {
-        var (count, own) = context.Zones is { } zones ? (zones.PerZone, PlacePlaceholder) : (context.Shards, ShardPlaceholder);
+        var (count, placeholder) = context.Zones is { } zones ? (zones.PerZone, ZoneIndexPlaceholder) : (context.Shards, ShardPlaceholder);
         if (job["relabel_configs"] is not ConfigSequence rules)
         {
             return job;
         }
 
-        var renewed = new ConfigSequence(rules.Select(rule => rule is ConfigMapping mapping ? Renewed(mapping) : rule));
+        var updatedRules = new ConfigSequence(rules.Select(rule => rule is ConfigMapping mapping ? UpdateRule(mapping) : rule));
         if (context.Shards != 1)
         {
-            renewed.AddShardingIfMissing(context);
+            updatedRules.AddShardingIfMissing(context);
         }
 
-        return job.With("relabel_configs", renewed);
+        return job.With("relabel_configs", updatedRules);
 
-        ConfigMapping Renewed(ConfigMapping rule)
+        ConfigMapping UpdateRule(ConfigMapping rule)
         {
             if (rule["action"] is ConfigScalar { Text: "hashmod" } && rule["target_label"] is ConfigScalar { Text: Hash })
             {
                 return rule.With("modulus", count);
             }
 
-            if (SourcesOf(rule).SequenceEqual([Hash, EveryShard]))
+            if (GetSourceLabels(rule).SequenceEqual([Hash, EveryShard]))
             {
-                return KeepOwn(Hash, own);
+                return KeepShardTargets(Hash, placeholder);
             }
 
-            return SourcesOf(rule).SequenceEqual([Zone, EveryShard]) ? KeepOwn(Zone, ZonePlaceholder) : rule;
+            return GetSourceLabels(rule).SequenceEqual([Zone, EveryShard]) ? KeepShardTargets(Zone, ZonePlaceholder) : rule;
         }
     }
 
-    private static IEnumerable<string> SourcesOf(ConfigMapping rule) =>
+    private static IEnumerable<string> GetSourceLabels(ConfigMapping rule) =>
         rule["source_labels"] is ConfigSequence labels ? labels.OfType<ConfigScalar>().Select(label => label.Text) : [];
 
     private static void AddActiveShards(this ConfigSequence rules, RenderingContext context)
@@ -96,7 +100,7 @@ internal static class Sharding
             rules.Add(
                 new ConfigMapping
                 {
-                    { "source_labels", Relabeling.Labels(CurrentShard) },
+                    { "source_labels", Relabeling.ToLabelList(CurrentShard) },
                     { "regex", string.Join('|', Enumerable.Range(0, (int)context.Shards)) },
                     { "action", "keep" },
                 }
@@ -104,37 +108,37 @@ internal static class Sharding
         }
     }
 
-    private static void AddHash(this ConfigSequence rules, string hashed, long modulus, string own)
+    private static void AddHash(this ConfigSequence rules, string hashedLabel, long modulus, string placeholder)
     {
-        rules.Add(Unless(Hash, "(.+);", hashed));
+        rules.Add(SetIfEmpty(Hash, "(.+);", hashedLabel));
         rules.Add(
             new ConfigMapping
             {
-                { "source_labels", Relabeling.Labels(Hash) },
+                { "source_labels", Relabeling.ToLabelList(Hash) },
                 { "target_label", Hash },
                 { "modulus", modulus },
                 { "action", "hashmod" },
             }
         );
-        rules.Add(KeepOwn(Hash, own));
+        rules.Add(KeepShardTargets(Hash, placeholder));
     }
 
     /// <summary>Returns a rule that sets a label from the source labels, unless the label is already set.</summary>
-    private static ConfigMapping Unless(string label, string ifEmpty, params string[] sources) =>
+    private static ConfigMapping SetIfEmpty(string label, string regex, params string[] sources) =>
         new()
         {
-            { "source_labels", Relabeling.Labels([.. sources, label]) },
+            { "source_labels", Relabeling.ToLabelList([.. sources, label]) },
             { "target_label", label },
-            { "regex", ifEmpty },
+            { "regex", regex },
             { "replacement", "$1" },
             { "action", "replace" },
         };
 
-    private static ConfigMapping KeepOwn(string label, string own) =>
+    private static ConfigMapping KeepShardTargets(string label, string placeholder) =>
         new()
         {
-            { "source_labels", Relabeling.Labels(label, EveryShard) },
-            { "regex", $"{own};|.+;.+" },
+            { "source_labels", Relabeling.ToLabelList(label, EveryShard) },
+            { "regex", $"{placeholder};|.+;.+" },
             { "action", "keep" },
         };
 

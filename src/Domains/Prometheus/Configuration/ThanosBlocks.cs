@@ -29,7 +29,7 @@ internal static class ThanosBlocks
     private static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("0.42.4");
 
     /// <summary>The chart sets only the image, so its tag stands in for a missing version.</summary>
-    public static PrometheusVersion VersionOf(SpecNode spec)
+    public static PrometheusVersion GetVersion(SpecNode spec)
     {
         var text = spec["thanos"]["version"].NonEmptyText ?? spec["thanos"]["image"].Text?.Split('@')[0].Split(':')[^1];
         return PrometheusVersion.TryParse(text, out var version) && version.Major == 0 ? version : DefaultVersion;
@@ -38,10 +38,10 @@ internal static class ThanosBlocks
     public static bool AreUploaded(SpecNode spec) =>
         spec["thanos"]["objectStorageConfig"].Exists || spec["thanos"]["objectStorageConfigFile"].NonEmptyText is not null;
 
-    public static Compaction CompactionOf(SpecNode spec)
+    public static Compaction GetCompaction(SpecNode spec)
     {
         var prometheus = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion;
-        var thanos = VersionOf(spec);
+        var thanos = GetVersion(spec);
         if (spec["disableCompaction"].Boolean == true)
         {
             return Compaction.Never;
@@ -58,7 +58,7 @@ internal static class ThanosBlocks
     }
 
     /// <summary>Returns the Secret values that must exist before the sidecar can start.</summary>
-    public static IEnumerable<ValueUse> Uses(SpecNode spec, string @namespace) =>
+    public static IEnumerable<ValueUse> ListSecretUses(SpecNode spec, string @namespace) =>
         from field in (string[])["objectStorageConfig", "tracingConfig"]
         let selector = spec["thanos"][field]
         where selector.Exists && selector["optional"].Boolean != true && spec["thanos"][$"{field}File"].NonEmptyText is null

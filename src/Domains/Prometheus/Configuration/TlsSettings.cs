@@ -6,31 +6,31 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// Renders <c>tls_config</c>. A certificate can come from a Secret or ConfigMap, which the operator mounts as a file. It can also come from
 /// a file that already exists in the pod.
 /// </summary>
-/// <param name="Files">
+/// <param name="AllowsFiles">
 /// True if the settings may refer to files in the pod, such as <c>caFile</c>. False to allow only Secrets and ConfigMaps.
 /// </param>
-internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, bool Files)
+internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, bool AllowsFiles)
 {
     /// <summary>The folder in which certificates and keys are mounted. prometheus-operator uses the same path.</summary>
     public const string AssetFolder = "/etc/prometheus/certs";
 
     /// <summary>Reads TLS settings whose certificates come only from Secrets and ConfigMaps.</summary>
-    public static TlsSettings FromSecrets(SpecNode tls) => new(tls, default, Files: false);
+    public static TlsSettings FromSecrets(SpecNode tls) => new(tls, default, AllowsFiles: false);
 
-    public static TlsSettings WithFiles(SpecNode tls) => new(tls, default, Files: true);
+    public static TlsSettings WithFiles(SpecNode tls) => new(tls, default, AllowsFiles: true);
 
     /// <summary>Returns the TLS settings of a job. The scrape class supplies defaults for the settings that the job omits.</summary>
     public static TlsSettings ResolveForJob(SpecNode tls, SpecNode scrapeClass)
     {
         var defaults = scrapeClass["tlsConfig"];
-        return tls.Exists ? new(tls, defaults, Files: true) : new(defaults, default, Files: true);
+        return tls.Exists ? new(tls, defaults, AllowsFiles: true) : new(defaults, default, AllowsFiles: true);
     }
 
     /// <summary>Works like <see cref="ResolveForJob"/>, but treats empty TLS settings as absent.</summary>
     public static TlsSettings ResolveForJobUnlessBlank(SpecNode tls, SpecNode scrapeClass) =>
         ResolveForJob(tls.IsBlank ? default : tls, scrapeClass);
 
-    public void AddTo(ConfigMapping target, RenderingContext context, string space)
+    public void AddTo(ConfigMapping target, RenderingContext context, string namespaceName)
     {
         if (!Tls.Exists)
         {
@@ -39,17 +39,17 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
 
         var rendered = new ConfigMapping();
         rendered.Copy("insecure_skip_verify", Tls["insecureSkipVerify"]);
-        AddAsset(rendered, context, space, "ca", Tls["ca"]);
-        AddAsset(rendered, context, space, "cert", Tls["cert"]);
+        AddAsset(rendered, context, namespaceName, "ca", Tls["ca"]);
+        AddAsset(rendered, context, namespaceName, "cert", Tls["cert"]);
         if (Tls["keySecret"].Exists)
         {
-            AddValue(rendered, context, "key", isSecret: true, space, Tls["keySecret"]);
+            AddValue(rendered, context, "key", isSecret: true, namespaceName, Tls["keySecret"]);
         }
 
         rendered.CopyNonEmpty("server_name", Tls["serverName"]);
         rendered.Copy(context, VersionGates.Access.TlsMinVersion, Tls["minVersion"]);
         rendered.Copy(context, VersionGates.Access.TlsMaxVersion, Tls["maxVersion"]);
-        if (Files)
+        if (AllowsFiles)
         {
             AddFile(rendered, "ca_file", "caFile", hasAsset: !Tls["ca"].IsBlank);
             AddFile(rendered, "cert_file", "certFile", hasAsset: !Tls["cert"].IsBlank);
@@ -67,7 +67,7 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
         }
     }
 
-    private static void AddAsset(ConfigMapping rendered, RenderingContext context, string space, string key, SpecNode choice)
+    private static void AddAsset(ConfigMapping rendered, RenderingContext context, string namespaceName, string key, SpecNode choice)
     {
         if (choice["secret"].Exists || choice["configMap"].Exists)
         {
@@ -76,7 +76,7 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
                 context,
                 key,
                 choice["secret"].Exists,
-                space,
+                namespaceName,
                 choice["secret"].Exists ? choice["secret"] : choice["configMap"]
             );
         }
@@ -87,15 +87,15 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
         RenderingContext context,
         string key,
         bool isSecret,
-        string space,
+        string namespaceName,
         SpecNode selector
     )
     {
         if (!context.Input.Options.InlineTls)
         {
-            rendered.Add(key + "_file", $"{AssetFolder}/{context.File(isSecret, space, selector)}");
+            rendered.Add(key + "_file", $"{AssetFolder}/{context.RegisterFile(isSecret, namespaceName, selector)}");
         }
-        else if ((isSecret ? context.Secret(space, selector) : context.ConfigMap(space, selector)) is { } value)
+        else if ((isSecret ? context.ReadSecret(namespaceName, selector) : context.ReadConfigMap(namespaceName, selector)) is { } value)
         {
             rendered.Add(key, value);
         }

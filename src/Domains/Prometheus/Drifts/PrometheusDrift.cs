@@ -19,37 +19,39 @@ internal sealed class PrometheusDrift(PrometheusComparison context, ServerRender
     protected override IEnumerable<MountedFiles> ListFiles()
     {
         var (live, names) = (_context.Live, _context.Names);
-        var required = Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length);
+        var requiredCount = Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length);
         return
         [
             .. live.Shards.SelectMany(shard =>
-                shard.FurtherFiles.Select((jobs, index) => new MountedFiles(V1Secret.KubeKind, names.Jobs(shard.Index, index), jobs.Digest))
+                shard.AdditionalFiles.Select(
+                    (jobs, index) => new MountedFiles(V1Secret.KubeKind, names.GetJobSecret(shard.Index, index), jobs.Digest)
+                )
             ),
             .. base.ListFiles(),
             .. live.RuleDigests.Select(
-                (digest, index) => new MountedFiles(V1ConfigMap.KubeKind, names.Rules(index), digest, index < required)
+                (digest, index) => new MountedFiles(V1ConfigMap.KubeKind, names.GetRuleMap(index), digest, index < requiredCount)
             ),
         ];
     }
 
     protected override (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica) =>
-        (shard.ConfigurationMark(), replica.Process()!.ConfigurationMark ?? "a configuration that the operator did not write");
+        (shard.GetConfigurationMark(), replica.GetProcess()!.ConfigurationMark ?? "a configuration that the operator did not write");
 
     protected override IEnumerable<DriftFact> CompareProcess(ShardLive shard, ReplicaLive replica)
     {
         // Compare parsed versions, because vendor builds add a suffix to the version number.
-        var version = PrometheusRendering.VersionOf(_context.Desired);
+        var version = PrometheusRendering.GetVersion(_context.Desired);
         var facts = base.CompareProcess(shard, replica);
-        return replica.Process() is { Release: { } runs } process && runs.CompareTo(version) != 0
+        return replica.GetProcess() is { Release: { } liveVersion } process && liveVersion.CompareTo(version) != 0
             ? facts.Prepend(
-                ProcessFact(
-                    $"{_context.Replica(shard, replica)}.version",
+                CreateProcessFact(
+                    $"{_context.GetPodName(shard, replica)}.version",
                     version.ToString(),
                     process.Version,
                     "restarted with the version from Git, one replica per shard at a time"
                 ) with
                 {
-                    Class = _context.Pods.IsReached ? DriftClass.Domain : DriftClass.Intent,
+                    Class = _context.Pods.IsRolledOut ? DriftClass.Domain : DriftClass.Intent,
                 }
             )
             : facts;

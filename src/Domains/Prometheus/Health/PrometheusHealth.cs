@@ -56,7 +56,7 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
 
         HealthResult DescribeRules(HealthResult result)
         {
-            var problems = result.Problems.Select(problem => NameResource(problem, rules)).ToImmutableArray();
+            var problems = result.Problems.Select(problem => WithResourceName(problem, rules)).ToImmutableArray();
             return result with
             {
                 Problems = problems,
@@ -66,7 +66,7 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     }
 
     /// <summary>Replaces the file name that the probe has reported with the PrometheusRule from which the file was rendered.</summary>
-    private static HealthProblem NameResource(HealthProblem problem, Dictionary<string, string> rules) =>
+    private static HealthProblem WithResourceName(HealthProblem problem, Dictionary<string, string> rules) =>
         rules.GetValueOrDefault(problem.Resource!) is { } resource
             ? problem with
             {
@@ -83,13 +83,16 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     private static Dictionary<string, string> MapRuleFiles(PrometheusLive live)
     {
         Dictionary<string, string> rules = [];
-        var names = live.Rendered.Selection.Where(item => item.IsIn).Select(item => item.Name).Concat(live.Confirmed?.Sources?.Keys ?? []);
+        var names = live
+            .Rendered.Selection.Where(item => item.IsIncluded)
+            .Select(item => item.Name)
+            .Concat(live.Confirmed?.Sources?.Keys ?? []);
         foreach (var resource in names.OrderBy(name => name.IndexOf('/', StringComparison.Ordinal)))
         {
-            if (resource.Split(' ', '/') is [var kind, var space, var name] && kind == MonitoringKind.PrometheusRule.Name)
+            if (resource.Split(' ', '/') is [var kind, var namespaceName, var name] && kind == MonitoringKind.PrometheusRule.Name)
             {
-                rules.TryAdd($"{space}-{name}.yaml", resource);
-                rules.TryAdd($"{space}_{name}.yaml", resource);
+                rules.TryAdd($"{namespaceName}-{name}.yaml", resource);
+                rules.TryAdd($"{namespaceName}_{name}.yaml", resource);
             }
         }
 

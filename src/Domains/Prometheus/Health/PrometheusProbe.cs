@@ -71,11 +71,11 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         var work = process.Work;
 
         // The errors count requests before Prometheus 3.1, and alerts since then. The attempts must have the same unit.
-        var attempts = process.Release is { Major: 2 } or { Major: 3, Minor: 0 } ? Requests : SentAlerts;
+        var attemptMetric = process.Release is { Major: 2 } or { Major: 3, Minor: 0 } ? Requests : SentAlerts;
         if (
-            await endpoints.MetricsAsync(
+            await endpoints.GetMetricsAsync(
                 address,
-                [Targets, attempts, SendErrors, LoadedAt, .. RemoteWriteSampler.Metrics],
+                [Targets, attemptMetric, SendErrors, LoadedAt, .. RemoteWriteSampler.Metrics],
                 cancellationToken
             )
             is not { } metrics
@@ -103,8 +103,8 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
             return new(checks, metrics[LoadedAt]);
         }
 
-        return await endpoints.AlertmanagersAsync(address, cancellationToken) is { } active
-            ? new(checks.Add(SampleAlerts(process, metrics, attempts, active)), metrics[LoadedAt])
+        return await endpoints.ListAlertmanagersAsync(address, cancellationToken) is { } activeUrls
+            ? new(checks.Add(SampleAlerts(process, metrics, attemptMetric, activeUrls)), metrics[LoadedAt])
             : null;
     }
 
@@ -112,21 +112,21 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
     private static CheckSample SampleAlerts(
         PrometheusProcess process,
         ScrapedValues metrics,
-        string attempts,
-        ImmutableSortedSet<string> active
+        string attemptMetric,
+        ImmutableSortedSet<string> activeUrls
     )
     {
         var omitsErrors = process.Release is { Major: > 3 } or { Major: 3, Minor: >= 10 };
         var sends = metrics
-            .ListSeries(attempts)
+            .ListSeries(attemptMetric)
             .Concat(omitsErrors ? metrics.ListSeries(SendErrors) : [])
             .ToLookup(series => series["alertmanager"], series => series.Value);
         var errors = metrics.ListSeries(SendErrors).ToLookup(series => series["alertmanager"], series => series.Value);
-        var hasSent = active.Any(url => sends[url].Sum() + errors[url].Sum() > 0);
+        var hasSent = activeUrls.Any(url => sends[url].Sum() + errors[url].Sum() > 0);
         return new(HealthCheck.Alerts)
         {
-            Problems = active.IsEmpty ? [NoAlertmanager] : [],
-            Deliveries = [.. active.Select(url => new DeliveryCounters(url, SomeSendsFail, sends[url].Sum(), errors[url].Sum()))],
+            Problems = activeUrls.IsEmpty ? [NoAlertmanager] : [],
+            Deliveries = [.. activeUrls.Select(url => new DeliveryCounters(url, SomeSendsFail, sends[url].Sum(), errors[url].Sum()))],
             TotalFailure = AllSendsFail,
             AwaitsEvidence = process.Work.HasActiveAlerts && !hasSent,
         };
@@ -134,7 +134,7 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
 
     private static CheckSample SampleRules(LoadedWork work)
     {
-        var undecided = work.UnhealthyRules.Where(rule => rule.Error is null).Select(IdentifyRule).ToImmutableHashSet();
+        var pendingRules = work.UnhealthyRules.Where(rule => rule.Error is null).Select(IdentifyRule).ToImmutableHashSet();
         return new(HealthCheck.Rules)
         {
             Problems =
@@ -144,8 +144,8 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
                 let text = $"rule {HealthText.Quote(rule.Name)} in group {HealthText.Quote(rule.Group)} fails ({rule.Error})"
                 select new HealthProblem(IdentifyRule(rule), "RulesFailing", text) { Resource = rule.File },
             ],
-            Undecided = undecided,
-            AwaitsEvidence = !undecided.IsEmpty,
+            Undecided = pendingRules,
+            AwaitsEvidence = !pendingRules.IsEmpty,
         };
     }
 
@@ -155,19 +155,23 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
     /// <summary>Prometheus 2.42 has no series for a job that has discovered nothing, so the jobs come from the configuration.</summary>
     private static CheckSample SampleTargets(LoadedWork work, ScrapedValues metrics)
     {
-        var scraping = metrics.ListSeries(Targets).Where(series => series.Value > 0).Select(series => series["scrape_job"]);
-        var working = work.Jobs.Intersect(scraping).Select(RenderingWithValues.MonitorOf).OfType<string>().ToImmutableHashSet();
+        var jobsWithTargets = metrics.ListSeries(Targets).Where(series => series.Value > 0).Select(series => series["scrape_job"]);
+        var healthyMonitors = work
+            .Jobs.Intersect(jobsWithTargets)
+            .Select(RenderingWithValues.FindMonitor)
+            .OfType<string>()
+            .ToImmutableHashSet();
         return new(HealthCheck.Targets)
         {
             Problems =
             [
-                .. from monitor in work.Jobs.Select(RenderingWithValues.MonitorOf).OfType<string>().Except(working)
+                .. from monitor in work.Jobs.Select(RenderingWithValues.FindMonitor).OfType<string>().Except(healthyMonitors)
                 select new HealthProblem(monitor, "MonitorsWithoutTargets", $"{HealthText.Quote(monitor)} has no targets")
                 {
                     Resource = monitor,
                 },
             ],
-            Working = working,
+            Working = healthyMonitors,
         };
     }
 }

@@ -6,7 +6,7 @@ using GitOpsOperator.Servers.Health;
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
 /// <summary>
-/// Judges each job by its targets. The <c>up</c> series cannot replace the target list, because agents have no query API, and several
+/// Judges each job by its targets. The <c>upCount</c> series cannot replace the target list, because agents have no query API, and several
 /// jobs can share one <c>job</c> label.
 /// </summary>
 internal static class ScrapeSampler
@@ -22,23 +22,23 @@ internal static class ScrapeSampler
             Working = [.. from job in jobs where job.Any(scrape => scrape.Health == "up") select job.Key],
 
             // A target keeps its health across a reload, so only a later scrape tests the new settings.
-            AwaitsEvidence = jobs.Any(job => job.All(scrape => scrape.At < loadedAt)),
+            AwaitsEvidence = jobs.Any(job => job.All(scrape => scrape.StartedAt < loadedAt)),
         };
     }
 
     private static HealthProblem? FindProblem(IGrouping<string, TargetScrape> job)
     {
-        var up = job.Count(scrape => scrape.Health == "up");
-        if (job.Count(scrape => scrape.Health == "down") <= up)
+        var upCount = job.Count(scrape => scrape.Health == "up");
+        if (job.Count(scrape => scrape.Health == "down") <= upCount)
         {
             return null;
         }
 
-        var (key, share) = up == 0 ? (job.Key, "all") : ($"{job.Key}\nmost", "most");
+        var (key, share) = upCount == 0 ? (job.Key, "all") : ($"{job.Key}\nmost", "most");
         return new(key, "ScrapesFailing", $"{share} targets of job {HealthText.Quote(job.Key)} are down")
         {
             ParentKey = job.Key,
-            Resource = RenderingWithValues.MonitorOf(job.Key),
+            Resource = RenderingWithValues.FindMonitor(job.Key),
         };
     }
 }

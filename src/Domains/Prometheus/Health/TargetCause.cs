@@ -22,7 +22,7 @@ public static partial class TargetCause
             return "service discovery returns no targets. Check the log of Prometheus for discovery errors";
         }
 
-        var objects = Text(discovery["role"]) switch
+        var objects = GetText(discovery["role"]) switch
         {
             "pod" => "pod",
             "endpoints" or "endpointslice" => "Service with endpoints",
@@ -32,30 +32,34 @@ public static partial class TargetCause
             + "the ServiceAccount of Prometheus may list and watch those objects";
     }
 
-    /// <param name="dropped">The discovered labels of every target of the job.</param>
-    public static string Explain(ConfigMapping job, IReadOnlyCollection<ILookup<string, string>> dropped)
+    /// <param name="droppedTargets">The discovered labels of every target of the job.</param>
+    public static string Explain(ConfigMapping job, IReadOnlyCollection<ILookup<string, string>> droppedTargets)
     {
-        var remaining = dropped;
-        foreach (var rule in Items(job["relabel_configs"]).OfType<ConfigMapping>())
+        var remaining = droppedTargets;
+        foreach (var rule in GetItems(job["relabel_configs"]).OfType<ConfigMapping>())
         {
-            var labels = Items(rule["source_labels"]).Select(Text).ToList();
-            if (Text(rule["target_label"]) == "__tmp_prometheus_job_name")
+            var labels = GetItems(rule["source_labels"]).Select(GetText).ToList();
+            if (GetText(rule["target_label"]) == "__tmp_prometheus_job_name")
             {
                 continue;
             }
 
             // The filters for the selector and the port come first. Later rules can depend on labels that other rules have set.
-            if (Text(rule["action"]) is not ("keep" or "drop") || labels.Count == 0 || ApplyFilter(rule, labels, remaining) is not { } kept)
+            if (
+                GetText(rule["action"]) is not ("keep" or "drop")
+                || labels.Count == 0
+                || ApplyFilter(rule, labels, remaining) is not { } keptTargets
+            )
             {
                 break;
             }
 
-            if (kept.Count == 0)
+            if (keptTargets.Count == 0)
             {
                 return DescribeFilter(job, rule, labels[0], remaining);
             }
 
-            remaining = kept;
+            remaining = keptTargets;
         }
 
         return Relabelings;
@@ -70,8 +74,8 @@ public static partial class TargetCause
     {
         try
         {
-            var pattern = new Regex($"^(?:{Text(rule["regex"])})$", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-            var keeps = Text(rule["action"]) == "keep";
+            var pattern = new Regex($"^(?:{GetText(rule["regex"])})$", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
+            var keeps = GetText(rule["action"]) == "keep";
             return
             [
                 .. targets.Where(target =>
@@ -87,7 +91,7 @@ public static partial class TargetCause
 
     private static string DescribeFilter(ConfigMapping job, ConfigMapping rule, string label, IEnumerable<ILookup<string, string>> targets)
     {
-        if (SelectorLabel().Match(label) is { Success: true } selector)
+        if (SelectorLabelRegex().Match(label) is { Success: true } selector)
         {
             var objects = selector.Groups["kind"].Value switch
             {
@@ -99,42 +103,43 @@ public static partial class TargetCause
             return $"the selector matches no {objects}{DescribeScope(job)}. Check its label {key}";
         }
 
-        if (PortLabel().IsMatch(label))
+        if (PortLabelRegex().IsMatch(label))
         {
             var owners = label.Contains("_container_", StringComparison.Ordinal) ? "pods" : "Services";
             var ports = targets
                 .SelectMany(target => target[label])
-                .Where(port => PortName().IsMatch(port))
+                .Where(port => PortNameRegex().IsMatch(port))
                 .Distinct()
                 .Order(StringComparer.Ordinal)
                 .ToList();
-            var available = ports.Count == 0 ? "They declare no matching kind of port" : $"Their ports are {Join(ports)}";
-            return $"the selected {owners} have no port {HealthText.Quote(Text(rule["regex"]))}. {available}";
+            var portHint = ports.Count == 0 ? "They declare no matching kind of port" : $"Their ports are {FormatNames(ports)}";
+            return $"the selected {owners} have no port {HealthText.Quote(GetText(rule["regex"]))}. {portHint}";
         }
 
         return label == "__meta_kubernetes_pod_phase" ? "all discovered pods have terminated" : Relabelings;
     }
 
     private static string DescribeScope(ConfigMapping job) =>
-        Items((FindDiscovery(job)?["namespaces"] as ConfigMapping)?["names"]).Select(Text).ToList() is { Count: > 0 } namespaces
-            ? $" in namespace {Join(namespaces)}"
+        GetItems((FindDiscovery(job)?["namespaces"] as ConfigMapping)?["names"]).Select(GetText).ToList() is { Count: > 0 } namespaces
+            ? $" in namespace {FormatNames(namespaces)}"
             : "";
 
-    private static string Join(List<string> names) =>
+    private static string FormatNames(List<string> names) =>
         string.Join(", ", names.Take(MaxListed).Select(HealthText.Quote)) + (names.Count > MaxListed ? " and others" : "");
 
-    private static ConfigMapping? FindDiscovery(ConfigMapping job) => Items(job["kubernetes_sd_configs"]).FirstOrDefault() as ConfigMapping;
+    private static ConfigMapping? FindDiscovery(ConfigMapping job) =>
+        GetItems(job["kubernetes_sd_configs"]).FirstOrDefault() as ConfigMapping;
 
-    private static ConfigSequence Items(ConfigNode? node) => node as ConfigSequence ?? [];
+    private static ConfigSequence GetItems(ConfigNode? node) => node as ConfigSequence ?? [];
 
-    private static string Text(ConfigNode? node) => (node as ConfigScalar)?.Text ?? "";
+    private static string GetText(ConfigNode? node) => (node as ConfigScalar)?.Text ?? "";
 
     [GeneratedRegex("^__meta_kubernetes_(?<kind>service|pod|ingress)_label(?:present)?_(?<key>.+)$")]
-    private static partial Regex SelectorLabel();
+    private static partial Regex SelectorLabelRegex();
 
     [GeneratedRegex("^__meta_kubernetes_(?:endpoint|endpointslice|pod_container)_port_(?:name|number)$")]
-    private static partial Regex PortLabel();
+    private static partial Regex PortLabelRegex();
 
     [GeneratedRegex("^[a-z0-9-]{1,63}$")]
-    private static partial Regex PortName();
+    private static partial Regex PortNameRegex();
 }

@@ -34,42 +34,45 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
     )
     {
         var monitors = new ClusterHealth(desired, live, [HealthCheck.Targets]).Results.SelectMany(result => result.Problems).ToList();
-        var replica = live.Shard(0)?.Replicas.FirstOrDefault(one => one.FindHealth(HealthCheck.Targets) is { IsObserved: true });
-        var last = _rounds.GetValueOrDefault(live.Cluster);
-        var known = (last?.Diagnoses ?? [])
-            .IntersectBy(monitors.Select(problem => problem.Key), one => one.Monitor)
-            .ToDictionary(one => one.Monitor);
-        var isDue = last is null || time.GetElapsedTime(last.At) >= RoundInterval;
+        var replica = live.FindShard(0)
+            ?.Replicas.FirstOrDefault(candidate => candidate.FindHealth(HealthCheck.Targets) is { IsObserved: true });
+        var lastRound = _rounds.GetValueOrDefault(live.Cluster);
+        var byMonitor = (lastRound?.Diagnoses ?? [])
+            .IntersectBy(monitors.Select(problem => problem.Key), entry => entry.Monitor)
+            .ToDictionary(entry => entry.Monitor);
+        var isDue = lastRound is null || time.GetElapsedTime(lastRound.Timestamp) >= RoundInterval;
         if (monitors.Count > 0 && isDue && replica is not null && live.Confirmed is { } files)
         {
             var outdated = monitors
                 .Select(problem => problem.Key)
-                .Where(monitor => known.GetValueOrDefault(monitor) is not { } one || one.Files != files.Digest || IsOld(one.At))
-                .OrderBy(monitor => known.GetValueOrDefault(monitor)?.At)
+                .Where(monitor =>
+                    byMonitor.GetValueOrDefault(monitor) is not { } entry || entry.Files != files.Digest || IsStale(entry.Timestamp)
+                )
+                .OrderBy(monitor => byMonitor.GetValueOrDefault(monitor)?.Timestamp)
                 .Take(MaxRequests)
                 .ToList();
 
             // Record the round first, so that concurrent observations do not repeat its requests.
-            Store(live.Cluster, known.Values);
+            StoreRound(live.Cluster, byMonitor.Values);
             foreach (var diagnosis in await DiagnoseAsync(replica, files, outdated, cancellationToken))
             {
-                known[diagnosis.Monitor] = diagnosis;
+                byMonitor[diagnosis.Monitor] = diagnosis;
             }
 
-            Store(live.Cluster, known.Values);
+            StoreRound(live.Cluster, byMonitor.Values);
         }
 
-        return known.Values.Where(one => one.Cause is not null).ToDictionary(one => one.Monitor, one => one.Cause!);
+        return byMonitor.Values.Where(entry => entry.Cause is not null).ToDictionary(entry => entry.Monitor, entry => entry.Cause!);
     }
 
-    private bool IsOld(long timestamp) => time.GetElapsedTime(timestamp) >= Freshness;
+    private bool IsStale(long timestamp) => time.GetElapsedTime(timestamp) >= Freshness;
 
-    private void Store(ClusterKey cluster, IEnumerable<Diagnosis> diagnoses)
+    private void StoreRound(ClusterKey cluster, IEnumerable<Diagnosis> diagnoses)
     {
         _rounds[cluster] = new(time.GetTimestamp(), [.. diagnoses]);
-        foreach (var unused in _rounds.Where(round => IsOld(round.Value.At)))
+        foreach (var staleRound in _rounds.Where(round => IsStale(round.Value.Timestamp)))
         {
-            _rounds.TryRemove(unused);
+            _rounds.TryRemove(staleRound);
         }
     }
 
@@ -81,13 +84,13 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
     )
     {
         List<Diagnosis> diagnoses = [];
-        if (monitors.Count == 0 || await endpoints.MetricsAsync(replica.Address!, [Discovered], cancellationToken) is not { } metrics)
+        if (monitors.Count == 0 || await endpoints.GetMetricsAsync(replica.Address!, [Discovered], cancellationToken) is not { } metrics)
         {
             return diagnoses;
         }
 
         var counts = metrics.ListSeries(Discovered).ToLookup(series => series["config"], series => series.Value);
-        var jobs = replica.Process()!.Work.Jobs.ToLookup(RenderingWithValues.MonitorOf);
+        var jobs = replica.GetProcess()!.Work.Jobs.ToLookup(RenderingWithValues.FindMonitor);
 
         // Discovery may be incomplete shortly after a reload. A CLI command observes only once and needs a result anyway.
         var digest = replica.FindHealth(HealthCheck.Targets)!.IsSettling ? null : files.Digest;
@@ -109,17 +112,17 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         ServerAddress address,
         string name,
         ConfigMapping job,
-        double discovered,
+        double targetCount,
         CancellationToken cancellationToken
     )
     {
-        if (discovered == 0)
+        if (targetCount == 0)
         {
             return TargetCause.ExplainEmptyDiscovery(job);
         }
 
-        var dropped = discovered <= MaxTargets ? await endpoints.DroppedTargetsAsync(address, name, cancellationToken) : null;
-        return dropped is null || dropped.Count < discovered ? TargetCause.Unspecific : TargetCause.Explain(job, dropped);
+        var dropped = targetCount <= MaxTargets ? await endpoints.ListDroppedTargetsAsync(address, name, cancellationToken) : null;
+        return dropped is null || dropped.Count < targetCount ? TargetCause.Unspecific : TargetCause.Explain(job, dropped);
     }
 
     /// <summary>Parses only the job's own lines, because a configuration can have several megabytes.</summary>
@@ -145,8 +148,8 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         return null;
     }
 
-    private sealed record Round(long At, List<Diagnosis> Diagnoses);
+    private sealed record Round(long Timestamp, List<Diagnosis> Diagnoses);
 
     /// <param name="Files">The digest of the configuration that was diagnosed, or null if the next round must repeat the diagnosis.</param>
-    private sealed record Diagnosis(string Monitor, string? Files, long At, string? Cause);
+    private sealed record Diagnosis(string Monitor, string? Files, long Timestamp, string? Cause);
 }

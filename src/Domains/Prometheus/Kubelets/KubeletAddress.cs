@@ -18,11 +18,11 @@ public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
     /// <returns>The addresses, and the names of the nodes that have no address.</returns>
     public static (ImmutableArray<KubeletAddress> Addresses, ImmutableArray<string> Without) FromNodes(IEnumerable<V1Node> nodes)
     {
-        var known = nodes
+        var nodeEntries = nodes
             .OrderBy(node => node.Metadata.Name, StringComparer.Ordinal)
-            .Select(node => (Node: node, Addresses: AddressesOf(node)))
+            .Select(node => (Node: node, Addresses: ListAddresses(node)))
             .ToArray();
-        var addresses = known.SelectMany(entry =>
+        var addresses = nodeEntries.SelectMany(entry =>
             entry.Addresses.Select(ip =>
                 (
                     Address: new KubeletAddress(ip, entry.Node.Metadata.Name, entry.Node.Metadata.Uid),
@@ -34,17 +34,17 @@ public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
             [
                 .. addresses
                     .GroupBy(entry => entry.Address.Ip)
-                    .Select(same => same.OrderByDescending(entry => entry.Reports).First().Address),
+                    .Select(group => group.OrderByDescending(entry => entry.Reports).First().Address),
             ],
-            [.. known.Where(entry => entry.Addresses.Length == 0).Select(entry => entry.Node.Metadata.Name)]
+            [.. nodeEntries.Where(entry => entry.Addresses.Length == 0).Select(entry => entry.Node.Metadata.Name)]
         );
     }
 
-    private static string[] AddressesOf(V1Node node)
+    private static string[] ListAddresses(V1Node node)
     {
-        var given = (node.Status?.Addresses ?? [])
+        var byType = (node.Status?.Addresses ?? [])
             .Where(address => IPAddress.TryParse(address.Address, out _))
             .ToLookup(address => address.Type);
-        return [.. (given.Contains("InternalIP") ? given["InternalIP"] : given["ExternalIP"]).Select(address => address.Address)];
+        return [.. (byType.Contains("InternalIP") ? byType["InternalIP"] : byType["ExternalIP"]).Select(address => address.Address)];
     }
 }

@@ -28,14 +28,14 @@ public static class KubeletRendering
         ("http-metrics", 10255),
     ];
 
-    public static string SelectorOf(ObjectKey service) => $"{ServiceLabel}={service.Name}";
+    public static string GetSliceSelector(ObjectKey service) => $"{ServiceLabel}={service.Name}";
 
-    public static V1Service Service(ObjectKey service) =>
+    public static V1Service RenderService(ObjectKey service) =>
         new()
         {
             ApiVersion = "v1",
             Kind = "Service",
-            Metadata = Metadata(service, service.Name),
+            Metadata = CreateMetadata(service, service.Name),
             Spec = new()
             {
                 Type = "ClusterIP",
@@ -45,9 +45,9 @@ public static class KubeletRendering
         };
 
     /// <summary>Renders the Endpoints object for Prometheus instances that use the <c>endpoints</c> discovery role.</summary>
-    public static V1Endpoints Endpoints(ObjectKey service, ImmutableArray<KubeletAddress> addresses)
+    public static V1Endpoints RenderEndpoints(ObjectKey service, ImmutableArray<KubeletAddress> addresses)
     {
-        var metadata = Metadata(service, service.Name);
+        var metadata = CreateMetadata(service, service.Name);
 
         // Without this label, Kubernetes would mirror the Endpoints into duplicate EndpointSlices.
         metadata.Labels["endpointslice.kubernetes.io/skip-mirror"] = "true";
@@ -66,7 +66,7 @@ public static class KubeletRendering
                         {
                             Ip = address.Ip,
                             NodeName = address.Node,
-                            TargetRef = NodeOf(address),
+                            TargetRef = CreateNodeReference(address),
                         }),
                     ],
                     Ports = [.. Ports.Select(port => new Corev1EndpointPort { Name = port.Name, Port = port.Port })],
@@ -79,49 +79,51 @@ public static class KubeletRendering
     /// Renders the EndpointSlices for Prometheus instances that use the <c>endpointslice</c> discovery role. Each node remains in its
     /// current slice, to minimize the number of slices that must be updated.
     /// </summary>
-    /// <param name="there">The Service's existing EndpointSlices.</param>
-    public static ImmutableArray<V1EndpointSlice> Slices(
+    /// <param name="liveSlices">The Service's existing EndpointSlices.</param>
+    public static ImmutableArray<V1EndpointSlice> RenderSlices(
         V1Service service,
         ImmutableArray<KubeletAddress> addresses,
-        IEnumerable<V1EndpointSlice> there
+        IEnumerable<V1EndpointSlice> liveSlices
     )
     {
         var slices = new SortedDictionary<string, List<KubeletAddress>>(StringComparer.Ordinal);
-        var placed = there
+        var slicesByIp = liveSlices
             .SelectMany(slice => (slice.Endpoints ?? []).SelectMany(endpoint => endpoint.Addresses).Select(ip => (ip, slice.Metadata.Name)))
             .ToLookup(entry => entry.ip, entry => entry.Name);
-        foreach (var address in addresses.OrderByDescending(address => placed.Contains(address.Ip)))
+        foreach (var address in addresses.OrderByDescending(address => slicesByIp.Contains(address.Ip)))
         {
-            var start = $"{service.Metadata.Name}-{(address.IsV6 ? "ipv6" : "ipv4")}-";
+            var prefix = $"{service.Metadata.Name}-{(address.IsV6 ? "ipv6" : "ipv4")}-";
             var name =
-                placed[address.Ip].FirstOrDefault(name => name.StartsWith(start, StringComparison.Ordinal) && HasRoom(name))
-                ?? Enumerable.Range(0, addresses.Length).Select(index => $"{start}{index}").First(HasRoom);
-            if (!slices.TryGetValue(name, out var own))
+                slicesByIp[address.Ip].FirstOrDefault(name => name.StartsWith(prefix, StringComparison.Ordinal) && HasCapacity(name))
+                ?? Enumerable.Range(0, addresses.Length).Select(index => $"{prefix}{index}").First(HasCapacity);
+            if (!slices.TryGetValue(name, out var sliceAddresses))
             {
-                slices[name] = own = [];
+                slices[name] = sliceAddresses = [];
             }
 
-            own.Add(address);
+            sliceAddresses.Add(address);
         }
 
         return
         [
-            .. slices.Select(slice => Slice(service, slice.Key, [.. slice.Value.OrderBy(address => address.Node, StringComparer.Ordinal)])),
+            .. slices.Select(slice =>
+                RenderSlice(service, slice.Key, [.. slice.Value.OrderBy(address => address.Node, StringComparer.Ordinal)])
+            ),
         ];
 
-        bool HasRoom(string name) => !slices.TryGetValue(name, out var slice) || slice.Count < MaxInSlice;
+        bool HasCapacity(string name) => !slices.TryGetValue(name, out var slice) || slice.Count < MaxInSlice;
     }
 
     /// <summary>
     /// Returns true if this operator or prometheus-operator manages the EndpointSlice. Such a slice can be replaced, because the newly
     /// rendered slices cover all nodes.
     /// </summary>
-    public static bool IsReplaced(V1EndpointSlice slice) =>
+    public static bool IsReplaceable(V1EndpointSlice slice) =>
         slice.GetLabel(ManagerLabel) is ObjectLabels.FieldManager or "prometheus-operator";
 
-    private static V1EndpointSlice Slice(V1Service service, string name, ImmutableArray<KubeletAddress> addresses)
+    private static V1EndpointSlice RenderSlice(V1Service service, string name, ImmutableArray<KubeletAddress> addresses)
     {
-        var metadata = Metadata(ObjectKey.From(service), name);
+        var metadata = CreateMetadata(ObjectKey.From(service), name);
         metadata.Labels[ServiceLabel] = service.Metadata.Name;
         metadata.Labels[ManagerLabel] = ObjectLabels.FieldManager;
         metadata.OwnerReferences =
@@ -139,7 +141,7 @@ public static class KubeletRendering
             ApiVersion = "discovery.k8s.io/v1",
             Kind = "EndpointSlice",
             Metadata = metadata,
-            AddressType = Family(addresses[0]),
+            AddressType = GetAddressType(addresses[0]),
             Endpoints =
             [
                 .. addresses.Select(address => new V1Endpoint
@@ -147,16 +149,16 @@ public static class KubeletRendering
                     Addresses = [address.Ip],
                     Conditions = new() { Ready = true },
                     NodeName = address.Node,
-                    TargetRef = NodeOf(address),
+                    TargetRef = CreateNodeReference(address),
                 }),
             ],
             Ports = [.. Ports.Select(port => new Discoveryv1EndpointPort { Name = port.Name, Port = port.Port })],
         };
     }
 
-    private static string Family(KubeletAddress address) => address.IsV6 ? "IPv6" : "IPv4";
+    private static string GetAddressType(KubeletAddress address) => address.IsV6 ? "IPv6" : "IPv4";
 
-    private static V1ObjectReference NodeOf(KubeletAddress address) =>
+    private static V1ObjectReference CreateNodeReference(KubeletAddress address) =>
         new()
         {
             Kind = "Node",
@@ -164,7 +166,7 @@ public static class KubeletRendering
             Uid = address.NodeUid,
         };
 
-    private static V1ObjectMeta Metadata(ObjectKey service, string name) =>
+    private static V1ObjectMeta CreateMetadata(ObjectKey service, string name) =>
         new()
         {
             Name = name,

@@ -31,16 +31,16 @@ public sealed partial class KubeletService(
     /// The interval for reapplying the Service, Endpoints and EndpointSlices when the nodes have not changed. Reapplying reverts manual
     /// edits.
     /// </summary>
-    private static readonly TimeSpan Renewal = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan ReapplyInterval = TimeSpan.FromMinutes(10);
 
     /// <summary>The interval for checking whether this operator has become the leader. The check makes no API call.</summary>
     private static readonly TimeSpan LeadershipInterval = TimeSpan.FromSeconds(5);
 
-    private const int Page = 500;
+    private const int PageSize = 500;
 
-    private ImmutableArray<KubeletAddress> _written = [];
+    private ImmutableArray<KubeletAddress> _writtenAddresses = [];
     private long _writtenAt;
-    private string[] _reported = [];
+    private string[] _loggedWarnings = [];
 
     /// <summary>True if this operator skipped a write because another operator writes the same objects.</summary>
     private bool _yielded;
@@ -52,21 +52,21 @@ public sealed partial class KubeletService(
             if (!leadership.IsLeader)
             {
                 // Force a full sync when this operator becomes the leader.
-                _written = [];
+                _writtenAddresses = [];
                 await Task.Delay(LeadershipInterval, time, cancellationToken);
                 continue;
             }
 
             try
             {
-                Report(await SyncAsync(cancellationToken), await FindDuplicatesAsync(cancellationToken));
+                LogNewWarnings(await SyncAsync(cancellationToken), await FindDuplicatesAsync(cancellationToken));
             }
-            catch (Exception e)
-                when (e is HttpOperationException or HttpRequestException or IOException or LeadershipLostException
-                    || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            catch (Exception exception)
+                when (exception is HttpOperationException or HttpRequestException or IOException or LeadershipLostException
+                    || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 )
             {
-                Report($"update failed: {(e as HttpOperationException)?.Response.Content ?? e.Message}");
+                LogNewWarnings($"update failed: {(exception as HttpOperationException)?.Response.Content ?? exception.Message}");
             }
 
             await Task.Delay(Interval, time, cancellationToken);
@@ -80,30 +80,35 @@ public sealed partial class KubeletService(
     /// <returns>A warning, or null if there is no problem. The warning has no trailing period.</returns>
     internal async Task<string?> SyncAsync(CancellationToken cancellationToken)
     {
-        var (addresses, without) = KubeletAddress.FromNodes(await NodesAsync(cancellationToken));
+        var (addresses, skippedNodes) = KubeletAddress.FromNodes(await ListNodesAsync(cancellationToken));
         if (addresses.IsEmpty)
         {
             return "no node has an address, so the Service was not updated";
         }
 
-        var note = without.IsEmpty ? null : $"skipped nodes that have no address: {string.Join(", ", without)}";
-        if (addresses.SequenceEqual(_written) && time.GetElapsedTime(_writtenAt) < Renewal)
+        var note = skippedNodes.IsEmpty ? null : $"skipped nodes that have no address: {string.Join(", ", skippedNodes)}";
+        if (addresses.SequenceEqual(_writtenAddresses) && time.GetElapsedTime(_writtenAt) < ReapplyInterval)
         {
             return note;
         }
 
         // If the managed-by label has changed since the last write, another operator is also reconciling this Service.
-        if (!_written.IsEmpty && !_yielded && await ManagerAsync(cancellationToken) is { } other && other != ObjectLabels.FieldManager)
+        if (
+            !_writtenAddresses.IsEmpty
+            && !_yielded
+            && await ReadManagerAsync(cancellationToken) is { } manager
+            && manager != ObjectLabels.FieldManager
+        )
         {
-            _written = addresses;
+            _writtenAddresses = addresses;
             _writtenAt = time.GetTimestamp();
             _yielded = true;
-            return $"{other} also manages this Service. To avoid conflicting updates, restart {other} without --kubelet-service";
+            return $"{manager} also manages this Service. To avoid conflicting updates, restart {manager} without --kubelet-service";
         }
 
         leadership.EnsureLeader();
-        var written = await client.CoreV1.PatchNamespacedServiceAsync(
-            ApplyPatch.Create(KubeletRendering.Service(service)),
+        var liveService = await client.CoreV1.PatchNamespacedServiceAsync(
+            ApplyPatch.Create(KubeletRendering.RenderService(service)),
             service.Name,
             service.Namespace,
             fieldManager: ObjectLabels.FieldManager,
@@ -111,15 +116,15 @@ public sealed partial class KubeletService(
             cancellationToken: cancellationToken
         );
         await client.CoreV1.PatchNamespacedEndpointsAsync(
-            ApplyPatch.Create(KubeletRendering.Endpoints(service, addresses)),
+            ApplyPatch.Create(KubeletRendering.RenderEndpoints(service, addresses)),
             service.Name,
             service.Namespace,
             fieldManager: ObjectLabels.FieldManager,
             force: true,
             cancellationToken: cancellationToken
         );
-        await WriteSlicesAsync(written, addresses, cancellationToken);
-        _written = addresses;
+        await WriteSlicesAsync(liveService, addresses, cancellationToken);
+        _writtenAddresses = addresses;
         _writtenAt = time.GetTimestamp();
         _yielded = false;
         return note;
@@ -132,55 +137,59 @@ public sealed partial class KubeletService(
     /// <returns>A warning, or null if there is no other Service.</returns>
     internal async Task<string?> FindDuplicatesAsync(CancellationToken cancellationToken)
     {
-        V1ServiceList found;
+        V1ServiceList services;
         try
         {
-            found = await client.CoreV1.ListNamespacedServiceAsync(
+            services = await client.CoreV1.ListNamespacedServiceAsync(
                 service.Namespace,
                 labelSelector: KubeletRendering.ServiceSelector,
                 cancellationToken: cancellationToken
             );
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             return $"cannot check for duplicate kubelet Services, because the operator may not list Services in {service.Namespace}. "
                 + "Apply the current deploy/prometheus/kubelet.yaml";
         }
 
-        string[] others = [.. found.Items.Select(other => other.Metadata.Name).Where(name => name != service.Name)];
-        return others.Length == 0
+        string[] duplicates = [.. services.Items.Select(other => other.Metadata.Name).Where(name => name != service.Name)];
+        return duplicates.Length == 0
             ? null
-            : $"duplicate kubelet Service {string.Join(", ", others)} has the same labels, so Prometheus scrapes each kubelet more than "
+            : $"duplicate kubelet Service {string.Join(", ", duplicates)} has the same labels, so Prometheus scrapes each kubelet more than "
                 + "once. Make sure that prometheus-operator no longer runs with --kubelet-service, and then run: "
-                + $"kubectl -n {service.Namespace} delete service {string.Join(' ', others)}";
+                + $"kubectl -n {service.Namespace} delete service {string.Join(' ', duplicates)}";
     }
 
-    private async Task<List<V1Node>> NodesAsync(CancellationToken cancellationToken)
+    private async Task<List<V1Node>> ListNodesAsync(CancellationToken cancellationToken)
     {
         var nodes = new List<V1Node>();
-        string? next = null;
+        string? pageToken = null;
         do
         {
-            var page = await client.CoreV1.ListNodeAsync(limit: Page, continueParameter: next, cancellationToken: cancellationToken);
+            var page = await client.CoreV1.ListNodeAsync(
+                limit: PageSize,
+                continueParameter: pageToken,
+                cancellationToken: cancellationToken
+            );
             nodes.AddRange(page.Items);
-            next = page.Metadata.ContinueProperty;
-        } while (!string.IsNullOrEmpty(next));
+            pageToken = page.Metadata.ContinueProperty;
+        } while (!string.IsNullOrEmpty(pageToken));
 
         return nodes;
     }
 
-    private async Task<string?> ManagerAsync(CancellationToken cancellationToken)
+    private async Task<string?> ReadManagerAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var there = await client.CoreV1.ReadNamespacedServiceAsync(
+            var liveService = await client.CoreV1.ReadNamespacedServiceAsync(
                 service.Name,
                 service.Namespace,
                 cancellationToken: cancellationToken
             );
-            return there.GetLabel(ObjectLabels.ManagedBy);
+            return liveService.GetLabel(ObjectLabels.ManagedBy);
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
@@ -190,14 +199,18 @@ public sealed partial class KubeletService(
     /// Applies the new EndpointSlices before deleting the old ones. A node that moves between slices may briefly appear in both, but the
     /// node is never missing.
     /// </summary>
-    private async Task WriteSlicesAsync(V1Service written, ImmutableArray<KubeletAddress> addresses, CancellationToken cancellationToken)
+    private async Task WriteSlicesAsync(
+        V1Service liveService,
+        ImmutableArray<KubeletAddress> addresses,
+        CancellationToken cancellationToken
+    )
     {
-        var there = await client.DiscoveryV1.ListNamespacedEndpointSliceAsync(
+        var liveSlices = await client.DiscoveryV1.ListNamespacedEndpointSliceAsync(
             service.Namespace,
-            labelSelector: KubeletRendering.SelectorOf(service),
+            labelSelector: KubeletRendering.GetSliceSelector(service),
             cancellationToken: cancellationToken
         );
-        var slices = KubeletRendering.Slices(written, addresses, there.Items);
+        var slices = KubeletRendering.RenderSlices(liveService, addresses, liveSlices.Items);
         foreach (var slice in slices)
         {
             await client.DiscoveryV1.PatchNamespacedEndpointSliceAsync(
@@ -211,27 +224,29 @@ public sealed partial class KubeletService(
         }
 
         var names = slices.Select(slice => slice.Metadata.Name).ToHashSet();
-        foreach (var old in there.Items.Where(slice => KubeletRendering.IsReplaced(slice) && !names.Contains(slice.Metadata.Name)))
+        foreach (
+            var staleSlice in liveSlices.Items.Where(slice => KubeletRendering.IsReplaceable(slice) && !names.Contains(slice.Metadata.Name))
+        )
         {
             await client.DiscoveryV1.DeleteNamespacedEndpointSliceAsync(
-                old.Metadata.Name,
+                staleSlice.Metadata.Name,
                 service.Namespace,
-                new V1DeleteOptions { Preconditions = new() { Uid = old.Metadata.Uid } },
+                new V1DeleteOptions { Preconditions = new() { Uid = staleSlice.Metadata.Uid } },
                 cancellationToken: cancellationToken
             );
         }
     }
 
     /// <summary>Logs each warning unless the previous pass had the same warning.</summary>
-    private void Report(params string?[] notes)
+    private void LogNewWarnings(params string?[] notes)
     {
         string[] current = [.. notes.OfType<string>()];
-        foreach (var note in current.Except(_reported))
+        foreach (var note in current.Except(_loggedWarnings))
         {
             LogNote(service, note);
         }
 
-        _reported = current;
+        _loggedWarnings = current;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Kubelet Service {Service}: {Note}")]

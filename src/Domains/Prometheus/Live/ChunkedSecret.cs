@@ -23,8 +23,8 @@ public static class ChunkedSecret
     /// Splits an entry across additional Secrets if it is too large, and then removes the entry from the main Secret. Returns the Secrets
     /// in the order in which they must be written. The main Secret is last.
     /// </summary>
-    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
-    public static IReadOnlyList<V1Secret> Divide(V1Secret secret, string key, Func<string, V1Secret?> find)
+    /// <param name="findSecret">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
+    public static IReadOnlyList<V1Secret> SplitEntry(V1Secret secret, string key, Func<string, V1Secret?> findSecret)
     {
         if (
             !secret.Data.TryGetValue(key, out var content)
@@ -35,18 +35,18 @@ public static class ChunkedSecret
         }
 
         var digest = Digests.HashBytes(content);
-        var before = ReadChunkList(find(secret.Metadata.Name), key);
+        var before = ReadChunkList(findSecret(secret.Metadata.Name), key);
         secret.Data.Remove(key);
-        if (before is not null && before.Digest == digest && before.Names.All(name => find(name) is not null))
+        if (before is not null && before.Digest == digest && before.Names.All(name => findSecret(name) is not null))
         {
             secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(before);
             return [secret];
         }
 
-        var set = Sets.First(set => before is null || !before.Names.Contains(NameOf(secret, set, 0)));
+        var set = Sets.First(set => before is null || !before.Names.Contains(GetChunkName(secret, set, 0)));
         var parts = content
             .Chunk(PrometheusLimits.ConfigurationBytes)
-            .Select((part, index) => Part(secret, key, part, NameOf(secret, set, index)))
+            .Select((part, index) => CreateChunk(secret, key, part, GetChunkName(secret, set, index)))
             .ToList();
         secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(
             new Parts(digest, [.. parts.Select(part => part.Metadata.Name)])
@@ -57,12 +57,12 @@ public static class ChunkedSecret
     /// <summary>
     /// Returns the content of an entry, reassembled from several Secrets if necessary. Returns null if the entry is missing or incomplete.
     /// </summary>
-    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
-    public static byte[]? Read(V1Secret secret, string key, Func<string, V1Secret?> find)
+    /// <param name="findSecret">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
+    public static byte[]? Read(V1Secret secret, string key, Func<string, V1Secret?> findSecret)
     {
-        if (secret.Data is not null && secret.Data.TryGetValue(key, out var whole))
+        if (secret.Data is not null && secret.Data.TryGetValue(key, out var inlineContent))
         {
-            return whole;
+            return inlineContent;
         }
 
         if (ReadChunkList(secret, key) is not { } parts)
@@ -72,15 +72,15 @@ public static class ChunkedSecret
 
         byte[] content =
         [
-            .. parts.Names.SelectMany(name => find(name)?.Data is { } data && data.TryGetValue(key, out var part) ? part : []),
+            .. parts.Names.SelectMany(name => findSecret(name)?.Data is { } data && data.TryGetValue(key, out var part) ? part : []),
         ];
         return Digests.HashBytes(content) == parts.Digest ? content : null;
     }
 
-    private static string NameOf(V1Secret secret, string set, int index) =>
+    private static string GetChunkName(V1Secret secret, string set, int index) =>
         string.Create(CultureInfo.InvariantCulture, $"{secret.Metadata.Name}-{set}-{index}");
 
-    private static V1Secret Part(V1Secret secret, string key, byte[] content, string name) =>
+    private static V1Secret CreateChunk(V1Secret secret, string key, byte[] content, string name) =>
         new()
         {
             ApiVersion = secret.ApiVersion,

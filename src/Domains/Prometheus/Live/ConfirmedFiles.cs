@@ -16,7 +16,7 @@ public static class ConfirmedFiles
 {
     public const string FilesKey = "files.json.gz";
     public const string RejectedKey = "rejected.json";
-    public const string ShownKey = "shown.json";
+    public const string ReportedDigestsKey = "shown.json";
 
     /// <summary>
     /// The size limit of the decompressed JSON. The limit is six times <see cref="PrometheusLimits.AllFilesBytes"/>, because JSON escaping
@@ -24,10 +24,10 @@ public static class ConfirmedFiles
     /// </summary>
     private const int MaxFilesLength = 6 * PrometheusLimits.AllFilesBytes;
 
-    public static Dictionary<string, byte[]> Data(
+    public static Dictionary<string, byte[]> CreateSecretData(
         PrometheusFiles? confirmed,
         RejectedFiles? rejected,
-        ImmutableSortedDictionary<string, ReplicaReportedDigest> shown
+        ImmutableSortedDictionary<string, ReplicaReportedDigest> reportedDigests
     )
     {
         var data = new Dictionary<string, byte[]>();
@@ -44,12 +44,12 @@ public static class ConfirmedFiles
                             )),
                         ],
                         [.. confirmed.Rules.Select(rules => new StoredRules(rules.Digest, new(rules.Files)))],
-                        confirmed.Shown
+                        confirmed.RedactedText
                     )
                     {
-                        Jobs = Store(confirmed.Jobs),
-                        JobsOfNewShards = Store(confirmed.JobsOfNewShards),
-                        Own = confirmed.Own is { } own ? new(own.Spec.ToString(), new(own.Values)) : null,
+                        Jobs = ToStoredJobs(confirmed.Jobs),
+                        JobsOfNewShards = ToStoredJobs(confirmed.JobsOfNewShards),
+                        Own = confirmed.Settings is { } settings ? new(settings.Spec.ToString(), new(settings.Values)) : null,
                         Sources = confirmed.Sources is null ? null : new(confirmed.Sources),
                     }
                 )
@@ -61,20 +61,20 @@ public static class ConfirmedFiles
             data[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejected);
         }
 
-        if (!shown.IsEmpty)
+        if (!reportedDigests.IsEmpty)
         {
-            data[ShownKey] = JsonSerializer.SerializeToUtf8Bytes(shown);
+            data[ReportedDigestsKey] = JsonSerializer.SerializeToUtf8Bytes(reportedDigests);
         }
 
         return data;
     }
 
     /// <summary>Returns the last known good files, or null if they are missing or unreadable. A rollback requires these files.</summary>
-    /// <param name="find">Looks up another Secret in the same namespace (see <see cref="ChunkedSecret"/>).</param>
-    public static PrometheusFiles? Read(V1Secret secret, Func<string, V1Secret?> find) =>
-        Unpack<Stored>(ChunkedSecret.Read(secret, FilesKey, find), Decompress) is { } stored
+    /// <param name="findSecret">Looks up another Secret in the same namespace (see <see cref="ChunkedSecret"/>).</param>
+    public static PrometheusFiles? Read(V1Secret secret, Func<string, V1Secret?> findSecret) =>
+        Unpack<Stored>(ChunkedSecret.Read(secret, FilesKey, findSecret), Decompress) is { } stored
             ? new(
-                [.. stored.Shards.Select(Text)],
+                [.. stored.Shards.Select(FromStoredText)],
                 [
                     .. stored.Rules.Select(rules => new MarkedRules(
                         rules.Digest,
@@ -83,28 +83,28 @@ public static class ConfirmedFiles
                 ]
             )
             {
-                Shown = stored.Shown,
-                Jobs = Jobs(stored.Jobs),
-                JobsOfNewShards = Jobs(stored.JobsOfNewShards),
-                Own = stored.Own is { } own
-                    ? new(SpecNode.Parse(own.Spec), own.Values.ToImmutableSortedDictionary(StringComparer.Ordinal))
+                RedactedText = stored.RedactedText,
+                Jobs = FromStoredJobs(stored.Jobs),
+                JobsOfNewShards = FromStoredJobs(stored.JobsOfNewShards),
+                Settings = stored.Own is { } settings
+                    ? new(SpecNode.Parse(settings.Spec), settings.Values.ToImmutableSortedDictionary(StringComparer.Ordinal))
                     : null,
                 Sources = stored.Sources?.ToImmutableSortedDictionary(StringComparer.Ordinal),
             }
             : null;
 
-    public static RejectedFiles? Rejection(V1Secret secret) => Unpack<RejectedFiles>(EntryOf(secret, RejectedKey), bytes => bytes);
+    public static RejectedFiles? ReadRejection(V1Secret secret) => Unpack<RejectedFiles>(FindEntry(secret, RejectedKey), bytes => bytes);
 
     /// <summary>
     /// Returns the stored digest of each replica, which covers the configuration and rules that the replica reported. If no digests are
     /// stored, the result is empty and the operator records new digests.
     /// </summary>
-    public static ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown(V1Secret secret) =>
-        Unpack<Dictionary<string, ReplicaReportedDigest>>(EntryOf(secret, ShownKey), bytes => bytes)
+    public static ImmutableSortedDictionary<string, ReplicaReportedDigest> ReadReportedDigests(V1Secret secret) =>
+        Unpack<Dictionary<string, ReplicaReportedDigest>>(FindEntry(secret, ReportedDigestsKey), bytes => bytes)
             ?.ToImmutableSortedDictionary(StringComparer.Ordinal)
         ?? ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
 
-    private static byte[]? EntryOf(V1Secret secret, string key) =>
+    private static byte[]? FindEntry(V1Secret secret, string key) =>
         secret.Data is { } data && data.TryGetValue(key, out var content) ? content : null;
 
     private static T? Unpack<T>(byte[]? content, Func<byte[], byte[]> unpack)
@@ -119,19 +119,19 @@ public static class ConfirmedFiles
         {
             return JsonSerializer.Deserialize<T>(unpack(content));
         }
-        catch (Exception e) when (e is JsonException or InvalidDataException)
+        catch (Exception exception) when (exception is JsonException or InvalidDataException)
         {
             return null;
         }
     }
 
-    private static List<StoredText>? Store(ImmutableArray<MarkedJobs> jobs) =>
-        jobs.IsEmpty ? null : [.. jobs.Select(one => new StoredText(one.Digest, one.Text, null))];
+    private static List<StoredText>? ToStoredJobs(ImmutableArray<MarkedJobs> jobs) =>
+        jobs.IsEmpty ? null : [.. jobs.Select(file => new StoredText(file.Digest, file.Text, null))];
 
-    private static ImmutableArray<MarkedJobs> Jobs(List<StoredText>? stored) =>
+    private static ImmutableArray<MarkedJobs> FromStoredJobs(List<StoredText>? stored) =>
         [.. stored?.Select(jobs => new MarkedJobs(jobs.Digest, jobs.Text)) ?? []];
 
-    private static MarkedText Text(StoredText stored) =>
+    private static MarkedText FromStoredText(StoredText stored) =>
         new(stored.Digest, stored.Text)
         {
             Assets = stored.Assets?.ToImmutableSortedDictionary(StringComparer.Ordinal) ?? ImmutableSortedDictionary<string, string>.Empty,
@@ -153,10 +153,10 @@ public static class ConfirmedFiles
         using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
         using var content = new MemoryStream();
         var buffer = new byte[81920];
-        int read;
-        while ((read = gzip.Read(buffer)) > 0)
+        int bytesRead;
+        while ((bytesRead = gzip.Read(buffer)) > 0)
         {
-            content.Write(buffer, 0, read);
+            content.Write(buffer, 0, bytesRead);
             if (content.Length > MaxFilesLength)
             {
                 throw new InvalidDataException("the decompressed configuration exceeds the size limit");
@@ -169,7 +169,7 @@ public static class ConfirmedFiles
     internal sealed record Stored(
         [property: JsonPropertyName("Shards")] List<StoredText> Shards,
         [property: JsonPropertyName("Rules")] List<StoredRules> Rules,
-        [property: JsonPropertyName("Shown")] string? Shown
+        [property: JsonPropertyName("Shown")] string? RedactedText
     )
     {
         [JsonPropertyName("Jobs")]

@@ -11,13 +11,13 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 internal static class JobSecrets
 {
     /// <summary>Returns the markers that a process reports after it loads the job files, ordered by Secret index.</summary>
-    public static IEnumerable<string> MarksOf(ImmutableArray<AdditionalFilesLive> jobs) =>
-        jobs.Select((one, index) => PrometheusMarkers.Jobs(index, one.Digest, one.Generation));
+    public static IEnumerable<string> ListMarkers(ImmutableArray<AdditionalFilesLive> jobs) =>
+        jobs.Select((file, index) => PrometheusMarkers.FormatJobName(index, file.Digest, file.Generation));
 
     /// <summary>
     /// Returns the scrape job files of a configuration. Returns null if any file is missing or belongs to a different configuration.
     /// </summary>
-    public static ImmutableArray<AdditionalFilesLive>? Read(V1Secret? configuration, Func<int, V1Secret?> jobsOf)
+    public static ImmutableArray<AdditionalFilesLive>? Read(V1Secret? configuration, Func<int, V1Secret?> findSecret)
     {
         if (configuration?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var number, var digest])
         {
@@ -27,12 +27,12 @@ internal static class JobSecrets
         var jobs = Enumerable
             .Range(0, int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0)
             .Select(index =>
-                jobsOf(index) is { } secret && secret.GetAnnotation(PrometheusLimits.DigestAnnotation) is { } own
-                    ? new AdditionalFilesLive(own, secret.GetAnnotation(PrometheusLimits.GenerationAnnotation))
+                findSecret(index) is { } secret && secret.GetAnnotation(PrometheusLimits.DigestAnnotation) is { } fileDigest
+                    ? new AdditionalFilesLive(fileDigest, secret.GetAnnotation(PrometheusLimits.GenerationAnnotation))
                     : null
             )
             .OfType<AdditionalFilesLive>()
             .ToImmutableArray();
-        return jobs.Length == count && Digests.Combine(jobs.Select(one => one.Digest)) == digest ? jobs : null;
+        return jobs.Length == count && Digests.Combine(jobs.Select(file => file.Digest)) == digest ? jobs : null;
     }
 }

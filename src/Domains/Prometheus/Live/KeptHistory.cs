@@ -16,9 +16,9 @@ public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
     /// </summary>
     public static KeptHistory? Read(string? annotation) =>
         annotation?.Split(' ', 2) is [var version, var retention]
-        && PrometheusVersion.TryParse(version, out var by)
-        && (retention.Length == 0 ? Retention.None : Retention.FromRuntimeInfo(retention)) is { } kept
-            ? new(by, kept)
+        && PrometheusVersion.TryParse(version, out var parsedVersion)
+        && (retention.Length == 0 ? Retention.None : Retention.FromRuntimeInfo(retention)) is { } parsedRetention
+            ? new(parsedVersion, parsedRetention)
             : null;
 
     public string Write() => $"{Version} {Retention.Text}";

@@ -13,49 +13,57 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     /// </summary>
     private readonly ConditionalWeakTable<V1Secret, StrongBox<PrometheusFiles?>> _confirmed = [];
 
-    public override PrometheusLive Read(OwnObjects own, ServerNames names)
+    public override PrometheusLive ReadState(OwnObjects objects, ServerNames names)
     {
-        var rules = FindRuleMaps(own, (PrometheusNames)names);
+        var rules = FindRuleMaps(objects, (PrometheusNames)names);
         var live = new PrometheusLive
         {
             Cluster = names.Cluster,
             RuleDigests = [.. rules.Select(map => map?.GetAnnotation(PrometheusLimits.DigestAnnotation))],
             RuleGenerations = [.. rules.Select(map => map?.GetAnnotation(PrometheusLimits.GenerationAnnotation))],
         };
-        return own.Confirmed is not { } stored
+        return objects.ConfirmedSecret is not { } stateSecret
             ? live
             : live with
             {
-                Confirmed = _confirmed.GetValue(stored, secret => new(ConfirmedFiles.Read(secret, own.Secrets.GetValueOrDefault))).Value,
-                Rejected = ConfirmedFiles.Rejection(stored),
-                Shown = ConfirmedFiles.Shown(stored),
-                Removed = ShardRetention.Read(stored.GetAnnotation(ShardRetention.Annotation)),
-                Kept = KeptHistory.Read(stored.GetAnnotation(KeptHistory.Annotation)),
+                Confirmed = _confirmed
+                    .GetValue(stateSecret, secret => new(ConfirmedFiles.Read(secret, objects.Secrets.GetValueOrDefault)))
+                    .Value,
+                Rejected = ConfirmedFiles.ReadRejection(stateSecret),
+                ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
+                Removed = ShardRetention.Read(stateSecret.GetAnnotation(ShardRetention.Annotation)),
+                KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)),
             };
     }
 
-    public override ShardLive ReadShard(OwnObjects own, PrometheusLive live, ServersDesired desired, int index)
+    public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)
     {
-        var configuration = own.Secrets.GetValueOrDefault(live.Names.Configuration(index));
-        var jobs = JobSecrets.Read(configuration, number => own.Secrets.GetValueOrDefault(live.Names.Jobs(index, number)));
+        var configuration = objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(index));
+        var jobs = JobSecrets.Read(configuration, number => objects.Secrets.GetValueOrDefault(live.Names.GetJobSecret(index, number)));
         return new(index)
         {
             ConfigurationDigest = jobs is null ? null : configuration?.GetAnnotation(PrometheusLimits.DigestAnnotation),
             ConfigurationGeneration = configuration?.GetAnnotation(PrometheusLimits.GenerationAnnotation),
-            FurtherFiles = jobs ?? [],
+            AdditionalFiles = jobs ?? [],
             IsRetentionOver =
                 index >= desired.Shards
-                && live.Removed.TryGetValue(index, out var since)
-                && time.GetUtcNow() - since >= ShardRetention.FromSpec(desired.Spec).Period,
+                && live.Removed.TryGetValue(index, out var removedAt)
+                && time.GetUtcNow() - removedAt >= ShardRetention.FromSpec(desired.Spec).Period,
         };
     }
 
     public override FileLayout ReadLayout(V1PodSpec? pod, PrometheusLive live) => PrometheusLayout.FromPod(pod, live.Names);
 
-    public override DateTime? FindLastWrite(OwnObjects own, PrometheusLive live, int shard) =>
-        FindRuleMaps(own, live.Names).Select(SetReader.WrittenAt).Append(base.FindLastWrite(own, live, shard)).Max();
+    public override DateTime? FindLastWrite(OwnObjects objects, PrometheusLive live, int shard) =>
+        FindRuleMaps(objects, live.Names).Select(SetReader.GetLastApplyTime).Append(base.FindLastWrite(objects, live, shard)).Max();
 
-    public override ServerLive Assume(AssumedServer server, OwnObjects own, PrometheusLive live, ShardLive shard, IEnumerable<V1Pod> pods)
+    public override ServerLive InferStatus(
+        AssumedServer server,
+        OwnObjects objects,
+        PrometheusLive live,
+        ShardLive shard,
+        IEnumerable<V1Pod> pods
+    )
     {
         var process = new PrometheusProcess(
             server.Version,
@@ -66,7 +74,7 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
             RuleGroups: 0
         )
         {
-            HasSettled = server.ReadyFor >= ReplicaObserver.Settle,
+            HasSettled = server.ReadyFor >= ReplicaObserver.SettleTime,
         };
         return !server.HasLoaded
             ? process
@@ -75,7 +83,7 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
                 ConfigurationDigest = shard.ConfigurationDigest,
                 ConfigurationGeneration = shard.ConfigurationGeneration,
                 RuleMarks = [.. live.RuleMarks],
-                JobMarks = [.. shard.JobMarks()],
+                JobMarks = [.. shard.ListJobMarks()],
             };
     }
 
@@ -85,22 +93,22 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     /// </summary>
     public override async Task<bool> HasUpstreamFilesAsync(
         ServersDesired desired,
-        bool serviceIsOthers,
+        bool isServiceUpstream,
         CancellationToken cancellationToken
     )
     {
         var names = new PrometheusNames(desired.Cluster);
         return names.Mode.IsAgent
-            ? await upstream.HasMadeSecretAsync(names, names.Configuration(0), cancellationToken)
-            : desired.IsUpstream(view.ConfigMaps.Find(names.Cluster.Namespace, names.Rules(0)));
+            ? await upstream.HasCreatedSecretAsync(names, names.GetSecretName(0), cancellationToken)
+            : desired.IsUpstream(view.ConfigMaps.Find(names.Cluster.Namespace, names.GetRuleMap(0)));
     }
 
     /// <summary>Returns the rule ConfigMaps by index. An entry is null if the ConfigMap does not exist.</summary>
     private static List<V1ConfigMap?> FindRuleMaps(OwnObjects own, PrometheusNames names)
     {
         var count = own
-            .ConfigMaps.Keys.Select(name => names.RulesOf(name) + 1 ?? 0)
-            .Append(PrometheusLayout.SmallestOf(names.Cluster).RuleMaps);
-        return [.. Enumerable.Range(0, count.Max()).Select(index => own.ConfigMaps.GetValueOrDefault(names.Rules(index)))];
+            .ConfigMaps.Keys.Select(name => names.ParseRuleMapIndex(name) + 1 ?? 0)
+            .Append(PrometheusLayout.GetSmallest(names.Cluster).RuleMaps);
+        return [.. Enumerable.Range(0, count.Max()).Select(index => own.ConfigMaps.GetValueOrDefault(names.GetRuleMap(index)))];
     }
 }

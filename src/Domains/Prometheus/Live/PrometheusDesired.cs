@@ -19,38 +19,38 @@ public sealed record PrometheusDesired(
 ) : ServersDesired(Cluster, Owner, Repository, Commit, RepositoryMode)
 {
     /// <summary>The last commit that changed each monitor or rule file, keyed by path.</summary>
-    public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public ImmutableDictionary<string, string> ResourceCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>
     /// The Prometheus version that was last rolled out. This version is used if the manifest specifies no version. Null for a new
     /// Prometheus.
     /// </summary>
-    public PrometheusVersion? Running { get; init; }
+    public PrometheusVersion? RunningVersion { get; init; }
 
     /// <summary>
     /// Returns a copy of the desired state that is adjusted to the observed state. If the manifest specifies no version, the copy uses the
     /// version that was last rolled out. The copy also has enough mounts for all required configuration and rule files.
     /// </summary>
-    public PrometheusDesired For(PrometheusLive live) => WithRoomFor(live) with { Running = live.VersionInForce };
+    public PrometheusDesired AdjustTo(PrometheusLive live) => WithMountsFor(live) with { RunningVersion = live.EffectiveVersion };
 
     /// <summary>
     /// Returns a copy of the desired state with the observed node count and an updated set of mounts. The copy mounts enough ConfigMaps and
     /// Secrets for both the rendered files and the last known good files.
     /// </summary>
-    public PrometheusDesired WithRoomFor(PrometheusLive live) =>
+    public PrometheusDesired WithMountsFor(PrometheusLive live) =>
         this with
         {
             Layout = PrometheusLayout.FromLive(
                 live,
                 canSplitJobs: !OnEachNode && Spec["volumes"].Items.All(volume => volume["name"].Text != PrometheusLayout.JobVolume)
             ),
-            Nodes = live.Shard(0)?.Set?.Replicas ?? Nodes,
+            Nodes = live.FindShard(0)?.Set?.Replicas ?? Nodes,
         };
 
     /// <inheritdoc/>
-    public override FileLayout Layout { get; init; } = PrometheusLayout.SmallestOf(Cluster);
+    public override FileLayout Layout { get; init; } = PrometheusLayout.GetSmallest(Cluster);
 
-    public override PrometheusNames Names => new(Cluster) { FilesApart = Layout.FilesApart };
+    public override PrometheusNames Names => new(Cluster) { UsesSeparateFileNames = Layout.UsesSeparateFileNames };
 
     /// <inheritdoc/>
     public override ClusterDocument Source => Document;
@@ -73,7 +73,7 @@ public sealed record PrometheusDesired(
     /// <summary>True if one agent runs on each node and scrapes the pods of that node.</summary>
     public override bool OnEachNode => IsAgent && Spec["mode"].Text == NodeSet.Kind;
 
-    /// <summary>The number of nodes that run agents, taken from the observed state (see <see cref="WithRoomFor"/>).</summary>
+    /// <summary>The number of nodes that run agents, taken from the observed state (see <see cref="WithMountsFor"/>).</summary>
     public int Nodes { get; init; } = 1;
 
     /// <inheritdoc/>
@@ -87,7 +87,8 @@ public sealed record PrometheusDesired(
     public override bool IsLeaving(ShardLive shard) =>
         base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero);
 
-    public Retention Retention => IsAgent ? Retention.None : Retention.Desired(Spec, Spec["version"].NonEmptyText is null ? Running : null);
+    public Retention Retention =>
+        IsAgent ? Retention.None : Retention.FromSpec(Spec, Spec["version"].NonEmptyText is null ? RunningVersion : null);
 }
 
 /// <summary>The result of rendering the manifests.</summary>
@@ -108,7 +109,7 @@ public sealed record RenderedFiles(
     /// A variant of <see cref="Files"/> that the running pods can load. The variant keeps the version, shard count and retention of those
     /// pods. Null if the running pods need no separate variant.
     /// </summary>
-    public PrometheusFiles? ForWhatRuns { get; init; }
+    public PrometheusFiles? ForRunningPods { get; init; }
 
     /// <summary>
     /// The files to use if the new Prometheus settings were rejected, otherwise null. These files combine the last known good settings with

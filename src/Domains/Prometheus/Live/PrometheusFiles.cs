@@ -18,19 +18,19 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// <param name="Rules">The rule files of each ConfigMap.</param>
 public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, ImmutableArray<MarkedRules> Rules) : ServerFiles
 {
-    private readonly Lazy<string?>? _shown;
+    private readonly Lazy<string?>? _redactedText;
 
     /// <summary>The first shard's configuration with Secret values masked, for display to users. Null if the text is unavailable.</summary>
-    public string? Shown
+    public string? RedactedText
     {
-        get => _shown?.Value;
-        init => _shown = new(value);
+        get => _redactedText?.Value;
+        init => _redactedText = new(value);
     }
 
-    /// <summary>Computes <c>Shown</c> on first use, because the text is as large as all job files together and is rarely needed.</summary>
-    internal Lazy<string?> ShownLater
+    /// <summary>Computes <c>RedactedText</c> on first use, because the text is as large as all job files together and is rarely needed.</summary>
+    internal Lazy<string?> LazyRedactedText
     {
-        init => _shown = value;
+        init => _redactedText = value;
     }
 
     /// <summary>
@@ -55,10 +55,10 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     /// The settings of the Prometheus resource itself. Null if the files were stored by an operator version that did not record these
     /// settings.
     /// </summary>
-    public OwnSettings? Own { get; init; }
+    public OwnSettings? Settings { get; init; }
 
     /// <summary>Returns the scrape job files that one shard mounts in addition to its configuration.</summary>
-    public ImmutableArray<MarkedJobs> JobsOf(int shard)
+    public ImmutableArray<MarkedJobs> GetJobs(int shard)
     {
         if (!Shards[shard].Scrapes)
         {
@@ -78,20 +78,20 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     /// Returns a copy of these files that also contains the configurations of the new shards in <c>desired</c>. The new shards start
     /// scraping before the existing shards drop any targets. Some targets are temporarily scraped twice, but no target is missed.
     /// </summary>
-    public PrometheusFiles WithNewShardsOf(PrometheusFiles desired)
+    public PrometheusFiles WithNewShardsFrom(PrometheusFiles desired)
     {
-        var divided = Shards[0].ScrapingShards;
-        return divided >= desired.Shards[0].ScrapingShards
+        var shardCount = Shards[0].ScrapingShards;
+        return shardCount >= desired.Shards[0].ScrapingShards
             ? this
             : this with
             {
-                Shards = [.. Shards.Take(divided), .. desired.Shards.Skip(divided)],
+                Shards = [.. Shards.Take(shardCount), .. desired.Shards.Skip(shardCount)],
                 JobsOfNewShards = desired.Jobs,
             };
     }
 
     /// <summary>The digest of all files together.</summary>
-    public override string Digest => Combine(Shards.Select(shard => shard.Digest), Rules.Select(rules => rules.Digest));
+    public override string Digest => CombineDigests(Shards.Select(shard => shard.Digest), Rules.Select(rules => rules.Digest));
 
     /// <summary>Whether the configuration sets the retention, which Prometheus supports since version 3.11.</summary>
     public bool SetsRetention => Shards[0].Text.Contains("\n    retention:\n", StringComparison.Ordinal);
@@ -100,7 +100,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
 
     public override bool FitsInto(FileLayout layout) => layout.RuleMaps >= Rules.Length && layout.JobSecrets >= Jobs.Length;
 
-    public static string Combine(IEnumerable<string> shards, IEnumerable<string> rules) =>
+    public static string CombineDigests(IEnumerable<string> shards, IEnumerable<string> rules) =>
         Digests.Combine(shards.Append("rules").Concat(rules));
 
     public bool Equals(PrometheusFiles? other) => other is not null && Digest == other.Digest;
@@ -119,10 +119,10 @@ public sealed record MarkedText(string Digest, string Text)
     /// </summary>
     public bool Scrapes =>
         (Text.Contains("scrape_configs:", StringComparison.Ordinal) || Text.Contains("scrape_config_files:", StringComparison.Ordinal))
-        && !Text.Contains(PrometheusMarkers.Configuration(Digest, scrapingShards: 0), StringComparison.Ordinal);
+        && !Text.Contains(PrometheusMarkers.FormatConfiguration(Digest, scrapingShards: 0), StringComparison.Ordinal);
 
     /// <summary>The number of shards that share the targets, or 0 if this shard scrapes no targets.</summary>
-    public int ScrapingShards => PrometheusMarkers.ScrapingShardsIn(Text, Digest);
+    public int ScrapingShards => PrometheusMarkers.ParseShardCount(Text, Digest);
 
     /// <summary>
     /// The contents of the certificate and key files that the configuration refers to, keyed by file name. The digest covers these files.
@@ -153,14 +153,14 @@ public static class Digests
 {
     public const int Length = 16;
 
-    private const int CharsAtOnce = 4096;
+    private const int ChunkLength = 4096;
 
     public static string HashBytes(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(SHA256.HashData(content))[..Length];
 
     public static string Combine(IEnumerable<string> parts)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var buffer = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(CharsAtOnce));
+        var buffer = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(ChunkLength));
         foreach (var part in parts)
         {
             // Prefix each part with its length, so that moving text between parts changes the digest.
@@ -177,7 +177,7 @@ public static class Digests
             while (!text.IsEmpty)
             {
                 // Do not split a surrogate pair across chunks.
-                var end = text.Length <= CharsAtOnce ? text.Length : CharsAtOnce - (char.IsHighSurrogate(text[CharsAtOnce - 1]) ? 1 : 0);
+                var end = text.Length <= ChunkLength ? text.Length : ChunkLength - (char.IsHighSurrogate(text[ChunkLength - 1]) ? 1 : 0);
                 hash.AppendData(buffer, 0, Encoding.UTF8.GetBytes(text[..end], buffer));
                 text = text[end..];
             }

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// </remarks>
 public static class PrometheusLayout
 {
-    public const int Leap = 4;
+    public const int GrowthFactor = 4;
     public const int FirstJobSecrets = 8;
     public const int MaxJobSecrets = 512;
 
@@ -26,7 +26,7 @@ public static class PrometheusLayout
     public static readonly FileLayout Smallest = new(RuleMaps: 3, JobSecrets: 0);
 
     /// <summary>Returns the minimum layout for a Prometheus server or agent. Agents mount no rule ConfigMaps.</summary>
-    public static FileLayout SmallestOf(ClusterKey cluster) =>
+    public static FileLayout GetSmallest(ClusterKey cluster) =>
         PrometheusMode.FromKey(cluster).IsAgent ? new(RuleMaps: 0, JobSecrets: 0) : Smallest;
 
     /// <summary>
@@ -36,22 +36,29 @@ public static class PrometheusLayout
     /// <param name="canSplitJobs">False for agents in a DaemonSet, and if the manifest uses the name of the volume.</param>
     public static FileLayout FromLive(PrometheusLive live, bool canSplitJobs)
     {
-        var layout = SmallestOf(live.Cluster) with { FilesApart = live.FilesApart, JobSecrets = canSplitJobs ? CountJobSecrets(live) : 0 };
+        var layout = GetSmallest(live.Cluster) with
+        {
+            UsesSeparateFileNames = live.UsesSeparateFileNames,
+            JobSecrets = canSplitJobs ? CountJobSecrets(live) : 0,
+        };
         foreach (var files in new[] { live.Rendered.Files, live.Confirmed }.OfType<PrometheusFiles>())
         {
-            layout = layout.With(new(files.Rules.Length, files.Jobs.Length));
+            layout = layout.GrowToFit(new(files.Rules.Length, files.Jobs.Length));
         }
 
-        return live.Shards.Select(shard => shard.Set?.Layout).OfType<FileLayout>().Aggregate(layout, (all, one) => all.With(one));
+        return live
+            .Shards.Select(shard => shard.Set?.Layout)
+            .OfType<FileLayout>()
+            .Aggregate(layout, (merged, next) => merged.GrowToFit(next));
     }
 
     /// <summary>
     /// Returns the number of rule ConfigMaps and scrape job Secrets that every shard mounts. If this operator manages no StatefulSet or
     /// DaemonSet for the Prometheus yet, the number of Secrets is <c>MaxJobSecrets</c>.
     /// </summary>
-    public static FileLayout Mounted(PrometheusLive? live)
+    public static FileLayout GetMounted(PrometheusLive? live)
     {
-        var layouts = (live?.Shards ?? []).Where(shard => shard.Set is { IsOthers: false }).Select(shard => shard.Set!.Layout).ToList();
+        var layouts = (live?.Shards ?? []).Where(shard => shard.Set is { IsUpstream: false }).Select(shard => shard.Set!.Layout).ToList();
         return layouts.Count == 0
             ? new(Smallest.RuleMaps, MaxJobSecrets)
             : new(layouts.Min(layout => layout.RuleMaps), layouts.Min(layout => layout.JobSecrets));
@@ -64,14 +71,14 @@ public static class PrometheusLayout
             pod?.Volumes?.FirstOrDefault(volume => volume.Name == JobVolume)?.Projected?.Sources.Count ?? 0
         )
         {
-            FilesApart = names.FilesApart,
+            UsesSeparateFileNames = names.UsesSeparateFileNames,
         };
 
     /// <summary>New and adopted pods mount spare Secrets. Existing pods keep their mounts, because a change would restart them.</summary>
     private static int CountJobSecrets(PrometheusLive live) =>
         live
             .Shards.SelectMany(shard =>
-                shard.Set is { IsOthers: false } set
+                shard.Set is { IsUpstream: false } set
                     ? [set.Layout]
                     : shard.Replicas.Where(replica => replica.TemplateHash is not null).Select(replica => replica.Layout)
             )
@@ -79,12 +86,12 @@ public static class PrometheusLayout
             .DefaultIfEmpty(FirstJobSecrets)
             .Max();
 
-    private static FileLayout With(this FileLayout layout, FileLayout other)
+    private static FileLayout GrowToFit(this FileLayout layout, FileLayout other)
     {
         var maps = layout.RuleMaps;
         while (maps < other.RuleMaps)
         {
-            maps *= Leap;
+            maps *= GrowthFactor;
         }
 
         return layout with

@@ -28,7 +28,7 @@ public static class PrometheusLimits
     /// The fraction of <see cref="ConfigurationBytes"/> above which the operator warns about the configuration size. The warning applies
     /// only if the scrape jobs cannot be split into separate files without a restart.
     /// </summary>
-    public const double WarnedShare = 0.7;
+    public const double WarningRatio = 0.7;
 
     /// <summary>
     /// The annotation that links a configuration Secret to the additional Secrets with its scrape jobs. The value is the number of those

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// <summary>The observed state of one Prometheus at a point in time.</summary>
 public sealed record PrometheusLive : ServersLive
 {
-    public override PrometheusNames Names => new(Cluster) { FilesApart = FilesApart };
+    public override PrometheusNames Names => new(Cluster) { UsesSeparateFileNames = UsesSeparateFileNames };
 
     /// <inheritdoc cref="ServersLive.Confirmed"/>
     public new PrometheusFiles? Confirmed
@@ -35,14 +35,14 @@ public sealed record PrometheusLive : ServersLive
     /// The stored digest of each replica, keyed by pod name. A digest covers the configuration and rules that the replica reported when the
     /// operator last verified it.
     /// </summary>
-    public ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown { get; init; } =
+    public ImmutableSortedDictionary<string, ReplicaReportedDigest> ReportedDigests { get; init; } =
         ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
 
     /// <summary>
     /// The version and retention at the time when the desired state was last fully applied. Null if the desired state has never been fully
     /// applied.
     /// </summary>
-    public KeptHistory? Kept { get; init; }
+    public KeptHistory? KeptHistory { get; init; }
 
     /// <summary>The time at which each removed shard stopped scraping, keyed by shard index.</summary>
     public ImmutableSortedDictionary<int, DateTimeOffset> Removed { get; init; } = ImmutableSortedDictionary<int, DateTimeOffset>.Empty;
@@ -56,20 +56,20 @@ public sealed record PrometheusLive : ServersLive
             .Concat(Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.Server?.Version))
             .Select(text => PrometheusVersion.TryParse(text, out var version) ? version : (PrometheusVersion?)null)
             .FirstOrDefault(version => version is not null)
-        ?? Kept?.Version;
+        ?? KeptHistory?.Version;
 
     /// <summary>
     /// The last Prometheus version that was fully rolled out, or null for a new Prometheus. This version is used if the manifest specifies
     /// no version. The version of the StatefulSets is only a fallback, because it may come from a commit that was later reverted.
     /// </summary>
-    public PrometheusVersion? VersionInForce => Kept?.Version ?? Version;
+    public PrometheusVersion? EffectiveVersion => KeptHistory?.Version ?? Version;
 
     /// <summary>
     /// The old Prometheus version that is still serving while no pod with the newest template can start. The operator renders the
     /// configuration for this old version. As soon as a new pod starts, this property becomes null and the operator renders the
     /// configuration for the new version. The old pods keep the configuration that they have already loaded.
     /// </summary>
-    public PrometheusVersion? VersionLeftServing => VersionWithoutFiles is null ? OldestLeft : null;
+    public PrometheusVersion? VersionStillServing => VersionWithoutFiles is null ? OldestServing : null;
 
     /// <summary>
     /// The old Prometheus version that is still serving during a stuck upgrade. This property is null unless rendering a configuration for
@@ -77,13 +77,14 @@ public sealed record PrometheusLive : ServersLive
     /// the configuration. A configuration for the old version would have no retention setting, and a new pod could start with that
     /// configuration at any time.
     /// </summary>
-    public PrometheusVersion? VersionWithoutFiles => HasRetentionInFiles && OldestLeft is { } left && !ReadsRetention(left) ? left : null;
+    public PrometheusVersion? VersionWithoutFiles =>
+        HasRetentionInFiles && OldestServing is { } version && !ReadsRetention(version) ? version : null;
 
     /// <summary>
     /// The oldest version that is still serving during a stuck rollout, or null if the rollout is not stuck. A rollout is stuck if no pod
     /// with the newest template can start, for example because the image is missing.
     /// </summary>
-    private PrometheusVersion? OldestLeft
+    private PrometheusVersion? OldestServing
     {
         get
         {
@@ -100,13 +101,13 @@ public sealed record PrometheusLive : ServersLive
                 return null;
             }
 
-            return replicas[false].Select(replica => replica.Process()?.Release).Min();
+            return replicas[false].Select(replica => replica.GetProcess()?.Release).Min();
         }
     }
 
     /// <summary>Returns true if a replica runs a version that gets its retention only from the configuration file.</summary>
     public bool NeedsRetentionInFiles(ReplicaLive replica) =>
-        !Names.Mode.IsAgent && replica.Process()?.Release is { } release && ReadsRetention(release);
+        !Names.Mode.IsAgent && replica.GetProcess()?.Release is { } release && ReadsRetention(release);
 
     /// <summary>True if newly created pods read their retention only from the configuration file.</summary>
     public bool HasRetentionInFiles =>
@@ -130,7 +131,7 @@ public sealed record PrometheusLive : ServersLive
     /// good files.
     /// </summary>
     public IEnumerable<PrometheusFiles> KnownFiles =>
-        new[] { Rendered.Files, Rendered.ForWhatRuns, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();
+        new[] { Rendered.Files, Rendered.ForRunningPods, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();
 
     /// <inheritdoc/>
     public override IEnumerable<string> ListKnownTexts(int shard) =>
@@ -143,22 +144,22 @@ public sealed record PrometheusLive : ServersLive
     public override string? PublishedDigest =>
         Shards.All(shard => shard.ConfigurationDigest is null)
             ? null
-            : PrometheusFiles.Combine(Shards.Select(shard => shard.ConfigurationDigest ?? ""), RuleDigests.OfType<string>());
+            : PrometheusFiles.CombineDigests(Shards.Select(shard => shard.ConfigurationDigest ?? ""), RuleDigests.OfType<string>());
 
     /// <summary>
     /// Returns true if a new shard has not discovered its targets yet. The existing shards keep scraping those targets in the meantime.
     /// </summary>
     /// <param name="shards">The desired number of shards.</param>
-    public bool WaitsForShares(int shards) => FindShardWithoutShare(shards) is not null;
+    public bool WaitsForTargets(int shards) => FindShardWithoutTargets(shards) is not null;
 
     /// <summary>Returns the first new shard that has not discovered its targets yet, or null if there is none.</summary>
-    public int? FindShardWithoutShare(int shards)
+    public int? FindShardWithoutTargets(int shards)
     {
-        var before = Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
-        var added = Enumerable.Range(before, before == 0 ? 0 : Math.Max(0, shards - before));
-        return added.Where(index => Shard(index)?.Staying.Any(HasShare) != true).Min(index => (int?)index);
+        var oldCount = Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
+        var newShards = Enumerable.Range(oldCount, oldCount == 0 ? 0 : Math.Max(0, shards - oldCount));
+        return newShards.Where(index => FindShard(index)?.RetainedReplicas.Any(HasTargets) != true).Min(index => (int?)index);
 
-        bool HasShare(ReplicaLive replica) =>
+        bool HasTargets(ReplicaLive replica) =>
             replica is { Terminating: false, Server: PrometheusProcess { Ready: true, HasSettled: true } server }
             && (server.IsAssumed || server.ScrapingShards == shards);
     }
@@ -167,12 +168,12 @@ public sealed record PrometheusLive : ServersLive
 /// <summary>
 /// The digest of the configuration and rules that a replica reported after loading the files that the operator last wrote.
 /// </summary>
-/// <param name="Of">
+/// <param name="InputDigest">
 /// A digest of the replica's inputs: the files, the pod template and the Prometheus version. If the reported digest changes while these
 /// inputs do not, the process has loaded a manually edited file.
 /// </param>
-/// <param name="Digest">See <see cref="PrometheusProcess.Shown"/>.</param>
+/// <param name="Digest">See <see cref="PrometheusProcess.ReportedDigest"/>.</param>
 public sealed record ReplicaReportedDigest(
-    [property: JsonPropertyName("Of")] string Of,
+    [property: JsonPropertyName("Of")] string InputDigest,
     [property: JsonPropertyName("Digest")] string Digest
 );

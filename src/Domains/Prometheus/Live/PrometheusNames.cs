@@ -18,7 +18,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     public const int WebPort = 9090;
 
     private const string ShortRuleVolume = "rulefiles-";
-    private const string ApartSuffix = "-configuration";
+    private const string SeparateSuffix = "-configuration";
 
     /// <summary>The folder in the container that stores the time series.</summary>
     public const string DataFolder = "/prometheus";
@@ -31,54 +31,55 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     [JsonIgnore]
     public override OtherOperator Upstream =>
         Mode.IsAgent
-            ? UpstreamSets.Describe("v1alpha1", "PrometheusAgent", "prometheusagents")
-            : UpstreamSets.Describe("v1", "Prometheus", "prometheuses");
+            ? UpstreamSets.DescribeOperator("v1alpha1", "PrometheusAgent", "prometheusagents")
+            : UpstreamSets.DescribeOperator("v1", "Prometheus", "prometheuses");
 
     private string Base => $"{Mode.Prefix}-{Cluster.Name}";
 
     /// <summary>Returns the name of a shard's StatefulSet. The name of the first shard has no number.</summary>
-    public override string Shard(int index) => ShardNames.StatefulSet(Cluster, index);
+    public override string GetShardName(int index) => ShardNames.GetStatefulSetName(Cluster, index);
 
-    public override string Configuration(int shard) => FilesApart ? $"{Shard(shard)}{ApartSuffix}" : Shard(shard);
+    public override string GetSecretName(int shard) =>
+        UsesSeparateFileNames ? $"{GetShardName(shard)}{SeparateSuffix}" : GetShardName(shard);
 
-    public override int? ConfigurationOf(string name)
+    public override int? ParseSecretIndex(string name)
     {
-        if (!FilesApart)
+        if (!UsesSeparateFileNames)
         {
-            return ShardOf(name);
+            return ParseShardIndex(name);
         }
 
-        return name.EndsWith(ApartSuffix, StringComparison.Ordinal) ? ShardOf(name[..^ApartSuffix.Length]) : null;
+        return name.EndsWith(SeparateSuffix, StringComparison.Ordinal) ? ParseShardIndex(name[..^SeparateSuffix.Length]) : null;
     }
 
     /// <summary>Returns the name of one of the Secrets that hold a shard's scrape jobs.</summary>
-    public string Jobs(int shard, int index) => string.Create(CultureInfo.InvariantCulture, $"{Shard(shard)}-jobs-{index}");
+    public string GetJobSecret(int shard, int index) => string.Create(CultureInfo.InvariantCulture, $"{GetShardName(shard)}-jobs-{index}");
 
     /// <summary>The name of the Secret that stores the last known good files.</summary>
-    public override string Confirmed => $"{Base}-confirmed";
+    public override string ConfirmedSecret => $"{Base}-confirmed";
 
     /// <summary>Returns the name of a rule ConfigMap.</summary>
-    public string Rules(int index) => FilesApart ? Numbered($"{Base}-rules-", index) : RuleFolder(index);
+    public string GetRuleMap(int index) => UsesSeparateFileNames ? WithIndex($"{Base}-rules-", index) : GetRuleFolder(index);
 
     /// <summary>Returns the index for the name of a rule ConfigMap, or null if the name does not match.</summary>
-    public int? RulesOf(string name) => NumberOf(name, FilesApart ? $"{Base}-rules-" : $"{Base}-rulefiles-");
+    public int? ParseRuleMapIndex(string name) => ParseIndex(name, UsesSeparateFileNames ? $"{Base}-rules-" : $"{Base}-rulefiles-");
 
     /// <summary>
     /// Returns the mount folder of a rule ConfigMap. Prometheus tracks alert state by path, so the folder is the same even if the ConfigMap
     /// has an alternative name.
     /// </summary>
-    public string RuleFolder(int index) => Numbered($"{Base}-rulefiles-", index);
+    public string GetRuleFolder(int index) => WithIndex($"{Base}-rulefiles-", index);
 
     /// <summary>
     /// Returns the volume name of a rule ConfigMap. The volume is named after the mount folder, unless the folder name is too long for a
     /// volume name.
     /// </summary>
-    public string RuleVolume(int index) =>
-        RuleFolder(index) is { Length: <= VolumeName.MaxLength } name ? name : Numbered(ShortRuleVolume, index);
+    public string GetRuleVolume(int index) =>
+        GetRuleFolder(index) is { Length: <= VolumeName.MaxLength } name ? name : WithIndex(ShortRuleVolume, index);
 
     /// <summary>Returns true if the name belongs to a volume of a rule ConfigMap.</summary>
     public bool IsRuleVolume(string volume) =>
-        NumberOf(volume, $"{Base}-rulefiles-") is not null || NumberOf(volume, ShortRuleVolume) is not null;
+        ParseIndex(volume, $"{Base}-rulefiles-") is not null || ParseIndex(volume, ShortRuleVolume) is not null;
 
     public override string Application => Mode.Application;
 
@@ -96,29 +97,29 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
         && claim.Name.LastIndexOf('-') is var end and >= 0
         && int.TryParse(claim.Name.AsSpan(end + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
-    public override int? ShardOf(string name)
+    public override int? ParseShardIndex(string name)
     {
         if (name == Base)
         {
             return 0;
         }
 
-        var start = $"{Base}-shard-";
+        var prefix = $"{Base}-shard-";
         return
-            name.StartsWith(start, StringComparison.Ordinal)
-            && int.TryParse(name.AsSpan(start.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+            name.StartsWith(prefix, StringComparison.Ordinal)
+            && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
             && index > 0
-            && name == Shard(index)
+            && name == GetShardName(index)
             ? index
             : null;
     }
 
-    private static string Numbered(string start, int index) => string.Create(CultureInfo.InvariantCulture, $"{start}{index}");
+    private static string WithIndex(string prefix, int index) => string.Create(CultureInfo.InvariantCulture, $"{prefix}{index}");
 
-    private static int? NumberOf(string name, string start) =>
-        name.StartsWith(start, StringComparison.Ordinal)
-        && int.TryParse(name.AsSpan(start.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-        && name == Numbered(start, index)
+    private static int? ParseIndex(string name, string prefix) =>
+        name.StartsWith(prefix, StringComparison.Ordinal)
+        && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+        && name == WithIndex(prefix, index)
             ? index
             : null;
 }

@@ -31,7 +31,7 @@ public sealed record PrometheusProcess(
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
 
     /// <summary>The digest of the configuration and rules that the process reports, or null if they were not queried.</summary>
-    public string? Shown { get; init; }
+    public string? ReportedDigest { get; init; }
 
     /// <summary>The retention in effect, or null if the process does not report a retention.</summary>
     public Retention? Retention { get; init; }
@@ -71,12 +71,12 @@ public sealed record ScrapedTargets(int Known, int Up);
 public static class PrometheusReplicas
 {
     /// <summary>Returns the status of the replica's Prometheus process, or null if the process is unresponsive.</summary>
-    public static PrometheusProcess? Process(this ReplicaLive replica) => (PrometheusProcess?)replica.Server;
+    public static PrometheusProcess? GetProcess(this ReplicaLive replica) => (PrometheusProcess?)replica.Server;
 
     /// <summary>Returns the marker that a process reports after it loads the shard's current configuration.</summary>
-    public static string? ConfigurationMark(this ShardLive shard) =>
+    public static string? GetConfigurationMark(this ShardLive shard) =>
         PrometheusMarkers.Combine(shard.ConfigurationDigest, shard.ConfigurationGeneration);
 
     /// <summary>Returns the markers that a process reports after it loads the shard's job files.</summary>
-    public static IEnumerable<string> JobMarks(this ShardLive shard) => JobSecrets.MarksOf(shard.FurtherFiles);
+    public static IEnumerable<string> ListJobMarks(this ShardLive shard) => JobSecrets.ListMarkers(shard.AdditionalFiles);
 }

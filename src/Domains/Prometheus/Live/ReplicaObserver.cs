@@ -20,7 +20,7 @@ internal sealed class ReplicaObserver(
     /// every five seconds (discovery/manager.go and scrape/manager.go in Prometheus). The remaining five seconds allow for the initial
     /// discovery requests.
     /// </summary>
-    public static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// The maximum time to wait for the first scrape. PromQL queries look back only five minutes, so a job with a longer scrape interval
@@ -29,10 +29,10 @@ internal sealed class ReplicaObserver(
     private static readonly TimeSpan MaxScrapeWait = TimeSpan.FromMinutes(2);
 
     /// <summary>The time at which each pod was first observed with its current configuration, keyed by pod UID.</summary>
-    private readonly ConcurrentDictionary<string, (string? Mark, long Since)> _running = [];
+    private readonly ConcurrentDictionary<string, (string? Mark, long Since)> _loadTimes = [];
 
-    public override async Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        await endpoints.StatusAsync(server, cancellationToken);
+    public override async Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        await endpoints.GetStatusAsync(server, cancellationToken);
 
     public override Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
         endpoints.ReloadAsync(server, cancellationToken);
@@ -41,9 +41,9 @@ internal sealed class ReplicaObserver(
         ServersDesired desired,
         IEnumerable<(V1Pod Pod, int Ordinal)> pods,
         DateTime? filesWrittenAt,
-        Func<V1Pod, ReplicaLive, ServerLive?> assume,
+        Func<V1Pod, ReplicaLive, ServerLive?> inferStatus,
         CancellationToken cancellationToken
-    ) => await WithTargetsAsync(await base.ReadAsync(desired, pods, filesWrittenAt, assume, cancellationToken), cancellationToken);
+    ) => await WithTargetsAsync(await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Queries the target counts if the replicas run different versions. The counts show whether the new version scrapes as successfully as
@@ -57,33 +57,36 @@ internal sealed class ReplicaObserver(
                     replica is { Server: PrometheusProcess server, Address: { } address }
                         ? replica with
                         {
-                            Server = server with { Targets = await endpoints.TargetsAsync(address, cancellationToken) },
+                            Server = server with { Targets = await endpoints.CountTargetsAsync(address, cancellationToken) },
                         }
                         : replica
                 )
             );
 
-    protected override async Task<ServerLive?> QueryAsync(
+    protected override async Task<ServerLive?> QueryServerAsync(
         ServersDesired desired,
         string podUid,
         ServerAddress address,
         CancellationToken cancellationToken
     )
     {
-        if (await endpoints.StatusAsync(address, cancellationToken) is not { } server)
+        if (await endpoints.GetStatusAsync(address, cancellationToken) is not { } server)
         {
             return null;
         }
 
-        var since = RunningSince(podUid, string.Join(' ', server.JobMarks.Prepend(server.ConfigurationMark)));
-        var scraped = server.ScrapeInterval < MaxScrapeWait ? server.ScrapeInterval : MaxScrapeWait;
-        server = server with { HasSettled = Time.GetElapsedTime(since) >= (SharesTargets(desired) ? Settle + scraped : Settle) };
+        var loadedAt = TrackLoadTime(podUid, string.Join(' ', server.JobMarks.Prepend(server.ConfigurationMark)));
+        var scrapeWait = server.ScrapeInterval < MaxScrapeWait ? server.ScrapeInterval : MaxScrapeWait;
+        server = server with
+        {
+            HasSettled = Time.GetElapsedTime(loadedAt) >= (SharesTargets(desired) ? SettleTime + scrapeWait : SettleTime),
+        };
 
         // Query the stored data only if the retention is about to be shortened.
-        return server.Retention is { } kept && ((PrometheusDesired)desired).Retention.IsShorterThan(kept)
+        return server.Retention is { } retention && ((PrometheusDesired)desired).Retention.IsShorterThan(retention)
             ? server with
             {
-                History = await endpoints.HistoryAsync(address, cancellationToken),
+                History = await endpoints.GetHistoryAsync(address, cancellationToken),
             }
             : server;
     }
@@ -95,23 +98,23 @@ internal sealed class ReplicaObserver(
     private bool SharesTargets(ServersDesired desired) =>
         desired.Shards > 1
         || (
-            View.StatefulSets.Find(desired.Cluster.Namespace, desired.Names.Shard(1)) is { } second
-            && !ShardSets.IsOfAnother(desired, second)
+            View.StatefulSets.Find(desired.Cluster.Namespace, desired.Names.GetShardName(1)) is { } secondShard
+            && !ShardSets.BelongsToOtherCluster(desired, secondShard)
         );
 
-    private long RunningSince(string podUid, string? mark)
+    private long TrackLoadTime(string podUid, string? mark)
     {
-        if (!_running.ContainsKey(podUid))
+        if (!_loadTimes.ContainsKey(podUid))
         {
-            var there = View.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
-            foreach (var gone in _running.Keys.Where(known => !there.Contains(known)))
+            var liveUids = View.Pods.Objects.Values.Select(pod => pod.Metadata.Uid).ToHashSet();
+            foreach (var deletedUid in _loadTimes.Keys.Where(uid => !liveUids.Contains(uid)))
             {
-                _running.TryRemove(gone, out _);
+                _loadTimes.TryRemove(deletedUid, out _);
             }
         }
 
-        return _running
-            .AddOrUpdate(podUid, _ => (mark, Time.GetTimestamp()), (_, known) => known.Mark == mark ? known : (mark, Time.GetTimestamp()))
+        return _loadTimes
+            .AddOrUpdate(podUid, _ => (mark, Time.GetTimestamp()), (_, entry) => entry.Mark == mark ? entry : (mark, Time.GetTimestamp()))
             .Since;
     }
 }

@@ -11,7 +11,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     /// <summary>prometheus-operator's default for a manifest that specifies neither a time nor a size.</summary>
     private const string DefaultTime = "24h";
 
-    private const string Or = " or ";
+    private const string Separator = " or ";
 
     /// <summary>
     /// The text that identifies this retention in a data loss approval. A user must approve any change that shortens the retention.
@@ -37,26 +37,26 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     internal bool ExceedsPrometheusDefault() => Exceeds<TimeSpan>(Time, TimeSpan.FromDays(15));
 
     /// <param name="version">The version that applies the spec, or null for the version in the spec.</param>
-    public static Retention Desired(SpecNode spec, PrometheusVersion? version = null)
+    public static Retention FromSpec(SpecNode spec, PrometheusVersion? version = null)
     {
         var time = spec["retention"].NonEmptyText;
         var size = spec["retentionSize"].NonEmptyText;
-        version ??= PrometheusVersion.TryParse(spec["version"].Text, out var given) ? given : null;
+        version ??= PrometheusVersion.TryParse(spec["version"].Text, out var specified) ? specified : null;
         var isSupported = version is { } release && PrometheusLive.ReadsRetention(release);
-        double? percentage = isSupported && spec["retentionPercentage"].Quantity is > 0 and var share ? share : null;
+        double? percentage = isSupported && spec["retentionPercentage"].Quantity is > 0 and var percent ? percent : null;
         return Parse(time ?? (size is null && percentage is null ? DefaultTime : null), size, percentage);
     }
 
     /// <summary>Reads the retention from command-line flags. Returns null if no retention flag is set.</summary>
     public static Retention? FromArguments(IEnumerable<string> arguments)
     {
-        var given = arguments.ToArray();
-        var time = Value("time");
-        var size = Value("size");
+        var flags = arguments.ToArray();
+        var time = FindFlagValue("time");
+        var size = FindFlagValue("size");
         return time is null && size is null ? null : Parse(time, size);
 
-        string? Value(string flag) =>
-            given
+        string? FindFlagValue(string flag) =>
+            flags
                 .FirstOrDefault(argument => argument.StartsWith($"--storage.tsdb.retention.{flag}=", StringComparison.Ordinal))
                 ?.Split('=', 2)[1];
     }
@@ -67,7 +67,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     public static Retention? FromRuntimeInfo(string? reported)
     {
         (string? time, string? size, double? percentage) = (null, null, null);
-        foreach (var limit in (reported ?? "").Split(Or))
+        foreach (var limit in (reported ?? "").Split(Separator))
         {
             if (time is null && PrometheusDuration.TryParse(limit, out _))
             {
@@ -77,9 +77,9 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
             {
                 size = limit;
             }
-            else if (limit is [.. var number, '%'] && double.TryParse(number, CultureInfo.InvariantCulture, out var share))
+            else if (limit is [.. var number, '%'] && double.TryParse(number, CultureInfo.InvariantCulture, out var percent))
             {
-                percentage = share;
+                percentage = percent;
             }
             else
             {
@@ -92,16 +92,20 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     }
 
     /// <summary>Returns true if this retention could delete data that the current retention keeps.</summary>
-    public bool IsShorterThan(Retention now) => Exceeds(now.Time, Time) || Exceeds(now.Bytes, Bytes) || Exceeds(now.Percentage, Percentage);
+    public bool IsShorterThan(Retention current) =>
+        Exceeds(current.Time, Time) || Exceeds(current.Bytes, Bytes) || Exceeds(current.Percentage, Percentage);
 
-    private static bool Exceeds<T>(T? now, T? then)
-        where T : struct, IComparable<T> => then is { } bound && (now is not { } before || before.CompareTo(bound) > 0);
+    private static bool Exceeds<T>(T? current, T? desired)
+        where T : struct, IComparable<T> => desired is { } bound && (current is not { } before || before.CompareTo(bound) > 0);
 
     private static Retention Parse(string? time, string? size, double? percentage = null) =>
         new(
             PrometheusDuration.TryParse(time, out var duration) && duration > TimeSpan.Zero ? duration : null,
             percentage is null && PrometheusSize.TryParse(size, out var bytes) && bytes > 0 ? bytes : null,
-            string.Join(Or, new[] { time, size, percentage?.ToString("0.#########'%'", CultureInfo.InvariantCulture) }.OfType<string>())
+            string.Join(
+                Separator,
+                new[] { time, size, percentage?.ToString("0.#########'%'", CultureInfo.InvariantCulture) }.OfType<string>()
+            )
         )
         {
             TimeText = time,

@@ -28,13 +28,13 @@ public sealed record ShardRetention(TimeSpan? Period)
         var policy = spec["shardRetentionPolicy"];
         return policy["whenScaled"].Text switch
         {
-            _ when !KeptVolumes.Has(spec) => Forever,
+            _ when !KeptVolumes.SurviveScaleDown(spec) => Forever,
             "Delete" => new(TimeSpan.Zero),
             "Retain" when policy["retain"].Exists => PrometheusDuration.TryParse(policy["retain"]["retentionPeriod"].Text, out var period)
             && period > TimeSpan.Zero
                 ? new(period)
                 : Forever,
-            "Retain" => new(Retention.Desired(spec).Time),
+            "Retain" => new(Retention.FromSpec(spec).Time),
             _ => Forever,
         };
     }
@@ -45,16 +45,19 @@ public sealed record ShardRetention(TimeSpan? Period)
             .Split(' ')
             .Select(entry => entry.Split('=', 2))
             .Select(entry =>
-                entry is [var index, var since]
+                entry is [var index, var timestamp]
                 && int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
-                && DateTimeOffset.TryParse(since, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment)
-                    ? (Shard: shard, Since: moment)
+                && DateTimeOffset.TryParse(timestamp, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var removedAt)
+                    ? (Shard: shard, Since: removedAt)
                     : ((int Shard, DateTimeOffset Since)?)null
             )
             .OfType<(int Shard, DateTimeOffset Since)>()
             .DistinctBy(entry => entry.Shard)
             .ToImmutableSortedDictionary(entry => entry.Shard, entry => entry.Since);
 
-    public static string Write(ImmutableSortedDictionary<int, DateTimeOffset> removed) =>
-        string.Join(' ', removed.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Key}={entry.Value.UtcDateTime:s}Z")));
+    public static string Write(ImmutableSortedDictionary<int, DateTimeOffset> removedShards) =>
+        string.Join(
+            ' ',
+            removedShards.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Key}={entry.Value.UtcDateTime:s}Z"))
+        );
 }

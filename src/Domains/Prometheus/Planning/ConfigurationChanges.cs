@@ -10,12 +10,12 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// </summary>
 public static partial class ConfigurationChanges
 {
-    public static ImmutableArray<string> Between(PrometheusFiles was, PrometheusFiles desired)
+    public static ImmutableArray<string> ListChanges(PrometheusFiles previous, PrometheusFiles desired)
     {
-        var jobsBefore = Jobs(was);
-        var jobsAfter = Jobs(desired);
-        var rulesBefore = RuleFiles(was);
-        var rulesAfter = RuleFiles(desired);
+        var jobsBefore = ListJobNames(previous);
+        var jobsAfter = ListJobNames(desired);
+        var rulesBefore = GetRuleFiles(previous);
+        var rulesAfter = GetRuleFiles(desired);
         return
         [
             .. jobsAfter.Except(jobsBefore).Order(StringComparer.Ordinal).Select(job => $"job added: {job}"),
@@ -25,14 +25,16 @@ public static partial class ConfigurationChanges
             .. rulesAfter
                 .Where(file => rulesBefore.TryGetValue(file.Key, out var text) && text != file.Value)
                 .Select(file => $"rules changed: {file.Key}"),
-            .. was.Shards.Length != desired.Shards.Length ? new[] { $"shards {was.Shards.Length} -> {desired.Shards.Length}" } : [],
-            .. was.Shards[0].Digest != desired.Shards[0].Digest && jobsBefore.SetEquals(jobsAfter)
+            .. previous.Shards.Length != desired.Shards.Length
+                ? new[] { $"shards {previous.Shards.Length} -> {desired.Shards.Length}" }
+                : [],
+            .. previous.Shards[0].Digest != desired.Shards[0].Digest && jobsBefore.SetEquals(jobsAfter)
                 ? new[] { "job settings or global settings changed" }
                 : [],
         ];
     }
 
-    private static HashSet<string> Jobs(PrometheusFiles files) =>
+    private static HashSet<string> ListJobNames(PrometheusFiles files) =>
         [
             .. files
                 .Jobs.Select(jobs => jobs.Text)
@@ -43,19 +45,19 @@ public static partial class ConfigurationChanges
         ];
 
     /// <summary>Returns the content of each rule file, keyed by file name. Marker files are excluded.</summary>
-    internal static SortedDictionary<string, string> RuleFiles(PrometheusFiles files)
+    internal static SortedDictionary<string, string> GetRuleFiles(PrometheusFiles files)
     {
-        var all = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var ruleFiles = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (
             var (name, text) in files
                 .Rules.SelectMany(map => map.Files)
                 .Where(file => !file.Value.Contains(Live.Access.PrometheusMarkers.RuleLabel, StringComparison.Ordinal))
         )
         {
-            all[name] = text;
+            ruleFiles[name] = text;
         }
 
-        return all;
+        return ruleFiles;
     }
 
     [GeneratedRegex("^- job_name: (.+)$", RegexOptions.Multiline)]

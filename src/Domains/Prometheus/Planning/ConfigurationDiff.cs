@@ -17,40 +17,47 @@ internal static class ConfigurationDiff
     private const int ContextLines = 3;
 
     /// <summary>Returns the diffs. If either configuration text is unavailable, only the rule files are compared.</summary>
-    public static ImmutableArray<TextDiff> Between(PrometheusFiles was, PrometheusFiles becomes) =>
+    public static ImmutableArray<TextDiff> ComputeDiffs(PrometheusFiles previous, PrometheusFiles desired) =>
         [
-            .. was.Shown != becomes.Shown && Sections(was) is { } before && Sections(becomes) is { } after ? Between(before, after) : [],
-            .. Between(Rules(was), Rules(becomes)),
+            .. previous.RedactedText != desired.RedactedText
+            && RenderSections(previous) is { } before
+            && RenderSections(desired) is { } after
+                ? ComputeDiffs(before, after)
+                : [],
+            .. ComputeDiffs(RenderRuleFiles(previous), RenderRuleFiles(desired)),
         ];
 
-    private static ImmutableArray<TextDiff> Between(OrderedDictionary<string, string> before, OrderedDictionary<string, string> after) =>
+    private static ImmutableArray<TextDiff> ComputeDiffs(
+        OrderedDictionary<string, string> before,
+        OrderedDictionary<string, string> after
+    ) =>
         [
             .. after
                 .Keys.Concat(before.Keys)
                 .Distinct()
                 .Select(title => (Title: title, Was: before.GetValueOrDefault(title, ""), Becomes: after.GetValueOrDefault(title, "")))
                 .Where(section => section.Was != section.Becomes)
-                .Select(section => new TextDiff(section.Title, Lines(section.Was, section.Becomes))),
+                .Select(section => new TextDiff(section.Title, ComputeDiffLines(section.Was, section.Becomes))),
         ];
 
     /// <summary>
     /// Returns the text of each rule file, keyed by title. promtool has already validated the files, so they are expected to parse.
     /// </summary>
-    private static OrderedDictionary<string, string> Rules(PrometheusFiles files) =>
+    private static OrderedDictionary<string, string> RenderRuleFiles(PrometheusFiles files) =>
         new(
             ConfigurationChanges
-                .RuleFiles(files)
+                .GetRuleFiles(files)
                 .Select(file =>
-                    KeyValuePair.Create($"rules {file.Key}", ConfigReader.Read(file.Value) is ConfigMapping rules ? Write(rules) : "")
+                    KeyValuePair.Create($"rules {file.Key}", ConfigReader.Read(file.Value) is ConfigMapping rules ? WriteMasked(rules) : "")
                 )
         );
 
     /// <summary>
     /// Returns the text of each job and of each other section, keyed by title. Returns null if the configuration is unavailable or invalid.
     /// </summary>
-    private static OrderedDictionary<string, string>? Sections(PrometheusFiles files)
+    private static OrderedDictionary<string, string>? RenderSections(PrometheusFiles files)
     {
-        if (files.Shown is null || ConfigReader.Read(files.Shown) is not ConfigMapping configuration)
+        if (files.RedactedText is null || ConfigReader.Read(files.RedactedText) is not ConfigMapping configuration)
         {
             return null;
         }
@@ -62,30 +69,30 @@ internal static class ConfigurationDiff
             {
                 foreach (var job in jobs.OfType<ConfigMapping>())
                 {
-                    sections[$"job {(job[JobName] as ConfigScalar)?.Text}"] = Write(job);
+                    sections[$"job {(job[JobName] as ConfigScalar)?.Text}"] = WriteMasked(job);
                 }
             }
             else
             {
-                sections[key] = Write(new ConfigMapping { { key, value } });
+                sections[key] = WriteMasked(new ConfigMapping { { key, value } });
             }
         }
 
         return sections;
     }
 
-    private static string Write(ConfigMapping section) => ConfigWriter.Write((ConfigMapping)ConfigurationSecrets.Mask(section));
+    private static string WriteMasked(ConfigMapping section) => ConfigWriter.Write((ConfigMapping)ConfigurationSecrets.Mask(section));
 
-    private static ImmutableArray<string> Lines(string was, string becomes) =>
-        (was, becomes) switch
+    private static ImmutableArray<string> ComputeDiffLines(string previous, string desired) =>
+        (previous, desired) switch
         {
-            ("", _) => [.. SplitLines(becomes).Select(line => "+" + line)],
-            (_, "") => [.. SplitLines(was).Select(line => "-" + line)],
+            ("", _) => [.. SplitLines(desired).Select(line => "+" + line)],
+            (_, "") => [.. SplitLines(previous).Select(line => "-" + line)],
 
             // Skip the two header lines of the diff, which would contain file names.
             _ =>
             [
-                .. SplitLines(UnidiffRenderer.GenerateUnidiff(was, becomes, contextLines: ContextLines))
+                .. SplitLines(UnidiffRenderer.GenerateUnidiff(previous, desired, contextLines: ContextLines))
                     .Skip(2)
                     .Where(line => line.Length > 0),
             ],

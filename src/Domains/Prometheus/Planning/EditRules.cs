@@ -9,11 +9,11 @@ internal static class EditRules
     /// Republishes the configuration if a server has loaded a manually edited copy. The republished files carry a new generation ID, so the
     /// operator can distinguish them from the edited files.
     /// </summary>
-    public static Act? EditLoaded(PrometheusComparison context)
+    public static Act? RepublishAfterEdit(PrometheusComparison context)
     {
         if (
             context.FilePlan.ToLoad is not { } files
-            || !context.Pods.Current.Any(entry => context.Processes.HasReadAnEdit(entry.Shard, entry.Replica))
+            || !context.Pods.CurrentReplicas.Any(entry => context.Processes.HasLoadedEdit(entry.Shard, entry.Replica))
         )
         {
             return null;

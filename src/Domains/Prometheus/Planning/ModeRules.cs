@@ -10,20 +10,20 @@ internal static class ModeRules
     /// <c>spec.mode</c> requires. Only a workload of the same kind can adopt the pods. Otherwise, the old agents would keep running next to
     /// the new ones, and every sample would be sent twice.
     /// </summary>
-    public static Refused? OtherMode(PrometheusComparison context)
+    public static Refused? RefuseModeMismatch(PrometheusComparison context)
     {
-        if (context.Live.OtherMode.FirstOrDefault(set => set.IsOthers) is not { } other)
+        if (context.Live.OtherMode.FirstOrDefault(set => set.IsUpstream) is not { } workload)
         {
             return null;
         }
 
-        var asked = context.Desired.OnEachNode ? NodeSet.Kind : "StatefulSet";
+        var desiredKind = context.Desired.OnEachNode ? NodeSet.Kind : "StatefulSet";
         return new(
             PrometheusBlockers.OtherMode,
-            $"cannot take over {other.Kind} {other.Name} from prometheus-operator, because spec.mode in "
-                + $"{context.Desired.Document.Location.Path} requires a {asked}",
-            $"Set spec.mode to {other.Kind} until the takeover is complete. If you no longer need the existing pods, "
-                + $"delete {other.Kind} {other.Name} instead"
+            $"cannot take over {workload.Kind} {workload.Name} from prometheus-operator, because spec.mode in "
+                + $"{context.Desired.Document.Location.Path} requires a {desiredKind}",
+            $"Set spec.mode to {workload.Kind} until the takeover is complete. If you no longer need the existing pods, "
+                + $"delete {workload.Kind} {workload.Name} instead"
         );
     }
 }

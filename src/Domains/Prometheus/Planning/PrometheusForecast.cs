@@ -9,29 +9,30 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// <summary>Adds the configuration changes and warnings of a Prometheus to the shared forecast.</summary>
 public static class PrometheusForecast
 {
-    public static PlanForecast Unfold(PrometheusDesired desired, PrometheusLive live) => Unfold(desired, live, PrometheusHashes.Rendered);
+    public static PlanForecast ComputeForecast(PrometheusDesired desired, PrometheusLive live) =>
+        ComputeForecast(desired, live, PrometheusHashes.Rendered);
 
-    internal static PlanForecast Unfold(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) =>
+    internal static PlanForecast ComputeForecast(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) =>
         Create(desired, live, hashes)
-            .Unfold(
+            .ComputePlan(
                 desired.Kind,
-                () => ConfigurationChanges.Between(live.Confirmed!, live.Rendered.Files!),
+                () => ConfigurationChanges.ListChanges(live.Confirmed!, live.Rendered.Files!),
                 steps =>
                     [
-                        .. UpgradeAdvice.List(desired, live),
+                        .. UpgradeAdvice.ListWarnings(desired, live),
                         .. UpgradeRules.ListDowngradeWarnings(new(desired, live, hashes)),
-                        .. RestartAdvice.List(desired, live, steps),
-                        .. ThanosAdvice.List(desired, live),
+                        .. RestartAdvice.ListWarnings(desired, live, steps),
+                        .. ThanosAdvice.ListWarnings(desired, live),
                         .. ShardingAdvice.ListZoneChangeWarnings(desired, live),
                     ]
             ) with
         {
-            Diffs = live is { Confirmed: { } confirmed, Rendered.Files: { } files } ? ConfigurationDiff.Between(confirmed, files) : [],
+            Diffs = live is { Confirmed: { } confirmed, Rendered.Files: { } files } ? ConfigurationDiff.ComputeDiffs(confirmed, files) : [],
         };
 
-    internal static ServerFacts Capture(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
+    internal static ServerFacts CaptureFacts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
         Create(desired, live, PrometheusHashes.Rendered)
-            .Capture(decision, replica => replica.Process()!.ConfigurationDigest, DescribeRules);
+            .CaptureFacts(decision, replica => replica.GetProcess()!.ConfigurationDigest, DescribeRules);
 
     private static ServerForecast<PrometheusLive> Create(PrometheusDesired desired, PrometheusLive start, PrometheusHashes hashes) =>
         new(new PrometheusModel(desired, hashes), start, live => PrometheusPlanner.Decide(desired, live, hashes).Decision);

@@ -13,19 +13,30 @@ public static class PrometheusPlanner
     private static readonly ServerPlanner<PrometheusComparison> Planner = new(
         new()
         {
-            Safety = [new(PrometheusBlockers.OtherMode.Id, ModeRules.OtherMode)],
-            AfterReloads = [new("hand-over-targets", ShardRules.HandOverTargets), new("edit-loaded", EditRules.EditLoaded)],
-            BeforePods = [new("unsafe-downgrade", UpgradeRules.UnsafeDowngrade)],
-            RestartOutdated = context => HealthCanary.Guard(context, UpgradeRules.RestartOutdated(context)),
-            AfterReplicas = [new("shares", ShardRules.Shares), new("removed-shards", ShardRules.RemovedShards)],
+            Safety = [new(PrometheusBlockers.OtherMode.Id, ModeRules.RefuseModeMismatch)],
+            AfterReloads = [new("hand-over-targets", ShardRules.HandOverTargets), new("edit-loaded", EditRules.RepublishAfterEdit)],
+            BeforePods = [new("unsafe-downgrade", UpgradeRules.RefuseUnsafeDowngrade)],
+            RestartOutdated = context => HealthCanary.GuardRestart(context, UpgradeRules.RestartOutdated(context)),
+            AfterReplicas = [new("shares", ShardRules.WaitForNewShards), new("removed-shards", ShardRules.StopRemovedShards)],
         },
-        context => PrometheusForecast.Unfold(context.Desired with { Reviewed = null }, context.Live with { Held = null }, context.Hashes)
+        context =>
+            PrometheusForecast.ComputeForecast(
+                context.Desired with
+                {
+                    Reviewed = null,
+                },
+                context.Live with
+                {
+                    HeldChange = null,
+                },
+                context.Hashes
+            )
     );
 
     /// <summary>The rule IDs, in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => Planner.RuleIds;
 
-    public static Decision<ServerStep> Next(PrometheusDesired desired, PrometheusLive live) =>
+    public static Decision<ServerStep> DecideNext(PrometheusDesired desired, PrometheusLive live) =>
         Decide(desired, live, PrometheusHashes.Rendered).Decision;
 
     /// <summary>Returns the decision and the ID of the rule that made it.</summary>

@@ -6,11 +6,11 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// <summary>Warns if a rolling restart can resolve alerts that are still firing.</summary>
 internal static class RestartAdvice
 {
-    public static IEnumerable<string> List(PrometheusDesired desired, PrometheusLive live, IEnumerable<ServerStep> steps)
+    public static IEnumerable<string> ListWarnings(PrometheusDesired desired, PrometheusLive live, IEnumerable<ServerStep> steps)
     {
-        var restarted = steps.OfType<ServerStep.Restart>().Select(step => step.PodUid).ToHashSet();
-        var replicas = live.Shards.SelectMany(shard => shard.Replicas).Where(replica => restarted.Contains(replica.PodUid)).ToList();
-        if (!replicas.Exists(ProcessComparison.Serves) || live.Rendered.Files is not { } files)
+        var restartedUids = steps.OfType<ServerStep.Restart>().Select(step => step.PodUid).ToHashSet();
+        var replicas = live.Shards.SelectMany(shard => shard.Replicas).Where(replica => restartedUids.Contains(replica.PodUid)).ToList();
+        if (!replicas.Exists(ProcessComparison.IsServing) || live.Rendered.Files is not { } files)
         {
             yield break;
         }
@@ -31,19 +31,19 @@ internal static class RestartAdvice
     /// </summary>
     private static IEnumerable<TimeSpan> ListFiringDelays(PrometheusDesired desired, PrometheusFiles files, bool hasVolumes)
     {
-        var grace = Parse(desired.Spec["rules"]["alert"]["forGracePeriod"].Text) ?? TimeSpan.FromMinutes(10);
-        var interval = Parse(desired.Spec["evaluationInterval"].Text) ?? TimeSpan.FromSeconds(30);
-        return from text in ConfigurationChanges.RuleFiles(files).Values
+        var grace = ParseDuration(desired.Spec["rules"]["alert"]["forGracePeriod"].Text) ?? TimeSpan.FromMinutes(10);
+        var interval = ParseDuration(desired.Spec["evaluationInterval"].Text) ?? TimeSpan.FromSeconds(30);
+        return from text in ConfigurationChanges.GetRuleFiles(files).Values
             from ruleGroup in ListItems(ConfigParser.Parse(text), "groups")
             from rule in ListItems(ruleGroup, "rules")
             where rule["alert"] is not null
-            let pending = Parse((rule["for"] as ConfigScalar)?.Text) ?? TimeSpan.Zero
-            let evaluation = Parse((ruleGroup["interval"] as ConfigScalar)?.Text) ?? interval
-            select (hasVolumes && pending >= grace ? TimeSpan.Zero : pending) + (2 * evaluation);
+            let pendingPeriod = ParseDuration((rule["for"] as ConfigScalar)?.Text) ?? TimeSpan.Zero
+            let evaluation = ParseDuration((ruleGroup["interval"] as ConfigScalar)?.Text) ?? interval
+            select (hasVolumes && pendingPeriod >= grace ? TimeSpan.Zero : pendingPeriod) + (2 * evaluation);
     }
 
     private static IEnumerable<ConfigMapping> ListItems(ConfigNode? parent, string key) =>
         (parent as ConfigMapping)?[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
 
-    private static TimeSpan? Parse(string? text) => PrometheusDuration.TryParse(text, out var duration) ? duration : null;
+    private static TimeSpan? ParseDuration(string? text) => PrometheusDuration.TryParse(text, out var duration) ? duration : null;
 }

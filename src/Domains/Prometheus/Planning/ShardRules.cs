@@ -12,9 +12,9 @@ internal static class ShardRules
     /// Waits for new shards to discover their targets before the existing shards drop any targets. The wait is skipped if the configuration
     /// was rejected, because the operator creates no new shards in that case.
     /// </summary>
-    public static Progress? Shares(PrometheusComparison context) =>
-        context.WaitsForShards && !context.FilePlan.IsRejected && context.Live.FindShardWithoutShare(context.Desired.Shards) is { } shard
-            ? new($"{context.Names.Shard(shard)} to discover its targets before {context.Names.Shard(0)} drops them")
+    public static Progress? WaitForNewShards(PrometheusComparison context) =>
+        context.WaitsForShards && !context.FilePlan.IsRejected && context.Live.FindShardWithoutTargets(context.Desired.Shards) is { } shard
+            ? new($"{context.Names.GetShardName(shard)} to discover its targets before {context.Names.GetShardName(0)} drops them")
             : null;
 
     /// <summary>
@@ -23,51 +23,56 @@ internal static class ShardRules
     /// </summary>
     public static Decision<ServerStep>? HandOverTargets(PrometheusComparison context)
     {
-        var (shard, next) = context.FilePlan.ToReload.FirstOrDefault();
-        if (next is null || context.FilePlan.ToLoad is not PrometheusFiles files)
+        var (shard, nextReplica) = context.FilePlan.ToReload.FirstOrDefault();
+        if (nextReplica is null || context.FilePlan.ToLoad is not PrometheusFiles files)
         {
             return null;
         }
 
-        var settling =
-            from one in context.Live.Shards
-            from replica in one.Replicas
-            where ProcessComparison.Serves(replica) && !replica.Server!.HasSettled
-            select context.Replica(one, replica);
-        if (settling.FirstOrDefault() is { } name)
+        var settlingReplicas =
+            from liveShard in context.Live.Shards
+            from replica in liveShard.Replicas
+            where ProcessComparison.IsServing(replica) && !replica.Server!.HasSettled
+            select context.GetPodName(liveShard, replica);
+        if (settlingReplicas.FirstOrDefault() is { } name)
         {
-            return new Progress($"{name} to discover its targets before {context.Names.Shard(shard.Index)} drops them");
+            return new Progress($"{name} to discover its targets before {context.Names.GetShardName(shard.Index)} drops them");
         }
 
         var isAnyStarting = Enumerable
             .Range(0, files.ShardCount)
             .Where(index => context.Desired.Replicas > 0 && files.Shards[index].ScrapingShards > 0)
-            .Any(index => context.Live.Shard(index) is not { Set: not null } other || !other.Staying.Any(ProcessComparison.Serves));
-        return isAnyStarting ? null : new Act(context.FilePlan.Reload(shard, next));
+            .Any(index =>
+                context.Live.FindShard(index) is not { Set: not null } otherShard
+                || !otherShard.RetainedReplicas.Any(ProcessComparison.IsServing)
+            );
+        return isAnyStarting ? null : new Act(context.FilePlan.CreateReloadStep(shard, nextReplica));
     }
 
     /// <summary>
     /// Removes surplus pods after the remaining pods have discovered their targets. Agents flush their pending samples on shutdown. Some
     /// targets are temporarily scraped twice, but no target is missed.
     /// </summary>
-    public static Decision<ServerStep>? RemovedShards(PrometheusComparison context)
+    public static Decision<ServerStep>? StopRemovedShards(PrometheusComparison context)
     {
-        var shard = context.Pods.Running.FirstOrDefault(shard => context.Desired.IsLeaving(shard) && shard.Set!.Replicas > 0);
-        var other = context.Live.OtherMode.FirstOrDefault();
-        if (shard is null && other is null)
+        var shard = context.Pods.RunningShards.FirstOrDefault(shard => context.Desired.IsLeaving(shard) && shard.Set!.Replicas > 0);
+        var oldWorkload = context.Live.OtherMode.FirstOrDefault();
+        if (shard is null && oldWorkload is null)
         {
             return null;
         }
 
-        if (context.Pods.Current.Any(entry => !context.Processes.HasCaughtUp(entry.Replica)))
+        if (context.Pods.CurrentReplicas.Any(entry => !context.Processes.HasCaughtUp(entry.Replica)))
         {
-            var leaving = other?.Name ?? context.Names.Shard(shard!.Index);
-            return ReplicaRules.Unanswered(context, context.Pods.Current, $"before stopping the pods in {leaving}")
-                ?? new Progress($"the remaining replicas to discover their targets before the pods in {leaving} are stopped");
+            var workloadName = oldWorkload?.Name ?? context.Names.GetShardName(shard!.Index);
+            return ReplicaRules.WaitForResponse(context, context.Pods.CurrentReplicas, $"before stopping the pods in {workloadName}")
+                ?? new Progress($"the remaining replicas to discover their targets before the pods in {workloadName} are stopped");
         }
 
         return new Act(
-            other is null ? context.Pods.ApplySet(shard!.Index, replicas: 0, isNew: false) : new PrometheusStep.RemoveOtherMode(other)
+            oldWorkload is null
+                ? context.Pods.CreateApplyStep(shard!.Index, replicas: 0, isNew: false)
+                : new PrometheusStep.RemoveOtherMode(oldWorkload)
         );
     }
 }

@@ -15,9 +15,9 @@ internal static class ShardingAdvice
     {
         // Scaling from or to a single shard causes no gap in scraping, because that shard scrapes all targets during the transition.
         if (
-            live.Confirmed is { Own: { } before, Shards: [{ ScrapingShards: > 1 }, ..] }
+            live.Confirmed is { Settings: { } before, Shards: [{ ScrapingShards: > 1 }, ..] }
             && desired.Shards > 1
-            && !ZonesOf(before.Spec).SequenceEqual(ZonesOf(desired.Spec))
+            && !GetZones(before.Spec).SequenceEqual(GetZones(desired.Spec))
         )
         {
             yield return "the change to spec.shardingStrategy moves targets between shards, and the shards reload one at a time. "
@@ -26,5 +26,5 @@ internal static class ShardingAdvice
         }
     }
 
-    private static ImmutableArray<string> ZonesOf(SpecNode spec) => ZoneShards.FromSpec(spec)?.Zones ?? [];
+    private static ImmutableArray<string> GetZones(SpecNode spec) => ZoneShards.FromSpec(spec)?.Zones ?? [];
 }

@@ -10,14 +10,14 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 internal static class ThanosAdvice
 {
     /// <summary>Thanos recommends retaining at least three blocks, so that a temporary object storage outage does not lose data.</summary>
-    private const int LeastBlocks = 3;
+    private const int MinBlocks = 3;
 
-    public static IEnumerable<string> List(PrometheusDesired desired, PrometheusLive live)
+    public static IEnumerable<string> ListWarnings(PrometheusDesired desired, PrometheusLive live)
     {
         var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToArray();
-        var uploads = ThanosBlocks.AreUploaded(desired.Spec);
-        var did = replicas.Any(replica => Uploads(replica));
-        if (!uploads && did)
+        var willUpload = ThanosBlocks.AreUploaded(desired.Spec);
+        var wasUploading = replicas.Any(replica => IsUploading(replica));
+        if (!willUpload && wasUploading)
         {
             yield return "this change stops Thanos uploads, so the most recent data (two to three hours or more) will not be uploaded. "
                 + (
@@ -28,24 +28,28 @@ internal static class ThanosAdvice
                 );
         }
 
-        if (!uploads)
+        if (!willUpload)
         {
             yield break;
         }
 
-        if (!did && replicas.Length > 0)
+        if (!wasUploading && replicas.Length > 0)
         {
-            yield return ThanosBlocks.CompactionOf(desired.Spec) == Compaction.Never
+            yield return ThanosBlocks.GetCompaction(desired.Spec) == Compaction.Never
                 ? "enabling Thanos uploads disables local compaction, so long-range queries read more blocks. Previously compacted blocks "
                     + "are not uploaded unless you add shipper.upload-compacted to thanos.additionalArgs"
                 : "Thanos does not upload previously compacted blocks, and Prometheus deletes them at the end of the retention period";
         }
 
-        var block = desired.Spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
-        if (Spec.PrometheusDuration.TryParse(block, out var length) && desired.Retention.Time is { } kept && kept < LeastBlocks * length)
+        var blockSize = desired.Spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
+        if (
+            Spec.PrometheusDuration.TryParse(blockSize, out var length)
+            && desired.Retention.Time is { } retention
+            && retention < MinBlocks * length
+        )
         {
             yield return $"with a retention of {desired.Retention.Text}, an object storage outage can cause blocks to be deleted before "
-                + $"they are uploaded. Set spec.retention to at least {LeastBlocks * length.TotalHours:0.#}h";
+                + $"they are uploaded. Set spec.retention to at least {MinBlocks * length.TotalHours:0.#}h";
         }
 
         if (desired.Replicas > 1 && desired.Spec["replicaExternalLabelName"] is { Exists: true, NonEmptyText: null })
@@ -55,6 +59,6 @@ internal static class ThanosAdvice
         }
     }
 
-    private static bool Uploads(ReplicaLive replica) =>
+    private static bool IsUploading(ReplicaLive replica) =>
         replica.Arguments.Any(argument => argument.StartsWith("--objstore.config", StringComparison.Ordinal));
 }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// </summary>
 internal static partial class UpgradeAdvice
 {
-    private static readonly ImmutableHashSet<string> FeaturesGone =
+    private static readonly ImmutableHashSet<string> RemovedFeatures =
     [
         "agent",
         "auto-gomaxprocs",
@@ -37,53 +37,59 @@ internal static partial class UpgradeAdvice
     /// Returns the warnings for an upgrade from the oldest running version. The result is empty if no process is older than the desired
     /// version.
     /// </summary>
-    public static ImmutableArray<string> List(PrometheusDesired desired, PrometheusLive live)
+    public static ImmutableArray<string> ListWarnings(PrometheusDesired desired, PrometheusLive live)
     {
-        var running = live
+        var runningVersions = live
             .Shards.SelectMany(shard => shard.Replicas)
             .Select(replica => PrometheusVersion.TryParse(replica.Server?.Version, out var version) ? version : (PrometheusVersion?)null)
             .OfType<PrometheusVersion>()
             .ToArray();
-        var next = PrometheusRendering.VersionOf(desired);
-        if (running.Length == 0)
+        var targetVersion = PrometheusRendering.GetVersion(desired);
+        if (runningVersions.Length == 0)
         {
             return [];
         }
 
-        ImmutableArray<string> gone = [.. ListNativeHistogramWarnings(desired.Document.Prometheus, running.Min(), next)];
-        if (running.Min().Major != 2 || next.Major != 3)
+        ImmutableArray<string> histogramWarnings =
+        [
+            .. ListNativeHistogramWarnings(desired.Document.Prometheus, runningVersions.Min(), targetVersion),
+        ];
+        if (runningVersions.Min().Major != 2 || targetVersion.Major != 3)
         {
-            return gone;
+            return histogramWarnings;
         }
 
-        var selected = live.Rendered.Selection.Where(item => item.IsIn).Select(item => item.Name).ToHashSet(StringComparer.Ordinal);
+        var selectedNames = live
+            .Rendered.Selection.Where(item => item.IsIncluded)
+            .Select(item => item.Name)
+            .ToHashSet(StringComparer.Ordinal);
         var rules = desired.Document.Objects.Where(item =>
-            item.Kind == MonitoringKind.PrometheusRule.Name && selected.Contains($"{item.Kind} {item.Key.Namespace}/{item.Key.Name}")
+            item.Kind == MonitoringKind.PrometheusRule.Name && selectedNames.Contains($"{item.Kind} {item.Key.Namespace}/{item.Key.Name}")
         );
         return
         [
-            .. desired.IsAgent ? [] : ListReleaseWarnings(running.Min()),
+            .. desired.IsAgent ? [] : ListReleaseWarnings(runningVersions.Min()),
             .. ListSpecWarnings(desired.Document.Prometheus),
             .. rules.SelectMany(ListRuleWarnings),
             .. ListTargetWarnings(desired),
-            .. gone,
+            .. histogramWarnings,
         ];
     }
 
     private static IEnumerable<string> ListNativeHistogramWarnings(
         MonitoringDocument prometheus,
         PrometheusVersion running,
-        PrometheusVersion next
+        PrometheusVersion targetVersion
     )
     {
-        var isGoing = running < NativeHistogramsSince && next >= NativeHistogramsSince;
+        var losesFeatureFlag = running < NativeHistogramsSince && targetVersion >= NativeHistogramsSince;
         if (
-            isGoing
+            losesFeatureFlag
             && prometheus.Spec["enableFeatures"].Texts.Contains("native-histograms")
             && prometheus.Spec["scrapeNativeHistograms"].Boolean != true
         )
         {
-            yield return At(
+            yield return FormatWarning(
                 prometheus,
                 "spec.enableFeatures",
                 $"native-histograms has no effect in Prometheus {NativeHistogramsSince} and later. "
@@ -104,9 +110,9 @@ internal static partial class UpgradeAdvice
     private static IEnumerable<string> ListSpecWarnings(MonitoringDocument prometheus)
     {
         var spec = prometheus.Spec;
-        foreach (var feature in spec["enableFeatures"].Texts.Where(FeaturesGone.Contains))
+        foreach (var feature in spec["enableFeatures"].Texts.Where(RemovedFeatures.Contains))
         {
-            yield return At(
+            yield return FormatWarning(
                 prometheus,
                 "spec.enableFeatures",
                 $"the {feature} feature flag was removed in Prometheus 3. The feature is now always enabled or has its own field"
@@ -119,12 +125,12 @@ internal static partial class UpgradeAdvice
                 .Where(entry => !entry.write["enableHTTP2"].Exists)
         )
         {
-            yield return At(prometheus, $"spec.remoteWrite[{index}]", "Prometheus 3 uses HTTP/2 only if enableHTTP2 is true");
+            yield return FormatWarning(prometheus, $"spec.remoteWrite[{index}]", "Prometheus 3 uses HTTP/2 only if enableHTTP2 is true");
         }
 
         if (!spec["nameValidationScheme"].Exists)
         {
-            yield return At(
+            yield return FormatWarning(
                 prometheus,
                 "spec.nameValidationScheme",
                 "Prometheus 3 accepts any UTF-8 characters in metric and label names. To keep the Prometheus 2 behavior, set this to Legacy"
@@ -136,13 +142,13 @@ internal static partial class UpgradeAdvice
     {
         foreach (var (group, groupIndex) in rule.Spec["groups"].Items.Select((group, index) => (group, index)))
         {
-            foreach (var (one, index) in group["rules"].Items.Select((one, index) => (one, index)))
+            foreach (var (groupRule, index) in group["rules"].Items.Select((groupRule, index) => (groupRule, index)))
             {
-                var expression = one["expr"].ScalarText ?? "";
+                var expression = groupRule["expr"].ScalarText ?? "";
                 var field = $"spec.groups[{groupIndex}].rules[{index}].expr";
                 if (HoltWinters().IsMatch(expression))
                 {
-                    yield return At(
+                    yield return FormatWarning(
                         rule,
                         field,
                         "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
@@ -150,9 +156,9 @@ internal static partial class UpgradeAdvice
                     );
                 }
 
-                foreach (Match bound in WholeBound().Matches(expression))
+                foreach (Match bound in IntegerBound().Matches(expression))
                 {
-                    yield return At(
+                    yield return FormatWarning(
                         rule,
                         field,
                         $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Value} does not match newly scraped series. "
@@ -160,9 +166,9 @@ internal static partial class UpgradeAdvice
                     );
                 }
 
-                foreach (Match bound in WholeBoundInRegex().Matches(expression))
+                foreach (Match bound in IntegerBoundInRegex().Matches(expression))
                 {
-                    yield return At(
+                    yield return FormatWarning(
                         rule,
                         field,
                         $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Value} does not match those values. Use "
@@ -172,7 +178,7 @@ internal static partial class UpgradeAdvice
 
                 foreach (Match subquery in Subquery().Matches(expression).Where(match => match.Groups[1].Value == match.Groups[2].Value))
                 {
-                    yield return At(
+                    yield return FormatWarning(
                         rule,
                         field,
                         $"{subquery.Value} returns one fewer sample in Prometheus 3, because ranges now exclude their start time"
@@ -181,7 +187,11 @@ internal static partial class UpgradeAdvice
 
                 if (DotInRegex().IsMatch(expression))
                 {
-                    yield return At(rule, field, "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude newlines");
+                    yield return FormatWarning(
+                        rule,
+                        field,
+                        "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude newlines"
+                    );
                 }
             }
         }
@@ -189,27 +199,31 @@ internal static partial class UpgradeAdvice
 
     private static IEnumerable<string> ListTargetWarnings(PrometheusDesired desired)
     {
-        if (!desired.Spec["scrapeClasses"].Items.Any(one => one["default"].Boolean == true && one["fallbackScrapeProtocol"].Exists))
+        if (
+            !desired
+                .Spec["scrapeClasses"]
+                .Items.Any(scrapeClass => scrapeClass["default"].Boolean == true && scrapeClass["fallbackScrapeProtocol"].Exists)
+        )
         {
             yield return "Prometheus 3 fails to scrape targets that do not return a valid Content-Type header. For such targets, set "
                 + "fallbackScrapeProtocol in the monitor or in a default scrape class";
         }
     }
 
-    private static string At(MonitoringDocument document, string field, string message) =>
+    private static string FormatWarning(MonitoringDocument document, string field, string message) =>
         $"{document.Location.Path}:{document.Location.Line}: {document.Kind} {document.Key.Name} {field}: {message}";
 
     [GeneratedRegex(@"\bholt_winters\s*\(")]
     private static partial Regex HoltWinters();
 
     [GeneratedRegex("\\b(le|quantile)\\s*=\\s*[\"'](\\d+)[\"']")]
-    private static partial Regex WholeBound();
+    private static partial Regex IntegerBound();
 
     /// <summary>
     /// Matches a histogram bucket bound that is written as an integer in a regex matcher, such as the <c>1</c> in <c>le=~"0.1|1"</c>.
     /// </summary>
     [GeneratedRegex("\\b(le|quantile)\\s*[=!]~\\s*[\"'](?:[^\"']*\\|)?\\(?(\\d+)\\)?(?:\\|[^\"']*)?[\"']")]
-    private static partial Regex WholeBoundInRegex();
+    private static partial Regex IntegerBoundInRegex();
 
     [GeneratedRegex(@"\[\s*(\w+)\s*:\s*(\w+)\s*\]")]
     private static partial Regex Subquery();

@@ -15,7 +15,7 @@ internal static class UpgradeRules
             return null;
         }
 
-        if (CanaryComparison.Judge(context, shard) is { } canary)
+        if (CanaryComparison.Evaluate(context, shard) is { } canary)
         {
             return canary;
         }
@@ -28,7 +28,7 @@ internal static class UpgradeRules
     /// Refuses a downgrade that a sidecar would make unsafe. With <c>listenLocal</c>, the sidecar reloads every published configuration,
     /// and the operator cannot exempt a replica.
     /// </summary>
-    public static Refused? UnsafeDowngrade(PrometheusComparison context) =>
+    public static Refused? RefuseUnsafeDowngrade(PrometheusComparison context) =>
         ListDowngraded(context).Any(replica => replica.Server!.IsAssumed)
             ? new(
                 PrometheusBlockers.RenderingRefused,
@@ -51,6 +51,6 @@ internal static class UpgradeRules
     /// <summary>Returns the replicas that would delete data if they loaded the files for the desired version.</summary>
     private static IEnumerable<ReplicaLive> ListDowngraded(PrometheusComparison context) =>
         context.Live.Rendered.Files is { SetsRetention: false } && context.Desired.Retention.ExceedsPrometheusDefault()
-            ? context.Pods.Readers.Select(entry => entry.Replica).Where(context.Live.NeedsRetentionInFiles)
+            ? context.Pods.ManagedReplicas.Select(entry => entry.Replica).Where(context.Live.NeedsRetentionInFiles)
             : [];
 }

@@ -65,7 +65,7 @@ internal sealed class ExpressionAnalysis
     }
 
     /// <summary>Returns the precedence of a binary operator, or 0 for any other token.</summary>
-    private static int PrecedenceOf(string token) =>
+    private static int GetPrecedence(string token) =>
         token switch
         {
             "or" => 1,
@@ -86,8 +86,8 @@ internal sealed class ExpressionAnalysis
             throw new FormatException("The expression is nested too deeply");
         }
 
-        var left = ReadModified();
-        while (_tokens.Keyword is var operation && PrecedenceOf(operation) is var precedence && precedence >= minPrecedence)
+        var left = ReadOperandWithModifiers();
+        while (_tokens.Keyword is var operation && GetPrecedence(operation) is var precedence && precedence >= minPrecedence)
         {
             _tokens.Take();
             left = ReadRightSide(left, operation, operation == "^" ? precedence : precedence + 1);
@@ -101,9 +101,9 @@ internal sealed class ExpressionAnalysis
     {
         _tokens.TryTake("bool");
         var isOn = _tokens.Keyword == "on";
-        var matching = _tokens.TryTake("on", "ignoring") ? ReadLabelNames() : [];
+        var matchLabels = _tokens.TryTake("on", "ignoring") ? ReadLabelNames() : [];
         var grouping = _tokens.Keyword;
-        var included = _tokens.TryTake("group_left", "group_right") && _tokens.Next == "(" ? ReadLabelNames() : [];
+        var groupLabels = _tokens.TryTake("group_left", "group_right") && _tokens.Next == "(" ? ReadLabelNames() : [];
         var right = ReadExpression(minPrecedence);
         if (left.IsScalar || right.IsScalar)
         {
@@ -113,17 +113,17 @@ internal sealed class ExpressionAnalysis
         return new(
             (operation, grouping) switch
             {
-                ("or", _) => left.Labels.Or(right.Labels),
+                ("or", _) => left.Labels.MergeAlternative(right.Labels),
                 ("and" or "unless", _) => left.Labels,
-                (_, "group_left") => included.Aggregate(left.Labels, (labels, name) => labels.CopyFrom(right.Labels, name)),
-                (_, "group_right") => included.Aggregate(right.Labels, (labels, name) => labels.CopyFrom(left.Labels, name)),
-                _ => isOn ? left.Labels.KeepOnly(matching) : left.Labels.Without(matching),
+                (_, "group_left") => groupLabels.Aggregate(left.Labels, (labels, name) => labels.CopyFrom(right.Labels, name)),
+                (_, "group_right") => groupLabels.Aggregate(right.Labels, (labels, name) => labels.CopyFrom(left.Labels, name)),
+                _ => isOn ? left.Labels.KeepOnly(matchLabels) : left.Labels.Without(matchLabels),
             }
         );
     }
 
     /// <summary>Reads an operand together with its range, subquery, <c>offset</c> and <c>@</c> modifiers.</summary>
-    private Operand ReadModified()
+    private Operand ReadOperandWithModifiers()
     {
         var operand = ReadOperand();
         while (true)
@@ -167,7 +167,7 @@ internal sealed class ExpressionAnalysis
         var token = _tokens.Take();
         if (IsString(token))
         {
-            return Scalar with { Text = ValueOf(token) };
+            return Scalar with { Text = GetValue(token) };
         }
 
         if (char.IsAsciiDigit(token[0]) || token is ['.', _, ..] || keyword is "inf" or "nan")
@@ -192,9 +192,9 @@ internal sealed class ExpressionAnalysis
     {
         var matchers = _tokens.Next == "{" ? _tokens.TakeList("{", "}", ReadMatcher) : [];
         var labels = AlertLabels.Any;
-        foreach (var same in matchers.GroupBy(matcher => matcher.Label))
+        foreach (var labelMatchers in matchers.GroupBy(matcher => matcher.Label))
         {
-            if (same.ToList() is not [(var label, "=", { } value)])
+            if (labelMatchers.ToList() is not [(var label, "=", { } value)])
             {
                 continue;
             }
@@ -221,7 +221,9 @@ internal sealed class ExpressionAnalysis
     private (string Label, string Operation, string? Value) ReadMatcher()
     {
         var name = _tokens.Take();
-        return _tokens.Next is "," or "}" ? (NameLabel, "=", ValueOf(name)) : (LabelName(name), _tokens.Take(), ValueOf(_tokens.Take()));
+        return _tokens.Next is "," or "}"
+            ? (NameLabel, "=", GetValue(name))
+            : (ParseLabelName(name), _tokens.Take(), GetValue(_tokens.Take()));
     }
 
     private Operand ReadAggregation(string operation)
@@ -260,10 +262,10 @@ internal sealed class ExpressionAnalysis
         };
     }
 
-    private List<string> ReadLabelNames() => _tokens.TakeList("(", ")", () => LabelName(_tokens.Take()));
+    private List<string> ReadLabelNames() => _tokens.TakeList("(", ")", () => ParseLabelName(_tokens.Take()));
 
-    private string LabelName(string token) =>
-        RecordLabel((IsWord(token) || IsString(token) ? ValueOf(token) : null) ?? throw new FormatException("Expected a label name"));
+    private string ParseLabelName(string token) =>
+        RecordLabel((IsWord(token) || IsString(token) ? GetValue(token) : null) ?? throw new FormatException("Expected a label name"));
 
     private AlertLabels WithComputedLabel(AlertLabels labels, Operand name) =>
         name.Text is { } label ? labels.WithUnknown(RecordLabel(label)) : AlertLabels.Any;

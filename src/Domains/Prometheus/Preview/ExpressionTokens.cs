@@ -6,10 +6,10 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 internal sealed partial class ExpressionTokens(string expression)
 {
     private readonly string[] _tokens = [.. Token().Matches(expression).Select(match => match.Value).Where(token => token[0] != '#')];
-    private int _at;
+    private int _position;
 
     /// <summary>The next token, or an empty string at the end of the expression.</summary>
-    public string Next => _at < _tokens.Length ? _tokens[_at] : "";
+    public string Next => _position < _tokens.Length ? _tokens[_position] : "";
 
     /// <summary>The next token in lowercase, because PromQL keywords are case-insensitive.</summary>
     public string Keyword => Next.ToLowerInvariant();
@@ -19,7 +19,7 @@ internal sealed partial class ExpressionTokens(string expression)
     public static bool IsString(string token) => token is ['"' or '\'' or '`', _, ..];
 
     /// <summary>Returns the value of a string or a name. Returns null for a string with escape sequences.</summary>
-    public static string? ValueOf(string token)
+    public static string? GetValue(string token)
     {
         if (!IsString(token))
         {
@@ -30,13 +30,13 @@ internal sealed partial class ExpressionTokens(string expression)
     }
 
     /// <exception cref="FormatException">The expression has ended.</exception>
-    public string Take() => _at < _tokens.Length ? _tokens[_at++] : throw new FormatException("The expression is incomplete");
+    public string Take() => _position < _tokens.Length ? _tokens[_position++] : throw new FormatException("The expression is incomplete");
 
     /// <summary>Takes the next token if it is one of the given keywords or symbols.</summary>
     public bool TryTake(params ReadOnlySpan<string> keywords)
     {
         var isNext = keywords.Contains(Keyword);
-        _at += isNext ? 1 : 0;
+        _position += isNext ? 1 : 0;
         return isNext;
     }
 

@@ -13,7 +13,7 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
     private readonly ServerClient _client = new(time, connections);
 
     /// <summary>The state of an agent, which evaluates no rules.</summary>
-    public static AlertSourceState OfAgent { get; } =
+    public static AlertSourceState AgentState { get; } =
         new(AlertRuleSet.Empty, AlertRuleSet.Empty, new UnavailableCounter("an agent cannot be queried"));
 
     public AlertSourceState Read(PrometheusDocument document, PrometheusLive live)
@@ -21,7 +21,9 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
         var spec = document.Prometheus.Spec;
         return new(
             live.Rendered.Files is { } files ? new RuleSetReader(document, spec).Read(files) : null,
-            live.Confirmed is { } confirmed ? new RuleSetReader(document, confirmed.Own?.Spec ?? spec).Read(confirmed) : AlertRuleSet.Empty,
+            live.Confirmed is { } confirmed
+                ? new RuleSetReader(document, confirmed.Settings?.Spec ?? spec).Read(confirmed)
+                : AlertRuleSet.Empty,
             CreateCounter(document, live)
         );
     }
@@ -32,25 +34,25 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
     {
         // The manifest of a pull request can name any Prometheus. Only a stored spec proves that this operator runs the Prometheus, and
         // shows which restrictions apply to its rules.
-        if (live.Confirmed?.Own?.Spec is not { } active)
+        if (live.Confirmed?.Settings?.Spec is not { } activeSpec)
         {
             return new UnavailableCounter($"the operator has not applied a configuration to {document.Key} yet");
         }
 
-        if (active["listenLocal"].Boolean == true)
+        if (activeSpec["listenLocal"].Boolean == true)
         {
             return new UnavailableCounter($"{document.Key} listens only on localhost (spec.listenLocal)");
         }
 
         // A shard that is retained after a scale-down has a higher index and scrapes nothing.
         var shards = Enumerable
-            .Range(0, (int)Math.Clamp(active["shards"].WholeNumber ?? 1, 1, 1000))
+            .Range(0, (int)Math.Clamp(activeSpec["shards"].WholeNumber ?? 1, 1, 1000))
             .Select(index =>
-                (live.Shard(index)?.Replicas ?? [])
+                (live.FindShard(index)?.Replicas ?? [])
                     .Where(replica => replica is { Terminating: false, Server.Ready: true })
                     .Select(replica => replica.Address)
                     .OfType<ServerAddress>()
             );
-        return new SeriesCounter(document.Key, active, document.Prometheus.Spec, new(document.Key, [.. shards], _client, time));
+        return new SeriesCounter(document.Key, activeSpec, document.Prometheus.Spec, new(document.Key, [.. shards], _client, time));
     }
 }

@@ -21,12 +21,12 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
     /// <summary>Reads the rules that the Prometheus selects from its own repository, without access to Kubernetes.</summary>
     public static AlertRuleSet ReadOffline(PrometheusDocument document)
     {
-        var input = SelectedObjects.InputOf(document.Prometheus, []);
+        var input = SelectedObjects.CreateInput(document.Prometheus, []);
         return new RuleSetReader(document, document.Prometheus.Spec).Read(
             from rule in document.Objects
             where rule.Kind == MonitoringKind.PrometheusRule.Name
-            where MonitorSelection.Evaluate(document.Prometheus, rule, NamespaceLabels.Known(rule.Key.Namespace)).IsSelected
-            select ((ClusterKey?)rule.Key, RuleFile.TextOf(rule, input))
+            where MonitorSelection.Evaluate(document.Prometheus, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected
+            select ((ClusterKey?)rule.Key, RuleFile.Render(rule, input))
         );
     }
 
@@ -46,22 +46,22 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
         var recordings = ImmutableHashSet.CreateBuilder<(string, string)>();
         foreach (var (resource, text) in files)
         {
-            var locations = resource is { } key ? _manifests.GetValueOrDefault(key)?.RulesAt : null;
-            foreach (var (groupIndex, group) in Items(ConfigParser.Parse(text), "groups").Index())
+            var locations = resource is { } key ? _manifests.GetValueOrDefault(key)?.ExpressionLocations : null;
+            foreach (var (groupIndex, group) in ListItems(ConfigParser.Parse(text), "groups").Index())
             {
-                foreach (var (index, rule) in Items(group, "rules").Index())
+                foreach (var (index, rule) in ListItems(group, "rules").Index())
                 {
                     var labels = ListLabels(group, rule);
                     var definition = ConfigWriter.Write(rule.With("labels", ConfigMapping.FromTexts(labels)));
-                    if (Text(rule["alert"]) is { Length: > 0 } name)
+                    if (GetText(rule["alert"]) is { Length: > 0 } name)
                     {
-                        var expression = Text(rule["expr"]);
+                        var expression = GetText(rule["expr"]);
                         var alert = new AlertRule(name, resource, expression, definition, PredictLabels(name, expression, labels));
                         alerts.Add(alert with { Location = locations?.Find(groupIndex, index) });
                     }
                     else
                     {
-                        recordings.Add((Text(rule["record"]), definition));
+                        recordings.Add((GetText(rule["record"]), definition));
                     }
                 }
             }
@@ -85,11 +85,11 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
     }
 
     /// <summary>Applies the rule's labels to the labels of the series. External labels fill in only the labels that are not set.</summary>
-    private AlertLabels PredictLabels(string alert, string expression, SortedDictionary<string, string> ofRule)
+    private AlertLabels PredictLabels(string alert, string expression, SortedDictionary<string, string> ruleLabels)
     {
         var facts = ExpressionAnalysis.Analyze(expression);
         var labels = facts?.Labels ?? AlertLabels.Any;
-        foreach (var (name, value) in ofRule)
+        foreach (var (name, value) in ruleLabels)
         {
             labels = value.Contains("{{", StringComparison.Ordinal) ? labels.WithUnknown(name) : labels.With(name, value);
         }
@@ -97,8 +97,8 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
         // A series label overrides an external label. The preview assumes that a series has such a label only if the expression names it.
         foreach (var (name, value) in _externalLabels)
         {
-            var isOfSeries = labels.IsUnknown(name) && facts?.NamedLabels.Contains(name) == true;
-            if (!isOfSeries && !labels.Known.ContainsKey(name) && string.IsNullOrEmpty(ofRule.GetValueOrDefault(name)))
+            var isSeriesLabel = labels.IsUnknown(name) && facts?.NamedLabels.Contains(name) == true;
+            if (!isSeriesLabel && !labels.Known.ContainsKey(name) && string.IsNullOrEmpty(ruleLabels.GetValueOrDefault(name)))
             {
                 labels = value.Contains('$', StringComparison.Ordinal) ? labels.WithUnknown(name) : labels.With(name, value);
             }
@@ -135,11 +135,11 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
             labels[zone] = Sharding.ZonePlaceholder;
         }
 
-        labels.Remove(GlobalSection.ReplicaLabel(spec));
+        labels.Remove(GlobalSection.GetReplicaLabel(spec));
         return labels;
     }
 
-    /// <summary>Maps file names to PrometheusRules by reversing <see cref="RuleFile.NamesOf"/>.</summary>
+    /// <summary>Maps file names to PrometheusRules by reversing <see cref="RuleFile.AssignFileNames"/>.</summary>
     private static Dictionary<string, ClusterKey> ListResources(PrometheusFiles files)
     {
         var kind = MonitoringKind.PrometheusRule;
@@ -152,7 +152,7 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
         var resources = new Dictionary<string, ClusterKey>();
         foreach (var rule in rules)
         {
-            resources.TryAdd(RuleFile.NameOf(rule), rule);
+            resources.TryAdd(RuleFile.GetName(rule), rule);
             resources.TryAdd($"{rule.Namespace}_{rule.Name}.yaml", rule);
         }
 
@@ -165,14 +165,14 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
         var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in (group["labels"] as ConfigMapping ?? []).Concat(rule["labels"] as ConfigMapping ?? []))
         {
-            labels[name] = Text(value);
+            labels[name] = GetText(value);
         }
 
         return labels;
     }
 
-    private static IEnumerable<ConfigMapping> Items(ConfigNode? parent, string key) =>
+    private static IEnumerable<ConfigMapping> ListItems(ConfigNode? parent, string key) =>
         ((parent as ConfigMapping)?[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
 
-    private static string Text(ConfigNode? node) => (node as ConfigScalar)?.Text ?? "";
+    private static string GetText(ConfigNode? node) => (node as ConfigScalar)?.Text ?? "";
 }

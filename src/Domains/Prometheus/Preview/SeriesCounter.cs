@@ -8,9 +8,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Counts the series that an alerting rule returns on a running Prometheus, and checks that the rule's metrics exist.</summary>
-/// <param name="active">The spec that the Prometheus runs with.</param>
-/// <param name="proposed">The spec after the change.</param>
-internal sealed class SeriesCounter(ClusterKey cluster, SpecNode active, SpecNode proposed, ShardQueries queries) : ISeriesCounter
+/// <param name="activeSpec">The spec that the Prometheus runs with.</param>
+/// <param name="proposedSpec">The spec after the change.</param>
+internal sealed class SeriesCounter(ClusterKey cluster, SpecNode activeSpec, SpecNode proposedSpec, ShardQueries queries) : ISeriesCounter
 {
     /// <summary>The expression is sent in the URL, whose length Prometheus limits.</summary>
     private const int MaxExpressionLength = 32 << 10;
@@ -20,14 +20,14 @@ internal sealed class SeriesCounter(ClusterKey cluster, SpecNode active, SpecNod
 
     public async Task<SeriesPreview> CountAsync(
         AlertRule rule,
-        AlertRule? former,
-        IReadOnlySet<string> recorded,
+        AlertRule? formerRule,
+        IReadOnlySet<string> recordedMetrics,
         QueryBudget budget,
         CancellationToken cancellationToken
     )
     {
         // An unmerged change must not widen its own access to series.
-        if (FindEnforcedLabel(active, rule) is { } enforced && enforced != FindEnforcedLabel(proposed, rule))
+        if (FindEnforcedLabel(activeSpec, rule) is { } enforcedLabel && enforcedLabel != FindEnforcedLabel(proposedSpec, rule))
         {
             return UnavailableCounter.Describe($"the change lifts the enforcedNamespaceLabel restriction of {cluster} for some rules");
         }
@@ -37,44 +37,46 @@ internal sealed class SeriesCounter(ClusterKey cluster, SpecNode active, SpecNod
             return UnavailableCounter.Describe("the preview cannot analyze an expression");
         }
 
-        var (missing, metricsFailure) = await FindMissingAsync(rule, facts, budget, cancellationToken);
-        var pending = facts.Metrics.Where(metric => recorded.Contains(metric) && (metricsFailure is not null || missing.Contains(metric)));
+        var (missing, metricsFailure) = await FindMissingMetricsAsync(rule, facts, budget, cancellationToken);
+        var pending = facts.Metrics.Where(metric =>
+            recordedMetrics.Contains(metric) && (metricsFailure is not null || missing.Contains(metric))
+        );
         var count = pending.FirstOrDefault() is { } unrecorded
-            ? QueryResult<long>.Unknown(metricsFailure ?? $"{unrecorded} is not recorded until this change is applied")
+            ? QueryResult<long>.FromFailure(metricsFailure ?? $"{unrecorded} is not recorded until this change is applied")
             : await QueryAsync(rule, budget, cancellationToken);
-        var formerCount = former switch
+        var formerCount = formerRule switch
         {
             null => null,
-            _ when former.Expression == rule.Expression => count,
-            _ => await QueryAsync(former, budget, cancellationToken),
+            _ when formerRule.Expression == rule.Expression => count,
+            _ => await QueryAsync(formerRule, budget, cancellationToken),
         };
         string?[] failures = [metricsFailure, count.IsEvaluationError ? null : count.Failure, formerCount?.Failure];
         return new(Sum(count), Sum(formerCount))
         {
-            MissingMetrics = [.. facts.RequiredMetrics.Intersect(missing).Where(metric => !recorded.Contains(metric))],
+            MissingMetrics = [.. facts.RequiredMetrics.Intersect(missing).Where(metric => !recordedMetrics.Contains(metric))],
             Fails = count.IsEvaluationError,
             Notes =
             [
                 .. failures.OfType<string>().Distinct().Select(UnavailableCounter.Explain),
-                .. count.Failure is null ? ListInexact(facts.Metrics.Where(recorded.Contains)) : [],
+                .. count.Failure is null ? ListCaveats(facts.Metrics.Where(recordedMetrics.Contains)) : [],
             ],
         };
     }
 
-    private IEnumerable<string> ListInexact(IEnumerable<string> rerecorded)
+    private IEnumerable<string> ListCaveats(IEnumerable<string> changedMetrics)
     {
         if (queries.Shards > 1)
         {
             yield return $"the counts for {cluster} are sums over its {queries.Shards} shards, which evaluate rules separately";
         }
 
-        foreach (var metric in rerecorded)
+        foreach (var metric in changedMetrics)
         {
             yield return $"the counts use the current series of {metric}, although this change modifies its recording rules";
         }
     }
 
-    private async Task<(ImmutableArray<string> Missing, string? Failure)> FindMissingAsync(
+    private async Task<(ImmutableArray<string> Missing, string? Failure)> FindMissingMetricsAsync(
         AlertRule rule,
         ExpressionFacts facts,
         QueryBudget budget,
@@ -87,20 +89,22 @@ internal sealed class SeriesCounter(ClusterKey cluster, SpecNode active, SpecNod
             return ([], null);
         }
 
-        var selectors = metrics.Select(metric => Restrict($"{{__name__={JsonSerializer.Serialize(metric)}}}", proposed, rule));
-        var found = await queries.ListMetricsAsync(selectors, budget, cancellationToken);
-        return (found.Failure is null ? [.. metrics.Except(found.PerShard.SelectMany(names => names))] : [], found.Failure);
+        var selectors = metrics.Select(metric =>
+            RestrictToNamespace($"{{__name__={JsonSerializer.Serialize(metric)}}}", proposedSpec, rule)
+        );
+        var response = await queries.ListMetricsAsync(selectors, budget, cancellationToken);
+        return (response.Failure is null ? [.. metrics.Except(response.PerShard.SelectMany(names => names))] : [], response.Failure);
     }
 
     private async Task<QueryResult<long>> QueryAsync(AlertRule rule, QueryBudget budget, CancellationToken cancellationToken)
     {
         if (Analyze(rule) is not { } facts)
         {
-            return QueryResult<long>.Unknown("the preview cannot analyze an expression");
+            return QueryResult<long>.FromFailure("the preview cannot analyze an expression");
         }
 
         // A rule treats a scalar as one series without labels.
-        var expression = Restrict(rule.Expression, active, rule);
+        var expression = RestrictToNamespace(rule.Expression, activeSpec, rule);
         return await queries.CountAsync(facts.IsScalar ? $"vector({expression}\n)" : expression, budget, cancellationToken);
     }
 
@@ -110,13 +114,13 @@ internal sealed class SeriesCounter(ClusterKey cluster, SpecNode active, SpecNod
         rule.Expression.Length > MaxExpressionLength ? null : ExpressionAnalysis.Analyze(rule.Expression);
 
     /// <summary>Restricts an expression to the rule's namespace. A rule of unknown origin gets a value that no namespace has.</summary>
-    private static string Restrict(string expression, SpecNode spec, AlertRule rule) =>
+    private static string RestrictToNamespace(string expression, SpecNode spec, AlertRule rule) =>
         FindEnforcedLabel(spec, rule) is { } label
             ? ScopedExpression.Rewrite(expression, label, rule.Resource?.Namespace ?? "-")
             : expression;
 
     private static string? FindEnforcedLabel(SpecNode spec, AlertRule rule) =>
         rule.Resource is { } resource
-            ? Relabeling.EnforcedLabel(spec, resource.Namespace, resource.Name, MonitorKind.PrometheusRule)
+            ? Relabeling.FindEnforcedLabel(spec, resource.Namespace, resource.Name, MonitorKind.PrometheusRule)
             : spec["enforcedNamespaceLabel"].NonEmptyText;
 }

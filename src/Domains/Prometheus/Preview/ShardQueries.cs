@@ -15,7 +15,7 @@ internal sealed record QueryResult<T>(ImmutableArray<T> PerShard, string? Failur
     /// <summary>True if Prometheus cannot evaluate the expression on its current data.</summary>
     public bool IsEvaluationError { get; init; }
 
-    public static QueryResult<T> Unknown(string failure) => new([], failure);
+    public static QueryResult<T> FromFailure(string failure) => new([], failure);
 }
 
 /// <summary>
@@ -64,23 +64,23 @@ internal sealed class ShardQueries(
 
     private async Task<QueryResult<T>> QueryAsync<T>(
         string path,
-        Func<JsonElement, T> read,
+        Func<JsonElement, T> parse,
         QueryBudget budget,
         CancellationToken cancellationToken
     )
     {
         if (_replicas.FindIndex(replicas => replicas.Count == 0) is >= 0 and var unreachable)
         {
-            return QueryResult<T>.Unknown(DescribeUnreachable(unreachable));
+            return QueryResult<T>.FromFailure(DescribeUnreachable(unreachable));
         }
 
         if (budget.Refusal is { } refusal)
         {
-            return QueryResult<T>.Unknown(refusal);
+            return QueryResult<T>.FromFailure(refusal);
         }
 
-        var results = await budget.SpendAsync(timeout =>
-            Task.WhenAll(Enumerable.Range(0, Shards).Select(shard => QueryShardAsync(shard, path, read, timeout, cancellationToken)))
+        var results = await budget.RunQueryAsync(timeout =>
+            Task.WhenAll(Enumerable.Range(0, Shards).Select(shard => QueryShardAsync(shard, path, parse, timeout, cancellationToken)))
         );
         return Array.Find(results, result => result.Failure is not null) ?? new([.. results.SelectMany(result => result.PerShard)]);
     }
@@ -88,15 +88,15 @@ internal sealed class ShardQueries(
     private async Task<QueryResult<T>> QueryShardAsync<T>(
         int shard,
         string path,
-        Func<JsonElement, T> read,
+        Func<JsonElement, T> parse,
         TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        var started = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         while (_replicas[shard].TryPeek(out var replica))
         {
-            var remaining = timeout - time.GetElapsedTime(started);
+            var remaining = timeout - time.GetElapsedTime(startedAt);
             if (remaining <= TimeSpan.Zero)
             {
                 return DescribeError<T>(HttpStatusCode.ServiceUnavailable);
@@ -106,7 +106,7 @@ internal sealed class ShardQueries(
             var result = await client.QueryAsync<QueryResult<T>>(
                 replica,
                 remaining + ResponseGrace,
-                async (session, stop) => await SendAsync(session, request, read, stop),
+                async (session, stop) => await SendAsync(session, request, parse, stop),
                 cancellationToken
             );
             if (result is not null)
@@ -117,19 +117,19 @@ internal sealed class ShardQueries(
             _replicas[shard].Dequeue();
         }
 
-        return QueryResult<T>.Unknown(DescribeUnreachable(shard));
+        return QueryResult<T>.FromFailure(DescribeUnreachable(shard));
     }
 
     private async Task<QueryResult<T>> SendAsync<T>(
         ServerSession session,
         string request,
-        Func<JsonElement, T> read,
+        Func<JsonElement, T> parse,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            return new([read((await session.GetJsonAsync(request, cancellationToken)).GetProperty("data"))]);
+            return new([parse((await session.GetJsonAsync(request, cancellationToken)).GetProperty("data"))]);
         }
         catch (HttpRequestException error) when (error.StatusCode is { } status)
         {
@@ -140,9 +140,9 @@ internal sealed class ShardQueries(
     private QueryResult<T> DescribeError<T>(HttpStatusCode status) =>
         status switch
         {
-            HttpStatusCode.UnprocessableEntity => QueryResult<T>.Unknown("a query failed") with { IsEvaluationError = true },
-            HttpStatusCode.ServiceUnavailable => QueryResult<T>.Unknown($"a query timed out, or {cluster} is overloaded"),
-            _ => QueryResult<T>.Unknown($"{cluster} rejected a query with HTTP status {(int)status}"),
+            HttpStatusCode.UnprocessableEntity => QueryResult<T>.FromFailure("a query failed") with { IsEvaluationError = true },
+            HttpStatusCode.ServiceUnavailable => QueryResult<T>.FromFailure($"a query timed out, or {cluster} is overloaded"),
+            _ => QueryResult<T>.FromFailure($"{cluster} rejected a query with HTTP status {(int)status}"),
         };
 
     private string DescribeUnreachable(int shard) =>

@@ -12,8 +12,8 @@ internal sealed class UnavailableCounter(string reason) : ISeriesCounter
 
     public Task<SeriesPreview> CountAsync(
         AlertRule rule,
-        AlertRule? former,
-        IReadOnlySet<string> recorded,
+        AlertRule? formerRule,
+        IReadOnlySet<string> recordedMetrics,
         QueryBudget budget,
         CancellationToken cancellationToken
     ) => Task.FromResult(Describe(reason));

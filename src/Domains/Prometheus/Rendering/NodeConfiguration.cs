@@ -29,7 +29,7 @@ internal static class NodeConfiguration
             EmptyDir = new V1EmptyDirVolumeSource { Medium = "Memory" },
         };
 
-    public static V1VolumeMount Mount(bool readOnly) =>
+    public static V1VolumeMount CreateMount(bool readOnly) =>
         new()
         {
             Name = VolumeName,
@@ -37,31 +37,31 @@ internal static class NodeConfiguration
             ReadOnlyProperty = readOnly ? true : null,
         };
 
-    public static V1EnvVar NodeName => ServerContainer.PodVariable(Variable, "spec.nodeName");
+    public static V1EnvVar NodeName => ServerContainer.RenderPodVariable(Variable, "spec.nodeName");
 
     /// <summary>
     /// Returns a shell command that substitutes the node name and atomically replaces the output file. The dollar sign is in brackets so
     /// that Kubernetes does not expand the placeholder in the command itself.
     /// </summary>
     /// <param name="folder">The folder that contains the configuration shared by all nodes.</param>
-    public static string Command(string folder) =>
+    public static string RenderCommand(string folder) =>
         $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${Variable}/g\" {folder}/{PrometheusNames.ConfigurationKey} "
         + $"> {Folder}/new && mv -f {Folder}/new {Folder}/{PrometheusNames.ConfigurationKey}";
 
     /// <summary>Returns the init container that writes the configuration before Prometheus starts.</summary>
-    public static V1Container First(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
-        Container(prometheus, $"init-{LocalServer.ReloaderName}", Command(folder), mounts);
+    public static V1Container CreateInitContainer(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
+        CreateContainer(prometheus, $"init-{LocalServer.ReloaderName}", RenderCommand(folder), mounts);
 
     /// <summary>
     /// Returns the sidecar that keeps the configuration up to date. The operator triggers the reload and verifies that the new
     /// configuration was loaded.
     /// </summary>
-    public static V1Container Always(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
-        Container(
+    public static V1Container CreateSidecar(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
+        CreateContainer(
             prometheus,
             LocalServer.ReloaderName,
             // A shell that runs as PID 1 ignores SIGTERM unless it installs a handler.
-            $"trap 'exit 0' TERM\nwhile true; do\n  {Command(folder)}\n  sleep 2 & wait $!\ndone\n",
+            $"trap 'exit 0' TERM\nwhile true; do\n  {RenderCommand(folder)}\n  sleep 2 & wait $!\ndone\n",
             mounts
         );
 
@@ -69,16 +69,27 @@ internal static class NodeConfiguration
     /// Returns a sidecar that keeps the configuration up to date and also triggers the reload. This sidecar is used if Prometheus listens
     /// only on loopback.
     /// </summary>
-    /// <param name="reload">The URL path of the reload request.</param>
-    public static V1Container AlwaysLoaded(V1Container prometheus, string folder, string reload, IEnumerable<V1VolumeMount> mounts)
+    /// <param name="reloadPath">The URL path of the reload request.</param>
+    public static V1Container CreateReloadingSidecar(
+        V1Container prometheus,
+        string folder,
+        string reloadPath,
+        IEnumerable<V1VolumeMount> mounts
+    )
     {
         string[] files = [$"{Folder}/{PrometheusNames.ConfigurationKey}"];
-        var container = PrometheusServer.Local.Reloader(prometheus, reload, files, [.. mounts, Mount(readOnly: false)], Command(folder));
+        var container = PrometheusServer.Local.RenderReloader(
+            prometheus,
+            reloadPath,
+            files,
+            [.. mounts, CreateMount(readOnly: false)],
+            RenderCommand(folder)
+        );
         container.Env = [NodeName];
         return container;
     }
 
-    private static V1Container Container(V1Container prometheus, string name, string script, IEnumerable<V1VolumeMount> mounts) =>
+    private static V1Container CreateContainer(V1Container prometheus, string name, string script, IEnumerable<V1VolumeMount> mounts) =>
         new()
         {
             Name = name,
@@ -88,6 +99,6 @@ internal static class NodeConfiguration
             Env = [NodeName],
             SecurityContext = prometheus.SecurityContext,
             TerminationMessagePolicy = prometheus.TerminationMessagePolicy,
-            VolumeMounts = [.. mounts, Mount(readOnly: false)],
+            VolumeMounts = [.. mounts, CreateMount(readOnly: false)],
         };
 }

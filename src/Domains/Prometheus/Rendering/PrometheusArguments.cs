@@ -37,10 +37,10 @@ internal static class PrometheusArguments
         ("resendDelay", "rules.alert.resend-delay"),
     ];
 
-    public static IEnumerable<string> Render(PrometheusDesired desired, string configuration, string data)
+    public static IEnumerable<string> Render(PrometheusDesired desired, string configuration, string dataFolder)
     {
         var spec = desired.Spec;
-        var version = PrometheusRendering.VersionOf(desired);
+        var version = PrometheusRendering.GetVersion(desired);
         yield return $"--config.file={configuration}";
         yield return "--web.enable-lifecycle";
         if (spec["enableRemoteWriteReceiver"].Boolean == true)
@@ -64,7 +64,7 @@ internal static class PrometheusArguments
         }
 
         var features = spec["enableFeatures"]
-            .Texts.Concat(NeededFeatures(spec, version))
+            .Texts.Concat(ListRequiredFeatures(spec, version))
             .Concat(version.Major < 3 ? [ShardConfiguration.ExpandFeature] : [])
             .Concat(version.Major < 3 && desired.IsAgent ? ["agent"] : [])
             .Distinct()
@@ -116,8 +116,8 @@ internal static class PrometheusArguments
         }
 
         var storage = desired.IsAgent ? "storage.agent" : "storage.tsdb";
-        yield return $"--{storage}.path={data}";
-        foreach (var flag in Compacting(spec, version, data))
+        yield return $"--{storage}.path={dataFolder}";
+        foreach (var flag in RenderCompactionFlags(spec, version, dataFolder))
         {
             yield return flag;
         }
@@ -133,15 +133,15 @@ internal static class PrometheusArguments
         }
 
         foreach (
-            var flag in Flags(spec["query"], QueryFlags)
-                .Concat(Flags(spec["web"], WebFlags))
-                .Concat(Flags(spec["rules"]["alert"], AlertFlags))
+            var flag in RenderFlags(spec["query"], QueryFlags)
+                .Concat(RenderFlags(spec["web"], WebFlags))
+                .Concat(RenderFlags(spec["rules"]["alert"], AlertFlags))
         )
         {
             yield return flag;
         }
 
-        if (PrometheusServer.Web(spec) is { } web)
+        if (PrometheusServer.RenderWebConfig(spec) is { } web)
         {
             yield return $"--web.config.file={web.Path}";
         }
@@ -153,7 +153,7 @@ internal static class PrometheusArguments
     }
 
     /// <summary>Returns the feature flags that the Prometheus version requires for the settings in the spec.</summary>
-    private static IEnumerable<string> NeededFeatures(SpecNode spec, PrometheusVersion version)
+    private static IEnumerable<string> ListRequiredFeatures(SpecNode spec, PrometheusVersion version)
     {
         var release = (version.Major, version.Minor);
         if (
@@ -171,20 +171,20 @@ internal static class PrometheusArguments
         }
     }
 
-    private static IEnumerable<string> Compacting(SpecNode spec, PrometheusVersion version, string data)
+    private static IEnumerable<string> RenderCompactionFlags(SpecNode spec, PrometheusVersion version, string dataFolder)
     {
-        var compaction = ThanosBlocks.CompactionOf(spec);
+        var compaction = ThanosBlocks.GetCompaction(spec);
         if (compaction == Compaction.Never)
         {
             // Tools that upload blocks require compaction to be disabled. Setting the minimum and maximum block durations to the same value
             // disables compaction.
-            var length = spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
-            yield return $"--storage.tsdb.max-block-duration={length}";
-            yield return $"--storage.tsdb.min-block-duration={length}";
+            var blockSize = spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
+            yield return $"--storage.tsdb.max-block-duration={blockSize}";
+            yield return $"--storage.tsdb.min-block-duration={blockSize}";
         }
         else if (compaction == Compaction.AfterUpload)
         {
-            yield return $"--storage.tsdb.delay-compact-file.path={data}/{ThanosBlocks.UploadsFile}";
+            yield return $"--storage.tsdb.delay-compact-file.path={dataFolder}/{ThanosBlocks.UploadsFile}";
         }
 
         // Disable overlapping compaction. Otherwise, blocks with out-of-order samples would be compacted before they are uploaded.
@@ -204,10 +204,12 @@ internal static class PrometheusArguments
     /// </summary>
     private static bool IsNoLimit(string field, string value) => field == "maxSamples" && value == "0";
 
-    private static IEnumerable<string> Flags(SpecNode part, (string Field, string Flag)[] flags) =>
+    private static IEnumerable<string> RenderFlags(SpecNode section, (string Field, string Flag)[] flags) =>
         flags
             .Select(entry =>
-                part[entry.Field].ScalarText is { Length: > 0 } value && !IsNoLimit(entry.Field, value) ? $"--{entry.Flag}={value}" : null
+                section[entry.Field].ScalarText is { Length: > 0 } value && !IsNoLimit(entry.Field, value)
+                    ? $"--{entry.Flag}={value}"
+                    : null
             )
             .OfType<string>();
 }

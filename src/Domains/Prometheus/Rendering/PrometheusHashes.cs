@@ -4,8 +4,8 @@ namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 public sealed record PrometheusHashes()
     : ServerHashes(
-        (desired, existing) => PrometheusRendering.GoverningService((PrometheusDesired)desired, existing),
-        (desired, shard) => PrometheusRendering.Workload((PrometheusDesired)desired, shard)
+        (desired, existing) => PrometheusRendering.RenderGoverningService((PrometheusDesired)desired, existing),
+        (desired, shard) => PrometheusRendering.CreateWorkload((PrometheusDesired)desired, shard)
     )
 {
     public static readonly PrometheusHashes Rendered = new();

@@ -18,9 +18,9 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
     public const string RuleFolder = "/etc/prometheus/rules";
 
     private readonly ServerContainer _server = new(desired, PrometheusServer.Container);
-    private readonly PodFile? _web = PrometheusServer.Web(desired.Spec);
+    private readonly PodFile? _web = PrometheusServer.RenderWebConfig(desired.Spec);
 
-    private V1VolumeMount DataMount => _server.DataMount(PrometheusNames.DataFolder);
+    private V1VolumeMount DataMount => _server.RenderDataMount(PrometheusNames.DataFolder);
 
     public ServerPod Render()
     {
@@ -29,115 +29,122 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         {
             // Schedule the shard in the zone whose targets it scrapes.
             pod.NodeSelector ??= new Dictionary<string, string>();
-            pod.NodeSelector[ZoneShards.NodeLabel] = zones.ZoneOf(shard);
+            pod.NodeSelector[ZoneShards.NodeLabel] = zones.GetZone(shard);
         }
 
         pod.AutomountServiceAccountToken ??= true;
-        pod.TopologySpreadConstraints = SpreadConstraints();
+        pod.TopologySpreadConstraints = RenderSpreadConstraints();
         if (desired.OnEachNode)
         {
-            var first = NodeConfiguration.First(Container(), ConfigurationFolder, FileMounts());
-            pod.InitContainers = [.. ContainerPatches.Apply([first], desired.Spec["initContainers"])];
+            var initContainer = NodeConfiguration.CreateInitContainer(RenderContainer(), ConfigurationFolder, RenderFileMounts());
+            pod.InitContainers = [.. ContainerPatches.Apply([initContainer], desired.Spec["initContainers"])];
         }
 
-        pod.Containers = [.. ContainerPatches.Apply(Containers(), desired.Spec["containers"])];
-        pod.Volumes = [.. Volumes()];
-        return new(pod, PrometheusRendering.VersionOf(desired).ToString(), _web is null ? [] : [_web]);
+        pod.Containers = [.. ContainerPatches.Apply(RenderContainers(), desired.Spec["containers"])];
+        pod.Volumes = [.. RenderVolumes()];
+        return new(pod, PrometheusRendering.GetVersion(desired).ToString(), _web is null ? [] : [_web]);
     }
 
-    private List<V1Container> Containers()
+    private List<V1Container> RenderContainers()
     {
-        var prometheus = Container();
-        List<V1Container> all = [prometheus];
+        var prometheus = RenderContainer();
+        List<V1Container> containers = [prometheus];
         if (desired is { ListensLocally: true, OnEachNode: true })
         {
-            all.Add(NodeConfiguration.AlwaysLoaded(prometheus, ConfigurationFolder, _server.PathOf("-/reload"), FileMounts()));
+            containers.Add(
+                NodeConfiguration.CreateReloadingSidecar(
+                    prometheus,
+                    ConfigurationFolder,
+                    _server.GetUrlPath("-/reload"),
+                    RenderFileMounts()
+                )
+            );
         }
         else if (desired.ListensLocally)
         {
-            all.Add(
-                PrometheusServer.Local.Reloader(
+            containers.Add(
+                PrometheusServer.Local.RenderReloader(
                     prometheus,
-                    _server.PathOf("-/reload"),
+                    _server.GetUrlPath("-/reload"),
                     [$"{ConfigurationFolder}/*", $"{RuleFolder}/*/*"],
-                    FileMounts()
+                    RenderFileMounts()
                 )
             );
         }
         else if (desired.OnEachNode)
         {
-            all.Add(NodeConfiguration.Always(prometheus, ConfigurationFolder, FileMounts()));
+            containers.Add(NodeConfiguration.CreateSidecar(prometheus, ConfigurationFolder, RenderFileMounts()));
         }
 
         if (ThanosSidecar.Render(desired, DataMount) is { } sidecar)
         {
-            all.Add(sidecar);
+            containers.Add(sidecar);
         }
 
-        return all;
+        return containers;
     }
 
-    private V1Container Container()
+    private V1Container RenderContainer()
     {
         var configuration = $"{(desired.OnEachNode ? NodeConfiguration.Folder : ConfigurationFolder)}/{PrometheusNames.ConfigurationKey}";
-        var container = _server.Create($"{PrometheusDocument.DefaultImageRepository}:v{PrometheusRendering.VersionOf(desired)}");
+        var container = _server.Create($"{PrometheusDocument.DefaultImageRepository}:v{PrometheusRendering.GetVersion(desired)}");
         container.Args = [.. PrometheusArguments.Render(desired, configuration, PrometheusNames.DataFolder)];
 
         // Prometheus expands POD_NAME in its external labels.
-        container.Env = [ServerContainer.PodVariable("POD_NAME", "metadata.name")];
+        container.Env = [ServerContainer.RenderPodVariable("POD_NAME", "metadata.name")];
         container.Ports = desired.ListensLocally ? null : [.. _server.WebPorts];
-        container.Resources.Claims = Own<List<Corev1ResourceClaim>>(desired.Spec["resources"]["claims"]);
+        container.Resources.Claims = ReadAs<List<Corev1ResourceClaim>>(desired.Spec["resources"]["claims"]);
 
         // Replaying the write-ahead log can be slow. This probe allows the same total startup time as prometheus-operator's probe, but it
         // runs more often.
         var startupSeconds = Math.Max(60, desired.Spec["maximumStartupDurationSeconds"].WholeNumber ?? 900);
-        container.StartupProbe = _server.Probe("-/ready", failures: (int)((startupSeconds + 4) / 5));
-        container.ReadinessProbe = _server.Probe("-/ready", failures: 3);
-        container.LivenessProbe = _server.Probe("-/healthy", failures: 6);
+        container.StartupProbe = _server.RenderProbe("-/ready", failures: (int)((startupSeconds + 4) / 5));
+        container.ReadinessProbe = _server.RenderProbe("-/ready", failures: 3);
+        container.LivenessProbe = _server.RenderProbe("-/healthy", failures: 6);
         container.VolumeMounts =
         [
-            .. FileMounts(),
-            .. desired.OnEachNode ? [NodeConfiguration.Mount(readOnly: true)] : Array.Empty<V1VolumeMount>(),
-            .. _web is null ? Array.Empty<V1VolumeMount>() : [_web.Mount(WebConfiguration.VolumeName)],
+            .. RenderFileMounts(),
+            .. desired.OnEachNode ? [NodeConfiguration.CreateMount(readOnly: true)] : Array.Empty<V1VolumeMount>(),
+            .. _web is null ? Array.Empty<V1VolumeMount>() : [_web.RenderMount(WebConfiguration.VolumeName)],
             DataMount,
             .. LogVolume.IsNeeded(desired) ? [LogVolume.Mount] : Array.Empty<V1VolumeMount>(),
-            .. PodFields.Mounts(desired.Spec, "/etc/prometheus"),
+            .. PodFields.RenderMounts(desired.Spec, "/etc/prometheus"),
         ];
         return container;
     }
 
     /// <summary>Returns the mounts for the configuration, rules and jobs.</summary>
-    private IEnumerable<V1VolumeMount> FileMounts()
+    private IEnumerable<V1VolumeMount> RenderFileMounts()
     {
-        yield return PodFields.ReadOnly("config", ConfigurationFolder);
+        yield return PodFields.MountReadOnly("config", ConfigurationFolder);
 
         // Mount the same Secret again at the path that prometheus-operator uses for certificates.
-        yield return PodFields.ReadOnly("config", TlsSettings.AssetFolder);
+        yield return PodFields.MountReadOnly("config", TlsSettings.AssetFolder);
         for (var index = 0; index < desired.Layout.RuleMaps; index++)
         {
-            yield return PodFields.ReadOnly(desired.Names.RuleVolume(index), $"{RuleFolder}/{desired.Names.RuleFolder(index)}");
+            yield return PodFields.MountReadOnly(desired.Names.GetRuleVolume(index), $"{RuleFolder}/{desired.Names.GetRuleFolder(index)}");
         }
 
         if (desired.Layout.JobSecrets > 0)
         {
-            yield return PodFields.ReadOnly(PrometheusLayout.JobVolume, JobFiles.Folder);
+            yield return PodFields.MountReadOnly(PrometheusLayout.JobVolume, JobFiles.Folder);
         }
     }
 
-    private IEnumerable<V1Volume> Volumes()
+    private IEnumerable<V1Volume> RenderVolumes()
     {
         var names = desired.Names;
         yield return new()
         {
             Name = "config",
-            Secret = new V1SecretVolumeSource { SecretName = names.Configuration(shard) },
+            Secret = new V1SecretVolumeSource { SecretName = names.GetSecretName(shard) },
         };
         for (var index = 0; index < desired.Layout.RuleMaps; index++)
         {
             yield return new()
             {
-                Name = names.RuleVolume(index),
-                ConfigMap = new V1ConfigMapVolumeSource { Name = names.Rules(index), Optional = true },
+                Name = names.GetRuleVolume(index),
+                ConfigMap = new V1ConfigMapVolumeSource { Name = names.GetRuleMap(index), Optional = true },
             };
         }
 
@@ -154,7 +161,7 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
                             .Range(0, desired.Layout.JobSecrets)
                             .Select(index => new V1VolumeProjection
                             {
-                                Secret = new V1SecretProjection { Name = names.Jobs(shard, index), Optional = true },
+                                Secret = new V1SecretProjection { Name = names.GetJobSecret(shard, index), Optional = true },
                             }),
                     ],
                 },
@@ -168,7 +175,7 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
 
         if (_web is not null)
         {
-            yield return _web.Volume(WebConfiguration.VolumeName);
+            yield return _web.RenderVolume(WebConfiguration.VolumeName);
         }
 
         foreach (var volume in _server.DataVolumes)
@@ -181,7 +188,7 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
             yield return LogVolume.Volume;
         }
 
-        foreach (var volume in PodFields.Volumes(desired.Spec))
+        foreach (var volume in PodFields.RenderVolumes(desired.Spec))
         {
             yield return volume;
         }
@@ -191,20 +198,20 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
     /// Renders the topology spread constraints. If <c>additionalLabelSelectors</c> is set, the constraint counts only the pods of this
     /// Prometheus or of this shard.
     /// </summary>
-    private List<V1TopologySpreadConstraint>? SpreadConstraints()
+    private List<V1TopologySpreadConstraint>? RenderSpreadConstraints()
     {
-        var given = desired.Spec["topologySpreadConstraints"];
-        var constraints = Own<List<V1TopologySpreadConstraint>>(given);
-        foreach (var (constraint, field) in (constraints ?? []).Zip(given.Items))
+        var constraintSpecs = desired.Spec["topologySpreadConstraints"];
+        var constraints = ReadAs<List<V1TopologySpreadConstraint>>(constraintSpecs);
+        foreach (var (constraint, field) in (constraints ?? []).Zip(constraintSpecs.Items))
         {
-            if (field["additionalLabelSelectors"].Text is not { } counted)
+            if (field["additionalLabelSelectors"].Text is not { } scope)
             {
                 continue;
             }
 
             constraint.LabelSelector ??= new();
             constraint.LabelSelector.MatchLabels ??= new Dictionary<string, string>();
-            foreach (var (label, value) in selector.Where(entry => counted == "OnShard" || entry.Key != ShardLabel))
+            foreach (var (label, value) in selector.Where(entry => scope == "OnShard" || entry.Key != ShardLabel))
             {
                 constraint.LabelSelector.MatchLabels[label] = value;
             }

@@ -24,17 +24,17 @@ internal static class RevertedObject
         var names = desired.Names;
         return target.Split('/') switch
         {
-            ["Secret", var name] when live.Shards.FirstOrDefault(shard => names.Configuration(shard.Index) == name) is { } shard =>
-                Configuration(desired, live, shard, generation),
+            ["Secret", var name] when live.Shards.FirstOrDefault(shard => names.GetSecretName(shard.Index) == name) is { } shard =>
+                RenderConfiguration(desired, live, shard, generation),
             ["Secret", var name]
                 when live
-                    .Shards.SelectMany(shard => shard.FurtherFiles.Select((_, index) => (shard, index)))
-                    .FirstOrDefault(entry => names.Jobs(entry.shard.Index, entry.index) == name)
-                    is { shard: { } shard, index: var index } => Jobs(desired, live, shard, index, generation),
+                    .Shards.SelectMany(shard => shard.AdditionalFiles.Select((_, index) => (shard, index)))
+                    .FirstOrDefault(entry => names.GetJobSecret(entry.shard.Index, entry.index) == name)
+                    is { shard: { } shard, index: var index } => RenderJobs(desired, live, shard, index, generation),
             ["ConfigMap", var name]
-                when Enumerable.Range(0, live.RuleDigests.Length).FirstOrDefault(index => names.Rules(index) == name, -1)
+                when Enumerable.Range(0, live.RuleDigests.Length).FirstOrDefault(index => names.GetRuleMap(index) == name, -1)
                     is >= 0
-                        and var index => Rules(desired, live, index, generation),
+                        and var index => RenderRules(desired, live, index, generation),
             _ => null,
         };
     }
@@ -42,26 +42,37 @@ internal static class RevertedObject
     /// <summary>
     /// Returns a shard's configuration Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.
     /// </summary>
-    public static V1Secret? Configuration(PrometheusDesired desired, PrometheusLive live, ShardLive shard, string? generation = null) =>
-        PublishedFor(shard, live) is { } files
-            ? PrometheusRendering.Configuration(desired, files, shard.Index, generation ?? shard.ConfigurationGeneration)
+    public static V1Secret? RenderConfiguration(
+        PrometheusDesired desired,
+        PrometheusLive live,
+        ShardLive shard,
+        string? generation = null
+    ) =>
+        FindPublishedFiles(shard, live) is { } files
+            ? PrometheusRendering.RenderConfiguration(desired, files, shard.Index, generation ?? shard.ConfigurationGeneration)
             : null;
 
     /// <summary>Returns a job Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.</summary>
-    public static V1Secret? Jobs(PrometheusDesired desired, PrometheusLive live, ShardLive shard, int index, string? generation = null) =>
-        PublishedFor(shard, live) is { } files && index < files.JobsOf(shard.Index).Length
-            ? PrometheusRendering.Jobs(desired, files, shard.Index, index, generation ?? shard.FurtherFiles[index].Generation)
+    public static V1Secret? RenderJobs(
+        PrometheusDesired desired,
+        PrometheusLive live,
+        ShardLive shard,
+        int index,
+        string? generation = null
+    ) =>
+        FindPublishedFiles(shard, live) is { } files && index < files.GetJobs(shard.Index).Length
+            ? PrometheusRendering.RenderJobs(desired, files, shard.Index, index, generation ?? shard.AdditionalFiles[index].Generation)
             : null;
 
     /// <summary>Returns a rule ConfigMap as the operator wrote it, or null if the ConfigMap is missing or its content is unknown.</summary>
-    public static V1ConfigMap? Rules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null) =>
+    public static V1ConfigMap? RenderRules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null) =>
         live.RuleDigests[index] is { } digest
         && live.KnownFiles.FirstOrDefault(files => files.Rules.ElementAtOrDefault(index)?.Digest == digest) is { } files
-            ? PrometheusRendering.Rules(desired, files, index, generation ?? live.RuleGenerations.ElementAtOrDefault(index))
+            ? PrometheusRendering.RenderRules(desired, files, index, generation ?? live.RuleGenerations.ElementAtOrDefault(index))
             : null;
 
     /// <summary>Returns the expected live state after the operator rewrites a Secret or ConfigMap with a new generation marker.</summary>
-    public static PrometheusLive InGeneration(PrometheusLive live, string target, string generation)
+    public static PrometheusLive WithGeneration(PrometheusLive live, string target, string generation)
     {
         var names = live.Names;
         return live with
@@ -69,18 +80,23 @@ internal static class RevertedObject
             Shards =
             [
                 .. live.Shards.Select(shard =>
-                    target == $"Secret/{names.Configuration(shard.Index)}"
+                    target == $"Secret/{names.GetSecretName(shard.Index)}"
                         ? shard with
                         {
                             ConfigurationGeneration = generation,
                         }
                         : shard with
                         {
-                            FurtherFiles =
+                            AdditionalFiles =
                             [
-                                .. shard.FurtherFiles.Select(
+                                .. shard.AdditionalFiles.Select(
                                     (jobs, index) =>
-                                        target == $"Secret/{names.Jobs(shard.Index, index)}" ? jobs with { Generation = generation } : jobs
+                                        target == $"Secret/{names.GetJobSecret(shard.Index, index)}"
+                                            ? jobs with
+                                            {
+                                                Generation = generation,
+                                            }
+                                            : jobs
                                 ),
                             ],
                         }
@@ -89,13 +105,14 @@ internal static class RevertedObject
             RuleGenerations =
             [
                 .. live.RuleDigests.Select(
-                    (_, index) => target == $"ConfigMap/{names.Rules(index)}" ? generation : live.RuleGenerations.ElementAtOrDefault(index)
+                    (_, index) =>
+                        target == $"ConfigMap/{names.GetRuleMap(index)}" ? generation : live.RuleGenerations.ElementAtOrDefault(index)
                 ),
             ],
         };
     }
 
-    private static PrometheusFiles? PublishedFor(ShardLive shard, PrometheusLive live) =>
+    private static PrometheusFiles? FindPublishedFiles(ShardLive shard, PrometheusLive live) =>
         shard.ConfigurationDigest is { } digest
             ? live.KnownFiles.FirstOrDefault(files => files.Shards.ElementAtOrDefault(shard.Index)?.Digest == digest)
             : null;

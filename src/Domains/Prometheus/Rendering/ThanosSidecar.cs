@@ -20,13 +20,13 @@ internal static class ThanosSidecar
 
     private const string HttpPortName = "http";
     private const int HttpPort = 10902;
-    private const string Local = "127.0.0.1";
+    private const string Loopback = "127.0.0.1";
     private const string ObjectStoreVariable = "OBJSTORE_CONFIG";
     private const string TracingVariable = "TRACING_CONFIG";
 
-    /// <param name="data">The data volume mount of the Prometheus container.</param>
+    /// <param name="dataMount">The data volume mount of the Prometheus container.</param>
     /// <returns>The sidecar container, or null if <c>spec.thanos</c> is not set.</returns>
-    public static V1Container? Render(PrometheusDesired desired, V1VolumeMount data)
+    public static V1Container? Render(PrometheusDesired desired, V1VolumeMount dataMount)
     {
         var thanos = desired.Spec["thanos"];
         if (!thanos.Exists)
@@ -34,34 +34,38 @@ internal static class ThanosSidecar
             return null;
         }
 
-        var mounts = (Own<List<V1VolumeMount>>(thanos["volumeMounts"]) ?? [])
-            .Concat(ThanosBlocks.AreUploaded(desired.Spec) ? [data] : [])
+        var mounts = (ReadAs<List<V1VolumeMount>>(thanos["volumeMounts"]) ?? [])
+            .Concat(ThanosBlocks.AreUploaded(desired.Spec) ? [dataMount] : [])
             .ToList();
         var isLocal = IsLocal(thanos, "httpListenLocal");
         return new()
         {
             Name = ContainerName,
-            Image = thanos["image"].NonEmptyText ?? $"{MonitoringDocument.DefaultThanosRepository}:v{ThanosBlocks.VersionOf(desired.Spec)}",
+            Image =
+                thanos["image"].NonEmptyText ?? $"{MonitoringDocument.DefaultThanosRepository}:v{ThanosBlocks.GetVersion(desired.Spec)}",
             ImagePullPolicy = desired.Spec["imagePullPolicy"].NonEmptyText,
-            Args = ["sidecar", .. Arguments(desired, thanos)],
-            Env = NoneIfEmpty([
-                .. Variable(
+            Args = ["sidecar", .. RenderArguments(desired, thanos)],
+            Env = ToNullIfEmpty([
+                .. RenderSecretVariable(
                     ObjectStoreVariable,
                     thanos["objectStorageConfigFile"].NonEmptyText is null ? thanos["objectStorageConfig"] : default
                 ),
-                .. Variable(TracingVariable, thanos["tracingConfigFile"].NonEmptyText is null ? thanos["tracingConfig"] : default),
+                .. RenderSecretVariable(
+                    TracingVariable,
+                    thanos["tracingConfigFile"].NonEmptyText is null ? thanos["tracingConfig"] : default
+                ),
             ]),
-            Ports = [ServerContainer.Port(HttpPortName, HttpPort, "TCP"), ServerContainer.Port(GrpcPortName, GrpcPort, "TCP")],
-            Resources = Own<V1ResourceRequirements>(thanos["resources"]),
+            Ports = [ServerContainer.RenderPort(HttpPortName, HttpPort, "TCP"), ServerContainer.RenderPort(GrpcPortName, GrpcPort, "TCP")],
+            Resources = ReadAs<V1ResourceRequirements>(thanos["resources"]),
             SecurityContext = new V1SecurityContext
             {
                 AllowPrivilegeEscalation = false,
                 ReadOnlyRootFilesystem = true,
                 Capabilities = new V1Capabilities { Drop = ["ALL"] },
             },
-            ReadinessProbe = isLocal || Adds(thanos, "http.config") ? null : Probe,
+            ReadinessProbe = isLocal || HasExtraFlag(thanos, "http.config") ? null : Probe,
             TerminationMessagePolicy = "FallbackToLogsOnError",
-            VolumeMounts = NoneIfEmpty(mounts),
+            VolumeMounts = ToNullIfEmpty(mounts),
         };
     }
 
@@ -81,15 +85,15 @@ internal static class ThanosSidecar
             SuccessThreshold = 1,
         };
 
-    private static IEnumerable<string> Arguments(PrometheusDesired desired, SpecNode thanos)
+    private static IEnumerable<string> RenderArguments(PrometheusDesired desired, SpecNode thanos)
     {
         var spec = desired.Spec;
-        var version = ThanosBlocks.VersionOf(spec);
+        var version = ThanosBlocks.GetVersion(spec);
         var isEncrypted = WebConfiguration.IsEncrypted(spec);
         yield return $"--prometheus.url={(isEncrypted ? "https" : "http")}://localhost:{PrometheusNames.WebPort}/{desired.RoutePrefix}";
-        yield return $"--grpc-address={(IsLocal(thanos, "grpcListenLocal") ? Local : "")}:{GrpcPort}";
-        yield return $"--http-address={(IsLocal(thanos, "httpListenLocal") ? Local : "")}:{HttpPort}";
-        foreach (var argument in GrpcEncryption(thanos["grpcServerTlsConfig"], version).Concat(ObjectStore(spec)))
+        yield return $"--grpc-address={(IsLocal(thanos, "grpcListenLocal") ? Loopback : "")}:{GrpcPort}";
+        yield return $"--http-address={(IsLocal(thanos, "httpListenLocal") ? Loopback : "")}:{HttpPort}";
+        foreach (var argument in RenderGrpcTlsFlags(thanos["grpcServerTlsConfig"], version).Concat(RenderObjectStoreFlags(spec)))
         {
             yield return argument;
         }
@@ -110,8 +114,8 @@ internal static class ThanosSidecar
                     ("log.format", thanos["logFormat"].NonEmptyText ?? spec["logFormat"].NonEmptyText),
                     ("min-time", thanos["minTime"].NonEmptyText),
                     ("prometheus.ready_timeout", thanos["readyTimeout"].NonEmptyText),
-                    ("prometheus.get_config_timeout", Since(29, thanos["getConfigTimeout"])),
-                    ("prometheus.get_config_interval", Since(29, thanos["getConfigInterval"])),
+                    ("prometheus.get_config_timeout", GetIfSupported(29, thanos["getConfigTimeout"])),
+                    ("prometheus.get_config_interval", GetIfSupported(29, thanos["getConfigInterval"])),
                     // Skip certificate verification. The sidecar connects to localhost, and the certificate of Prometheus may not be valid
                     // for that name.
                     ("prometheus.http-client", isEncrypted ? "{tls_config: {insecure_skip_verify: true}}" : null),
@@ -129,13 +133,14 @@ internal static class ThanosSidecar
             yield return argument["value"].NonEmptyText is { } value ? $"--{argument["name"].Text}={value}" : $"--{argument["name"].Text}";
         }
 
-        string? Since(int minor, SpecNode value) => (version.Major, version.Minor).CompareTo((0, minor)) >= 0 ? value.NonEmptyText : null;
+        string? GetIfSupported(int minor, SpecNode value) =>
+            (version.Major, version.Minor).CompareTo((0, minor)) >= 0 ? value.NonEmptyText : null;
     }
 
     /// <summary>
     /// Returns the gRPC TLS flags. As in prometheus-operator, only file paths are supported. Validation rejects references to Secrets.
     /// </summary>
-    private static IEnumerable<string> GrpcEncryption(SpecNode tls, PrometheusVersion version)
+    private static IEnumerable<string> RenderGrpcTlsFlags(SpecNode tls, PrometheusVersion version)
     {
         (string Flag, int Since, string? Value)[] flags =
         [
@@ -143,7 +148,7 @@ internal static class ThanosSidecar
             ("key", 0, tls["keyFile"].NonEmptyText),
             ("client-ca", 0, tls["caFile"].NonEmptyText),
             // Convert TLS12 to 1.2, which is the format that Thanos expects.
-            ("min-version", 37, tls["minVersion"].NonEmptyText is { } least ? $"{least[3]}.{least[4]}" : null),
+            ("min-version", 37, tls["minVersion"].NonEmptyText is { } minVersion ? $"{minVersion[3]}.{minVersion[4]}" : null),
             // Thanos accepts one value per flag.
             .. tls["cipherSuites"].Texts.Select(cipher => ("ciphers", 42, cipher)),
             .. tls["curves"].Texts.Select(curve => ("curves", 42, curve)),
@@ -153,7 +158,7 @@ internal static class ThanosSidecar
             .Select(flag => $"--grpc-server-tls-{flag.Flag}={flag.Value}");
     }
 
-    private static IEnumerable<string> ObjectStore(SpecNode spec)
+    private static IEnumerable<string> RenderObjectStoreFlags(SpecNode spec)
     {
         if (!ThanosBlocks.AreUploaded(spec))
         {
@@ -164,7 +169,7 @@ internal static class ThanosSidecar
             ? $"--objstore.config-file={file}"
             : $"--objstore.config=$({ObjectStoreVariable})";
         yield return $"--tsdb.path={PrometheusNames.DataFolder}";
-        if (ThanosBlocks.CompactionOf(spec) == Compaction.AfterUpload)
+        if (ThanosBlocks.GetCompaction(spec) == Compaction.AfterUpload)
         {
             yield return $"--shipper.meta-file-name={ThanosBlocks.UploadsFile}";
             yield return "--shipper.ignore-unequal-block-size";
@@ -173,19 +178,20 @@ internal static class ThanosSidecar
 
     private static bool IsLocal(SpecNode thanos, string field) => thanos["listenLocal"].Boolean == true || thanos[field].Boolean == true;
 
-    private static bool Adds(SpecNode thanos, string flag) => thanos["additionalArgs"].Items.Any(argument => argument["name"].Text == flag);
+    private static bool HasExtraFlag(SpecNode thanos, string flag) =>
+        thanos["additionalArgs"].Items.Any(argument => argument["name"].Text == flag);
 
-    private static IEnumerable<V1EnvVar> Variable(string name, SpecNode selector) =>
+    private static IEnumerable<V1EnvVar> RenderSecretVariable(string name, SpecNode selector) =>
         selector.Exists
             ?
             [
                 new V1EnvVar
                 {
                     Name = name,
-                    ValueFrom = new V1EnvVarSource { SecretKeyRef = Own<V1SecretKeySelector>(selector) },
+                    ValueFrom = new V1EnvVarSource { SecretKeyRef = ReadAs<V1SecretKeySelector>(selector) },
                 },
             ]
             : [];
 
-    private static List<T>? NoneIfEmpty<T>(List<T> list) => list.Count == 0 ? null : list;
+    private static List<T>? ToNullIfEmpty<T>(List<T> list) => list.Count == 0 ? null : list;
 }

@@ -16,23 +16,29 @@ public static class PrometheusReport
     public static ClusterReport Create(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)
     {
         var context = new PrometheusComparison(desired, live, PrometheusHashes.Rendered);
-        var removed = desired.IsAgent ? "leaving" : "kept for queries";
+        var removedRole = desired.IsAgent ? "leaving" : "kept for queries";
         var report = new ServerReport(context)
         {
             Spec = SummarizeSpec(desired),
-            Conditions = [Ready(context), ServerConditions.Degraded(context), ServerConditions.Confirmed(context), Selected(context)],
+            Conditions =
+            [
+                ComputeReady(context),
+                ServerConditions.CreateDegraded(context),
+                ServerConditions.CreateConfirmed(context),
+                ComputeSelected(context),
+            ],
             Health = new(desired, live, PrometheusHealth.ListChecks(desired)),
-            GetRole = shard => shard.Index < desired.Shards ? "scraping" : removed,
+            GetRole = shard => shard.Index < desired.Shards ? "scraping" : removedRole,
             DescribeProcess = (shard, replica) => DescribeProcess(context, shard, replica),
         };
-        return report.Create(decision, note) with { Parts = [.. SelectedResourceReports.Report(desired, live)] };
+        return report.Create(decision, note) with { SelectedResources = [.. SelectedResourceReports.CreateReports(desired, live)] };
     }
 
     private static JsonObject SummarizeSpec(PrometheusDesired desired)
     {
-        var shown = new JsonObject
+        var summary = new JsonObject
         {
-            ["version"] = PrometheusRendering.VersionOf(desired).ToString(),
+            ["version"] = PrometheusRendering.GetVersion(desired).ToString(),
             ["shards"] = desired.Shards,
             ["replicas"] = desired.Replicas,
             ["paused"] = desired.Paused,
@@ -41,49 +47,49 @@ public static class PrometheusReport
         {
             if (desired.Spec[field].NonEmptyText is { } text)
             {
-                shown[field] = text;
+                summary[field] = text;
             }
         }
 
-        return shown;
+        return summary;
     }
 
-    private static Condition Ready(PrometheusComparison context)
+    private static Condition ComputeReady(PrometheusComparison context)
     {
-        var work = context.Desired.IsAgent ? "sends samples" : "serves queries";
-        var down = ListShardsWithout(replica => ProcessComparison.StateOf(replica) != Availability.Down);
-        if (down.Count > 0)
+        var activity = context.Desired.IsAgent ? "sends samples" : "serves queries";
+        var downShards = ListShardsWithout(replica => ProcessComparison.GetAvailability(replica) != Availability.Down);
+        if (downShards.Count > 0)
         {
-            return new("Ready", false, "ShardsDown", $"No replica is serving in {string.Join(", ", down)}");
+            return new("Ready", false, "ShardsDown", $"No replica is serving in {string.Join(", ", downShards)}");
         }
 
-        return ListShardsWithout(ProcessComparison.Serves).Count == 0
-            ? new("Ready", true, "EveryShardServes", $"Every shard has a replica that scrapes targets and {work}")
+        return ListShardsWithout(ProcessComparison.IsServing).Count == 0
+            ? new("Ready", true, "EveryShardServes", $"Every shard has a replica that scrapes targets and {activity}")
             : ServerConditions.ReadyUnknown;
 
         List<string> ListShardsWithout(Func<ReplicaLive, bool> matches) =>
             [
                 .. context
-                    .Pods.ActiveShards.Where(shard => context.Live.Shard(shard)?.Replicas.Any(matches) != true)
-                    .Select(context.Names.Shard),
+                    .Pods.ActiveShards.Where(shard => context.Live.FindShard(shard)?.Replicas.Any(matches) != true)
+                    .Select(context.Names.GetShardName),
             ];
     }
 
-    private static Condition Selected(PrometheusComparison context)
+    private static Condition ComputeSelected(PrometheusComparison context)
     {
         var rendered = context.Live.Rendered;
-        var count = rendered.Selection.Count(item => item.IsIn);
-        var counted = $"{count} of {rendered.Selection.Length} {(context.Desired.IsAgent ? "monitors" : "monitors and rules")}";
-        return ServerConditions.DescribeInvalidResources(rendered) is { } invalid
-            ? new("Selected", false, "ObjectsWithFaults", invalid)
-            : new("Selected", count > 0, count > 0 ? "Selected" : "NothingSelected", $"{counted} are selected");
+        var count = rendered.Selection.Count(item => item.IsIncluded);
+        var countText = $"{count} of {rendered.Selection.Length} {(context.Desired.IsAgent ? "monitors" : "monitors and rules")}";
+        return ServerConditions.DescribeInvalidResources(rendered) is { } errorMessage
+            ? new("Selected", false, "ObjectsWithFaults", errorMessage)
+            : new("Selected", count > 0, count > 0 ? "Selected" : "NothingSelected", $"{countText} are selected");
     }
 
     private static string DescribeProcess(PrometheusComparison context, ShardLive shard, ReplicaLive replica) =>
-        replica.Process()! switch
+        replica.GetProcess()! switch
         {
             { Ready: false } => context.Desired.IsAgent ? "replaying unsent samples" : "replaying the write-ahead log",
-            _ when context.Processes.HasReadAnEdit(shard, replica) => "runs a manually edited configuration",
+            _ when context.Processes.HasLoadedEdit(shard, replica) => "runs a manually edited configuration",
             _ when context.Desired.IsAgent => "runs the published configuration",
             { RuleGroups: var groups } => $"runs the published configuration, {groups} rule {(groups == 1 ? "group" : "groups")}",
         };

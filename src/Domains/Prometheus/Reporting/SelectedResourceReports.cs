@@ -9,32 +9,37 @@ namespace GitOpsOperator.Domains.Prometheus.Reporting;
 /// <summary>Reports the state of each monitor and rule, so that authors can see whether Prometheus has loaded their resources.</summary>
 internal static partial class SelectedResourceReports
 {
-    private const int ShownDigits = 8;
+    private const int ShortCommitLength = 8;
 
-    public static IEnumerable<SelectedResourceReport> Report(PrometheusDesired desired, PrometheusLive live)
+    public static IEnumerable<SelectedResourceReport> CreateReports(PrometheusDesired desired, PrometheusLive live)
     {
-        var atWork = live.Confirmed;
+        var activeFiles = live.Confirmed;
         var files = live.Rendered.Files;
-        var isAllAtWork = atWork is not null && atWork.Digest == files?.Digest;
-        var isFallbackAtWork = atWork is not null && atWork.Digest == live.Rendered.Fallback?.Digest;
-        var before = atWork is null || isAllAtWork ? null : TextsOf(atWork);
-        var after = before is null || files is null ? null : TextsOf(files);
+        var isAllActive = activeFiles is not null && activeFiles.Digest == files?.Digest;
+        var isFallbackActive = activeFiles is not null && activeFiles.Digest == live.Rendered.Fallback?.Digest;
+        var before = activeFiles is null || isAllActive ? null : IndexTexts(activeFiles);
+        var after = before is null || files is null ? null : IndexTexts(files);
         foreach (var item in live.Rendered.Selection)
         {
-            var isThere =
-                isAllAtWork || (TextOf(before, item) is { Length: > 0 } text && (isFallbackAtWork || text == TextOf(after, item)));
-            yield return new(item.Name, item.Place, item is { IsIn: true, Fault: null } && isThere, DescribeState(desired, item, isThere));
+            var isLoaded =
+                isAllActive || (FindText(before, item) is { Length: > 0 } text && (isFallbackActive || text == FindText(after, item)));
+            yield return new(
+                item.Name,
+                item.Location,
+                item is { IsIncluded: true, Error: null } && isLoaded,
+                DescribeState(desired, item, isLoaded)
+            );
         }
     }
 
     private static string DescribeState(PrometheusDesired desired, SelectedObject item, bool isLoaded)
     {
-        if (!item.IsIn)
+        if (!item.IsIncluded)
         {
-            return $"{(item.Fault is null ? "not selected" : "skipped")}: {item.Reason}";
+            return $"{(item.Error is null ? "not selected" : "skipped")}: {item.Reason}";
         }
 
-        if (item.Fault is not null)
+        if (item.Error is not null)
         {
             return item.Reason;
         }
@@ -44,36 +49,36 @@ internal static partial class SelectedResourceReports
             return "not loaded yet";
         }
 
-        return desired.PartCommits.GetValueOrDefault(PathOf(item.Place)) is { } commit
-            ? $"active since {commit[..Math.Min(ShownDigits, commit.Length)]}"
+        return desired.ResourceCommits.GetValueOrDefault(GetPath(item.Location)) is { } commit
+            ? $"active since {commit[..Math.Min(ShortCommitLength, commit.Length)]}"
             : "active";
     }
 
     /// <summary>Removes the line number from a <c>path:line</c> location.</summary>
-    private static string PathOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
+    private static string GetPath(string location) => location[..Math.Max(0, location.LastIndexOf(':'))];
 
     /// <summary>
     /// Returns the rendered text of a monitor or rule. A rule file gets a different name if its normal name collides with another file, so
-    /// the lookup tries both names (see <see cref="RuleFile.NamesOf"/>).
+    /// the lookup tries both names (see <see cref="RuleFile.AssignFileNames"/>).
     /// </summary>
-    private static string? TextOf(Dictionary<string, string>? texts, SelectedObject item) =>
-        item.Name.Split(' ', '/') is [var kind, var space, var name] && kind == MonitoringKind.PrometheusRule.Name
-            ? texts?.GetValueOrDefault($"{space}-{name}.yaml") + texts?.GetValueOrDefault($"{space}_{name}.yaml")
+    private static string? FindText(Dictionary<string, string>? texts, SelectedObject item) =>
+        item.Name.Split(' ', '/') is [var kind, var namespaceName, var name] && kind == MonitoringKind.PrometheusRule.Name
+            ? texts?.GetValueOrDefault($"{namespaceName}-{name}.yaml") + texts?.GetValueOrDefault($"{namespaceName}_{name}.yaml")
             : texts?.GetValueOrDefault(item.Name);
 
     /// <summary>Returns the rendered jobs keyed by monitor, and the rule files keyed by file name.</summary>
-    private static Dictionary<string, string> TextsOf(PrometheusFiles files)
+    private static Dictionary<string, string> IndexTexts(PrometheusFiles files)
     {
         var texts = files
             .Rules.SelectMany(map => map.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
-        var withJobs = files.Jobs.Select(jobs => jobs.Text).Prepend(files.Shards[0].Text);
-        foreach (var job in withJobs.SelectMany(text => Job().Split(text).Skip(1)))
+        var jobTexts = files.Jobs.Select(jobs => jobs.Text).Prepend(files.Shards[0].Text);
+        foreach (var job in jobTexts.SelectMany(text => JobStart().Split(text).Skip(1)))
         {
-            if (RenderingWithValues.MonitorOf(job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))]) is { } monitor)
+            if (RenderingWithValues.FindMonitor(job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))]) is { } monitor)
             {
-                texts[monitor] = texts.GetValueOrDefault(monitor) + End().Split(job)[0].TrimEnd('\n');
+                texts[monitor] = texts.GetValueOrDefault(monitor) + NextSection().Split(job)[0].TrimEnd('\n');
             }
         }
 
@@ -82,8 +87,8 @@ internal static partial class SelectedResourceReports
 
     /// <summary>Matches the start of the top-level section that follows the last job.</summary>
     [GeneratedRegex("\n(?=[a-z])", RegexOptions.CultureInvariant)]
-    private static partial Regex End();
+    private static partial Regex NextSection();
 
     [GeneratedRegex("^- job_name: ", RegexOptions.Multiline | RegexOptions.CultureInvariant)]
-    private static partial Regex Job();
+    private static partial Regex JobStart();
 }

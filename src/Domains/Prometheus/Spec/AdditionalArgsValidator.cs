@@ -8,83 +8,83 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// <summary>Validates the <c>additionalArgs</c> of Prometheus and of the Thanos sidecar.</summary>
 internal static class AdditionalArgsValidator
 {
-    private static readonly Dictionary<string, ManagedFlag> Given = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, ManagedFlag> ServerFlags = new(StringComparer.Ordinal)
     {
-        ["config.file"] = ManagedFlag.Always(),
-        ["storage.tsdb.path"] = ManagedFlag.Always(),
-        ["storage.tsdb.retention.time"] = ManagedFlag.Always("retention"),
-        ["web.enable-lifecycle"] = ManagedFlag.Always(),
-        ["web.route-prefix"] = ManagedFlag.Always("routePrefix"),
+        ["config.file"] = ManagedFlag.SetAlways(),
+        ["storage.tsdb.path"] = ManagedFlag.SetAlways(),
+        ["storage.tsdb.retention.time"] = ManagedFlag.SetAlways("retention"),
+        ["web.enable-lifecycle"] = ManagedFlag.SetAlways(),
+        ["web.route-prefix"] = ManagedFlag.SetAlways("routePrefix"),
         ["log.format"] = new("logFormat", spec => spec["logFormat"].NonEmptyText is not (null or "logfmt")),
         ["log.level"] = new("logLevel", spec => spec["logLevel"].NonEmptyText is not (null or "info")),
-        ["query.lookback-delta"] = ManagedFlag.IfSet("query", "lookbackDelta"),
-        ["query.max-concurrency"] = ManagedFlag.IfSet("query", "maxConcurrency"),
+        ["query.lookback-delta"] = ManagedFlag.SetIfPresent("query", "lookbackDelta"),
+        ["query.max-concurrency"] = ManagedFlag.SetIfPresent("query", "maxConcurrency"),
         ["query.max-samples"] = new("query.maxSamples", spec => spec["query"]["maxSamples"].WholeNumber is not (null or 0)),
-        ["query.timeout"] = ManagedFlag.IfSet("query", "timeout"),
-        ["rules.alert.for-grace-period"] = ManagedFlag.IfSet("rules", "alert", "forGracePeriod"),
-        ["rules.alert.for-outage-tolerance"] = ManagedFlag.IfSet("rules", "alert", "forOutageTolerance"),
-        ["rules.alert.resend-delay"] = ManagedFlag.IfSet("rules", "alert", "resendDelay"),
-        ["storage.tsdb.allow-overlapping-compaction"] = new("", spec => Uploads(spec) && spec["tsdb"]["outOfOrderTimeWindow"].Exists),
-        ["storage.tsdb.delay-compact-file.path"] = new("", Uploads),
-        ["storage.tsdb.max-block-duration"] = new("thanos.blockSize", HasBlocksOfOneLength),
-        ["storage.tsdb.min-block-duration"] = new("thanos.blockSize", HasBlocksOfOneLength),
-        ["storage.tsdb.retention.size"] = ManagedFlag.IfSet("retentionSize"),
-        ["storage.tsdb.wal-compression"] = ManagedFlag.IfSet("walCompression"),
+        ["query.timeout"] = ManagedFlag.SetIfPresent("query", "timeout"),
+        ["rules.alert.for-grace-period"] = ManagedFlag.SetIfPresent("rules", "alert", "forGracePeriod"),
+        ["rules.alert.for-outage-tolerance"] = ManagedFlag.SetIfPresent("rules", "alert", "forOutageTolerance"),
+        ["rules.alert.resend-delay"] = ManagedFlag.SetIfPresent("rules", "alert", "resendDelay"),
+        ["storage.tsdb.allow-overlapping-compaction"] = new("", spec => UploadsBlocks(spec) && spec["tsdb"]["outOfOrderTimeWindow"].Exists),
+        ["storage.tsdb.delay-compact-file.path"] = new("", UploadsBlocks),
+        ["storage.tsdb.max-block-duration"] = new("thanos.blockSize", HasFixedBlockSize),
+        ["storage.tsdb.min-block-duration"] = new("thanos.blockSize", HasFixedBlockSize),
+        ["storage.tsdb.retention.size"] = ManagedFlag.SetIfPresent("retentionSize"),
+        ["storage.tsdb.wal-compression"] = ManagedFlag.SetIfPresent("walCompression"),
         ["web.config.file"] = new("web.tlsConfig", spec => !spec["web"]["tlsConfig"].IsBlank || !spec["web"]["httpConfig"].IsBlank),
-        ["web.enable-admin-api"] = ManagedFlag.IfTrue("enableAdminAPI"),
-        ["web.enable-otlp-receiver"] = ManagedFlag.IfTrue("enableOTLPReceiver"),
-        ["web.enable-remote-write-receiver"] = ManagedFlag.IfTrue("enableRemoteWriteReceiver"),
-        ["web.external-url"] = ManagedFlag.IfSet("externalUrl"),
-        ["web.listen-address"] = ManagedFlag.IfTrue("listenLocal"),
-        ["web.max-connections"] = ManagedFlag.IfSet("web", "maxConnections"),
-        ["web.page-title"] = ManagedFlag.IfSet("web", "pageTitle"),
+        ["web.enable-admin-api"] = ManagedFlag.SetIfTrue("enableAdminAPI"),
+        ["web.enable-otlp-receiver"] = ManagedFlag.SetIfTrue("enableOTLPReceiver"),
+        ["web.enable-remote-write-receiver"] = ManagedFlag.SetIfTrue("enableRemoteWriteReceiver"),
+        ["web.external-url"] = ManagedFlag.SetIfPresent("externalUrl"),
+        ["web.listen-address"] = ManagedFlag.SetIfTrue("listenLocal"),
+        ["web.max-connections"] = ManagedFlag.SetIfPresent("web", "maxConnections"),
+        ["web.page-title"] = ManagedFlag.SetIfPresent("web", "pageTitle"),
     };
 
-    private static readonly Dictionary<string, ManagedFlag> GivenToAgents = new(
-        Given.Where(entry => !PrometheusFlags.IsServerOnly(entry.Key)),
+    private static readonly Dictionary<string, ManagedFlag> AgentFlags = new(
+        ServerFlags.Where(entry => !PrometheusFlags.IsServerOnly(entry.Key)),
         StringComparer.Ordinal
     )
     {
-        ["agent"] = ManagedFlag.Always(),
-        ["storage.agent.path"] = ManagedFlag.Always(),
-        ["storage.agent.wal-compression"] = ManagedFlag.IfSet("walCompression"),
+        ["agent"] = ManagedFlag.SetAlways(),
+        ["storage.agent.path"] = ManagedFlag.SetAlways(),
+        ["storage.agent.wal-compression"] = ManagedFlag.SetIfPresent("walCompression"),
     };
 
-    private static readonly Dictionary<string, ManagedFlag> GivenToSidecars = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, ManagedFlag> SidecarFlags = new(StringComparer.Ordinal)
     {
-        ["grpc-address"] = ManagedFlag.Always("thanos.grpcListenLocal"),
-        ["http-address"] = ManagedFlag.Always("thanos.httpListenLocal"),
-        ["prometheus.url"] = ManagedFlag.Always(),
-        ["grpc-server-tls-cert"] = ManagedFlag.IfSet("thanos", "grpcServerTlsConfig", "certFile"),
-        ["grpc-server-tls-ciphers"] = IfListed("thanos", "grpcServerTlsConfig", "cipherSuites"),
-        ["grpc-server-tls-client-ca"] = ManagedFlag.IfSet("thanos", "grpcServerTlsConfig", "caFile"),
-        ["grpc-server-tls-curves"] = IfListed("thanos", "grpcServerTlsConfig", "curves"),
-        ["grpc-server-tls-key"] = ManagedFlag.IfSet("thanos", "grpcServerTlsConfig", "keyFile"),
-        ["grpc-server-tls-min-version"] = ManagedFlag.IfSet("thanos", "grpcServerTlsConfig", "minVersion"),
+        ["grpc-address"] = ManagedFlag.SetAlways("thanos.grpcListenLocal"),
+        ["http-address"] = ManagedFlag.SetAlways("thanos.httpListenLocal"),
+        ["prometheus.url"] = ManagedFlag.SetAlways(),
+        ["grpc-server-tls-cert"] = ManagedFlag.SetIfPresent("thanos", "grpcServerTlsConfig", "certFile"),
+        ["grpc-server-tls-ciphers"] = CreateListFlag("thanos", "grpcServerTlsConfig", "cipherSuites"),
+        ["grpc-server-tls-client-ca"] = ManagedFlag.SetIfPresent("thanos", "grpcServerTlsConfig", "caFile"),
+        ["grpc-server-tls-curves"] = CreateListFlag("thanos", "grpcServerTlsConfig", "curves"),
+        ["grpc-server-tls-key"] = ManagedFlag.SetIfPresent("thanos", "grpcServerTlsConfig", "keyFile"),
+        ["grpc-server-tls-min-version"] = ManagedFlag.SetIfPresent("thanos", "grpcServerTlsConfig", "minVersion"),
         ["log.format"] = new("thanos.logFormat", spec => HasText(spec["thanos"]["logFormat"]) || HasText(spec["logFormat"])),
         ["log.level"] = new("thanos.logLevel", spec => HasText(spec["thanos"]["logLevel"]) || HasText(spec["logLevel"])),
-        ["min-time"] = ManagedFlag.IfSet("thanos", "minTime"),
-        ["objstore.config"] = new("thanos.objectStorageConfig", Uploads),
-        ["objstore.config-file"] = new("thanos.objectStorageConfigFile", Uploads),
-        ["prometheus.get_config_interval"] = ManagedFlag.IfSet("thanos", "getConfigInterval"),
-        ["prometheus.get_config_timeout"] = ManagedFlag.IfSet("thanos", "getConfigTimeout"),
+        ["min-time"] = ManagedFlag.SetIfPresent("thanos", "minTime"),
+        ["objstore.config"] = new("thanos.objectStorageConfig", UploadsBlocks),
+        ["objstore.config-file"] = new("thanos.objectStorageConfigFile", UploadsBlocks),
+        ["prometheus.get_config_interval"] = ManagedFlag.SetIfPresent("thanos", "getConfigInterval"),
+        ["prometheus.get_config_timeout"] = ManagedFlag.SetIfPresent("thanos", "getConfigTimeout"),
         ["prometheus.http-client"] = new("", IsEncrypted),
         ["prometheus.http-client-file"] = new("", IsEncrypted),
-        ["prometheus.ready_timeout"] = ManagedFlag.IfSet("thanos", "readyTimeout"),
+        ["prometheus.ready_timeout"] = ManagedFlag.SetIfPresent("thanos", "readyTimeout"),
         ["shipper.ignore-unequal-block-size"] = new("", CompactsAfterUpload),
         ["shipper.meta-file-name"] = new("", CompactsAfterUpload),
-        ["tracing.config"] = new("thanos.tracingConfig", Traces),
-        ["tracing.config-file"] = new("thanos.tracingConfigFile", Traces),
-        ["tsdb.path"] = new("", Uploads),
+        ["tracing.config"] = new("thanos.tracingConfig", HasTracing),
+        ["tracing.config-file"] = new("thanos.tracingConfigFile", HasTracing),
+        ["tsdb.path"] = new("", UploadsBlocks),
     };
 
     private static readonly ProgramArgumentValidator ServerArguments = new(
         PrometheusFlags.Prometheus,
-        Given,
-        PrometheusRules.RefusedByPrometheus
+        ServerFlags,
+        PrometheusValidationRules.RefusedByPrometheus
     )
     {
-        IsTableTried = true,
+        IsTableVerified = true,
         FindModeError = name =>
             PrometheusFlags.IsAgentOnly(name)
                 ? "is valid only in agent mode and would prevent this server from starting. Remove the flag"
@@ -93,11 +93,11 @@ internal static class AdditionalArgsValidator
 
     private static readonly ProgramArgumentValidator AgentArguments = new(
         PrometheusFlags.Prometheus,
-        GivenToAgents,
-        PrometheusRules.RefusedByPrometheus
+        AgentFlags,
+        PrometheusValidationRules.RefusedByPrometheus
     )
     {
-        IsTableTried = true,
+        IsTableVerified = true,
         FindModeError = name =>
             PrometheusFlags.IsServerOnly(name)
                 ? "is valid only in server mode and would prevent this agent from starting. Remove the flag"
@@ -106,52 +106,52 @@ internal static class AdditionalArgsValidator
 
     private static readonly ProgramArgumentValidator SidecarArguments = new(
         PrometheusFlags.Sidecar,
-        GivenToSidecars,
-        PrometheusRules.RefusedByPrometheus
+        SidecarFlags,
+        PrometheusValidationRules.RefusedByPrometheus
     );
 
     /// <summary>The names of the flags that the operator may pass to a Prometheus server.</summary>
-    public static IReadOnlyCollection<string> Names => Given.Keys;
+    public static IReadOnlyCollection<string> Names => ServerFlags.Keys;
 
     /// <summary>The names of the flags that the operator may pass to the Thanos sidecar.</summary>
-    public static IReadOnlyCollection<string> SidecarNames => GivenToSidecars.Keys;
+    public static IReadOnlyCollection<string> SidecarNames => SidecarFlags.Keys;
 
-    /// <param name="read">The spec with the API server's defaults applied.</param>
-    public static void Check(Fields spec, SpecNode read, bool isAgent)
+    /// <param name="parsedSpec">The spec with the API server's defaults applied.</param>
+    public static void Check(Fields spec, SpecNode parsedSpec, bool isAgent)
     {
         (isAgent ? AgentArguments : ServerArguments).Check(
             spec.Findings,
             spec.Mapping["additionalArgs"],
             "spec.additionalArgs",
-            read,
-            Release(read["version"])
+            parsedSpec,
+            ParseRelease(parsedSpec["version"])
         );
         SidecarArguments.Check(
             spec.Findings,
             (spec.Mapping["thanos"] as YamlMapping)?["additionalArgs"],
             "spec.thanos.additionalArgs",
-            read,
-            ReleaseOfSidecar(read["thanos"])
+            parsedSpec,
+            FindSidecarRelease(parsedSpec["thanos"])
         );
     }
 
-    private static (int Major, int Minor)? Release(SpecNode version) =>
-        PrometheusVersion.TryParse(version.Text, out var known) ? (known.Major, known.Minor) : null;
+    private static (int Major, int Minor)? ParseRelease(SpecNode version) =>
+        PrometheusVersion.TryParse(version.Text, out var parsed) ? (parsed.Major, parsed.Minor) : null;
 
     /// <summary>
     /// Returns the Thanos release of the sidecar. If the manifest sets neither a version nor an image, returns the newest known release.
     /// Returns null if the manifest sets a custom image without a version.
     /// </summary>
-    private static (int Major, int Minor)? ReleaseOfSidecar(SpecNode thanos) =>
-        Release(thanos["version"]) ?? (HasText(thanos["image"]) ? null : PrometheusFlags.Sidecar.Newest);
+    private static (int Major, int Minor)? FindSidecarRelease(SpecNode thanos) =>
+        ParseRelease(thanos["version"]) ?? (HasText(thanos["image"]) ? null : PrometheusFlags.Sidecar.Newest);
 
-    private static ManagedFlag IfListed(params string[] path) =>
+    private static ManagedFlag CreateListFlag(params string[] path) =>
         new(string.Join('.', path), spec => path.Aggregate(spec, (node, field) => node[field]).Count > 0);
 
     private static bool HasText(SpecNode field) => field.NonEmptyText is not null;
 
     /// <summary>Returns true if the Thanos sidecar uploads blocks to object storage.</summary>
-    private static bool Uploads(SpecNode spec) =>
+    private static bool UploadsBlocks(SpecNode spec) =>
         spec["thanos"]["objectStorageConfig"].Exists || HasText(spec["thanos"]["objectStorageConfigFile"]);
 
     /// <summary>
@@ -159,14 +159,14 @@ internal static class AdditionalArgsValidator
     /// 0.41. If the manifest specifies no Prometheus version, a version before 3.9 is assumed.
     /// </summary>
     private static bool CompactsAfterUpload(SpecNode spec) =>
-        Uploads(spec)
+        UploadsBlocks(spec)
         && spec["disableCompaction"].Boolean != true
-        && Release(spec["version"])?.CompareTo((3, 9)) >= 0
-        && (Release(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.Newest).CompareTo((0, 41)) >= 0;
+        && ParseRelease(spec["version"])?.CompareTo((3, 9)) >= 0
+        && (ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.Newest).CompareTo((0, 41)) >= 0;
 
-    private static bool HasBlocksOfOneLength(SpecNode spec) => spec["disableCompaction"].Boolean == true || Uploads(spec);
+    private static bool HasFixedBlockSize(SpecNode spec) => spec["disableCompaction"].Boolean == true || UploadsBlocks(spec);
 
     private static bool IsEncrypted(SpecNode spec) => !spec["web"]["tlsConfig"].IsBlank;
 
-    private static bool Traces(SpecNode spec) => spec["thanos"]["tracingConfig"].Exists || HasText(spec["thanos"]["tracingConfigFile"]);
+    private static bool HasTracing(SpecNode spec) => spec["thanos"]["tracingConfig"].Exists || HasText(spec["thanos"]["tracingConfigFile"]);
 }

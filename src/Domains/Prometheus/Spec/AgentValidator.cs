@@ -9,7 +9,7 @@ internal static class AgentValidator
     private const string DaemonSet = "DaemonSet";
 
     /// <summary>The fields that prometheus-operator's CRD rejects in combination with <c>mode: DaemonSet</c>.</summary>
-    private static readonly string[] NotOnEachNode =
+    private static readonly string[] StatefulSetOnlyFields =
     [
         "additionalScrapeConfigs",
         "persistentVolumeClaimRetentionPolicy",
@@ -31,47 +31,47 @@ internal static class AgentValidator
                 + "Remove the field"
             : null;
 
-    /// <param name="read">The spec with the API server's defaults applied.</param>
-    public static void Check(Fields spec, SpecNode read)
+    /// <param name="parsedSpec">The spec with the API server's defaults applied.</param>
+    public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        if (read["mode"].Text == DaemonSet)
+        if (parsedSpec["mode"].Text == DaemonSet)
         {
-            foreach (var field in NotOnEachNode.Where(spec.Has))
+            foreach (var field in StatefulSetOnlyFields.Where(spec.Has))
             {
-                Refuse(spec, field);
+                RejectField(spec, field);
             }
 
-            if (read["shards"].WholeNumber > 1)
+            if (parsedSpec["shards"].WholeNumber > 1)
             {
-                Refuse(spec, "shards");
+                RejectField(spec, "shards");
             }
         }
 
-        if (PrometheusVersion.TryParse(read["version"].Text, out var version) && version < PrometheusMode.AgentSince)
+        if (PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) && version < PrometheusMode.AgentSince)
         {
-            spec.Error(
+            spec.AddError(
                 "version",
                 $"Prometheus {version} does not support agent mode. Use {PrometheusMode.AgentSince} or later",
-                PrometheusRules.Agent
+                PrometheusValidationRules.Agent
             );
         }
 
-        if (read["remoteWrite"].Count == 0)
+        if (parsedSpec["remoteWrite"].Count == 0)
         {
             spec.Findings.Warn(
                 spec.Location,
-                spec.PathOf("remoteWrite"),
+                spec.GetPath("remoteWrite"),
                 "missing remote write endpoint. An agent does not store data, so all scraped samples would be lost. Add an endpoint",
-                PrometheusRules.Agent
+                PrometheusValidationRules.Agent
             );
         }
     }
 
-    private static void Refuse(Fields spec, string field) =>
-        spec.Error(
+    private static void RejectField(Fields spec, string field) =>
+        spec.AddError(
             field,
             $"cannot be used in {DaemonSet} mode. In this mode, each node runs one agent that has no storage and scrapes only "
                 + "the PodMonitor targets on that node. Remove this field or change the mode",
-            PrometheusRules.Agent
+            PrometheusValidationRules.Agent
         );
 }

@@ -15,18 +15,18 @@ internal static class FlagFieldValidator
         "rules.alert.resendDelay",
     ];
 
-    /// <param name="read">The spec with the API server's defaults applied.</param>
-    public static void Check(Fields spec, SpecNode read)
+    /// <param name="parsedSpec">The spec with the API server's defaults applied.</param>
+    public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var flags = new FlagValueValidator(spec, read, "prometheus", PrometheusRules.RefusedByPrometheus);
-        flags.Require(
+        var flags = new FlagValueValidator(spec, parsedSpec, "prometheus", PrometheusValidationRules.RefusedByPrometheus);
+        flags.ValidateField(
             "externalUrl",
             url => !IsQuoted(url) && FlagValueValidator.MayBeUrl(url),
             "Specify a URL such as https://prometheus.example.org"
         );
         foreach (var field in Durations)
         {
-            flags.Require(field, text => PrometheusDuration.TryParse(text, out _), "Specify a duration such as 30s or 1h30m");
+            flags.ValidateField(field, text => PrometheusDuration.TryParse(text, out _), "Specify a duration such as 30s or 1h30m");
         }
     }
 

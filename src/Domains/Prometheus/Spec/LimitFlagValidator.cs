@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 internal static class LimitFlagValidator
 {
-    private const long Largest = long.MaxValue / 2;
+    private const long MaxLimit = long.MaxValue / 2;
 
     private static readonly (string Part, string Field, string Flag, string? Waiting, int Default)[] Limits =
     [
@@ -22,12 +22,12 @@ internal static class LimitFlagValidator
     public static void Check(Fields spec)
     {
         var arguments = (spec.Mapping["additionalArgs"] as YamlSequence)?.Items ?? [];
-        foreach (var (part, field, flag, waiting, usual) in Limits)
+        foreach (var (section, field, flag, blockedRequests, defaultLimit) in Limits)
         {
-            Check((spec.Mapping[part] as YamlMapping)?[field], $"spec.{part}.{field}");
+            Check((spec.Mapping[section] as YamlMapping)?[field], $"spec.{section}.{field}");
             foreach (var (index, item) in arguments.Index())
             {
-                if (item is YamlMapping argument && Text(argument["name"]) == flag)
+                if (item is YamlMapping argument && GetText(argument["name"]) == flag)
                 {
                     Check(argument["value"], $"spec.additionalArgs[{index}].value");
                 }
@@ -35,21 +35,21 @@ internal static class LimitFlagValidator
 
             void Check(YamlNode? limit, string path)
             {
-                var problem = Text(limit) switch
+                var problem = GetText(limit) switch
                 {
-                    "0" when waiting is not null => $"a limit of 0 blocks {waiting}. Specify at least 1",
-                    var text when long.TryParse(text, CultureInfo.InvariantCulture, out var value) && value > Largest =>
+                    "0" when blockedRequests is not null => $"a limit of 0 blocks {blockedRequests}. Specify at least 1",
+                    var text when long.TryParse(text, CultureInfo.InvariantCulture, out var value) && value > MaxLimit =>
                         "the limit is too large, and Prometheus would read it as a negative number. Specify a smaller value",
                     _ => null,
                 };
                 if (problem is not null)
                 {
-                    var message = $"{problem}, or remove the setting to use the default of {usual}";
-                    spec.Findings.Error(limit!.Location, path, message, PrometheusRules.RefusedByPrometheus);
+                    var message = $"{problem}, or remove the setting to use the default of {defaultLimit}";
+                    spec.Findings.AddError(limit!.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
                 }
             }
         }
     }
 
-    private static string? Text(YamlNode? node) => (node as YamlScalar)?.Text;
+    private static string? GetText(YamlNode? node) => (node as YamlScalar)?.Text;
 }

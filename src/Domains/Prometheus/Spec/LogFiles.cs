@@ -35,7 +35,7 @@ internal static class LogFiles
     private static readonly string[] Devices = ["/dev", "/proc"];
 
     /// <summary>Returns the path of a log file as it appears in the configuration.</summary>
-    public static string PathOf(string file) => HasFolder(file) ? file : $"{Folder}/{file}";
+    public static string GetPath(string file) => HasFolder(file) ? file : $"{Folder}/{file}";
 
     public static bool HasFolder(string file) => file.Contains('/', StringComparison.Ordinal);
 
@@ -43,64 +43,64 @@ internal static class LogFiles
     /// Returns true if the pod may need <see cref="Volume"/>. The pod still omits the volume if the Prometheus version does not support the
     /// log file.
     /// </summary>
-    public static bool HaveVolume(SpecNode spec) =>
+    public static bool MayNeedVolume(SpecNode spec) =>
         !IsMounted(spec, Folder) && Files.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
 
     /// <summary>Returns true if the manifest mounts a volume at the folder or at one of its parents.</summary>
     public static bool IsMounted(SpecNode spec, string folder) =>
         spec["volumeMounts"]
-            .Items.Concat(ContainerOf(spec)["volumeMounts"].Items)
+            .Items.Concat(FindServerContainer(spec)["volumeMounts"].Items)
             .Any(mount => mount["mountPath"].NonEmptyText is { } path && IsBelow(folder, path));
 
-    public static void Check(Fields spec, SpecNode read)
+    public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var segments = read[QueryLogField].NonEmptyText?.Split('/') ?? [];
+        var segments = parsedSpec[QueryLogField].NonEmptyText?.Split('/') ?? [];
         if (segments.Any(name => Encoding.UTF8.GetByteCount(name) > MaxFileNameBytes))
         {
             var message =
                 $"the file name is longer than {MaxFileNameBytes} bytes, so Prometheus cannot create the file. Use a shorter name";
-            spec.Error(QueryLogField, message, PrometheusRules.RefusedByPrometheus);
+            spec.AddError(QueryLogField, message, PrometheusValidationRules.RefusedByPrometheus);
             return;
         }
 
-        if (ContainerOf(read)["securityContext"]["readOnlyRootFilesystem"].Boolean == false)
+        if (FindServerContainer(parsedSpec)["securityContext"]["readOnlyRootFilesystem"].Boolean == false)
         {
             return;
         }
 
-        string[] writable = [.. Devices, DataFolder, .. HaveVolume(read) ? [Folder] : Array.Empty<string>()];
-        var release = PrometheusVersion.TryParse(read["version"].Text, out var version) ? version : (PrometheusVersion?)null;
+        string[] writableFolders = [.. Devices, DataFolder, .. MayNeedVolume(parsedSpec) ? [Folder] : Array.Empty<string>()];
+        var release = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) ? version : (PrometheusVersion?)null;
         foreach (var (field, _) in Files.Where(file => !(release < file.Since)))
         {
             if (
-                read[field].NonEmptyText is not { } file
+                parsedSpec[field].NonEmptyText is not { } file
                 || !HasFolder(file)
-                || writable.Any(folder => IsBelow(file, folder))
-                || IsMounted(read, file)
+                || writableFolders.Any(folder => IsBelow(file, folder))
+                || IsMounted(parsedSpec, file)
             )
             {
                 continue;
             }
 
-            var fault =
-                $"Prometheus cannot write to {DisplayText.Quoted(file)} and would reject the configuration. Specify a file name without a "
+            var problem =
+                $"Prometheus cannot write to {DisplayText.Quote(file)} and would reject the configuration. Specify a file name without a "
                 + "directory, such as query.log, or mount a volume at that path with spec.volumes and spec.volumeMounts";
 
             // Report an error only if Prometheus will definitely fail to open the file, and a warning otherwise. Failure is not certain
             // with a custom image, which may declare a writable volume. It is also not certain for the scrape failure log, which Prometheus
             // opens only if jobs exist.
-            if (field == QueryLogField && read["image"].NonEmptyText is null)
+            if (field == QueryLogField && parsedSpec["image"].NonEmptyText is null)
             {
-                spec.Error(field, fault, PrometheusRules.RefusedByPrometheus);
+                spec.AddError(field, problem, PrometheusValidationRules.RefusedByPrometheus);
             }
             else
             {
-                spec.Warn(field, fault, PrometheusRules.RefusedByPrometheus);
+                spec.Warn(field, problem, PrometheusValidationRules.RefusedByPrometheus);
             }
         }
     }
 
-    private static SpecNode ContainerOf(SpecNode spec) =>
+    private static SpecNode FindServerContainer(SpecNode spec) =>
         spec["containers"].Items.FirstOrDefault(container => container["name"].Text == "prometheus");
 
     private static bool IsBelow(string path, string folder) => $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);

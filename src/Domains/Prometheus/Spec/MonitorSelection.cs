@@ -12,7 +12,7 @@ public static class MonitorSelection
     /// The prefix of the selector fields for each selectable kind. For example, <c>serviceMonitor</c> is the prefix of
     /// <c>serviceMonitorSelector</c>.
     /// </summary>
-    public static IEnumerable<string> Prefixes => MonitoringKind.InCluster.Select(kind => Prefix(kind.Name));
+    public static IEnumerable<string> Prefixes => MonitoringKind.InCluster.Select(kind => GetSelectorPrefix(kind.Name));
 
     /// <summary>The Prometheus fields that restrict the behavior of selected monitors and rules.</summary>
     public static IEnumerable<string> Restrictions =>
@@ -28,16 +28,16 @@ public static class MonitorSelection
     )
     {
         var result = CreateSelector(prometheus, candidate.Kind).Evaluate(candidate.Key.Namespace, candidate.Labels, namespaceLabels);
-        return result.IsSelected && FileAccess(prometheus, candidate) is { } forbidden ? new(false, forbidden) : result;
+        return result.IsSelected && FindFileAccessError(prometheus, candidate) is { } error ? new(false, error) : result;
     }
 
     public static ResourceSelector CreateSelector(MonitoringDocument prometheus, string kind) =>
-        new(prometheus.Spec, prometheus.Key.Namespace, Prefix(kind));
+        new(prometheus.Spec, prometheus.Key.Namespace, GetSelectorPrefix(kind));
 
     /// <summary>Returns true if the resource might be selected, based only on the information in Git.</summary>
     public static bool MaySelect(MonitoringDocument prometheus, MonitoringDocument candidate)
     {
-        var field = Prefix(candidate.Kind);
+        var field = GetSelectorPrefix(candidate.Kind);
         return PossibleSelection.Includes(
             prometheus.Spec[$"{field}Selector"],
             prometheus.Spec[$"{field}NamespaceSelector"],
@@ -59,7 +59,7 @@ public static class MonitorSelection
     /// monitor could send the service account token to any target. As in prometheus-operator, other kinds are not checked (see
     /// ArbitraryFSAccessThroughSMsConfig at https://prometheus-operator.dev/docs/api-reference/api/).
     /// </summary>
-    private static string? FileAccess(MonitoringDocument prometheus, MonitoringDocument candidate)
+    private static string? FindFileAccessError(MonitoringDocument prometheus, MonitoringDocument candidate)
     {
         if (prometheus.Spec["arbitraryFSAccessThroughSMs"]["deny"].Boolean != true || candidate.Kind != MonitoringKind.ServiceMonitor.Name)
         {
@@ -69,21 +69,21 @@ public static class MonitorSelection
         return
             candidate
                 .Spec["endpoints"]
-                .Items.SelectMany((endpoint, index) => FilesOf(endpoint).Select(file => $"endpoints[{index}].{file}"))
+                .Items.SelectMany((endpoint, index) => ListFileFields(endpoint).Select(file => $"endpoints[{index}].{file}"))
                 .FirstOrDefault()
-                is { } first
-            ? $"{first} cannot refer to a file in the Prometheus container, because arbitraryFSAccessThroughSMs.deny is true. "
+                is { } fieldPath
+            ? $"{fieldPath} cannot refer to a file in the Prometheus container, because arbitraryFSAccessThroughSMs.deny is true. "
                 + "Use a Secret instead"
             : null;
     }
 
-    private static IEnumerable<string> FilesOf(SpecNode endpoint) =>
+    private static IEnumerable<string> ListFileFields(SpecNode endpoint) =>
         [
             .. endpoint["bearerTokenFile"].NonEmptyText is null ? Array.Empty<string>() : ["bearerTokenFile"],
             .. TlsFiles.Where(file => endpoint["tlsConfig"][file].NonEmptyText is not null).Select(file => $"tlsConfig.{file}"),
         ];
 
-    private static string Prefix(string kind) =>
+    private static string GetSelectorPrefix(string kind) =>
         kind switch
         {
             "ServiceMonitor" => "serviceMonitor",

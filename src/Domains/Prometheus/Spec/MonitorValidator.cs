@@ -21,50 +21,50 @@ internal sealed class MonitorValidator(FindingList findings)
     ];
 
     /// <summary>The relabeling actions that require a target label, in lowercase.</summary>
-    private static readonly string[] WithTarget = ["replace", "hashmod", "lowercase", "uppercase", "keepequal", "dropequal"];
+    private static readonly string[] ActionsWithTarget = ["replace", "hashmod", "lowercase", "uppercase", "keepequal", "dropequal"];
 
-    private static readonly string[] WaysToAuthenticate = ["basicAuth", "authorization", "oauth2"];
+    private static readonly string[] AuthenticationFields = ["basicAuth", "authorization", "oauth2"];
 
     /// <summary>The lists whose entries must have unique names.</summary>
     private static readonly string[] NamedEndpoints = ["remoteWrite", "remoteRead"];
 
     /// <param name="path">The field path, as it appears in findings.</param>
-    public void Find(YamlNode node, string path)
+    public void Check(YamlNode node, string path)
     {
         switch (node)
         {
             case YamlMapping mapping:
                 if (path != ServerTlsValidator.WebPath)
                 {
-                    FindCertificate(mapping, path);
+                    CheckCertificate(mapping, path);
                 }
 
-                FindAuthentication(mapping, path);
-                FindTimeout(mapping, path);
+                CheckAuthentication(mapping, path);
+                CheckTimeout(mapping, path);
                 foreach (var (key, value) in mapping.Entries)
                 {
-                    var below = FindingList.Below(path, key.Text);
+                    var childPath = FindingList.JoinPath(path, key.Text);
                     if (NamedEndpoints.Contains(key.Text) && value is YamlSequence endpoints)
                     {
-                        FindEndpoints(endpoints, below);
+                        CheckEndpoints(endpoints, childPath);
                     }
 
                     if (RelabelFields.Contains(key.Text) && value is YamlSequence rules)
                     {
                         foreach (var (index, rule) in rules.Items.Index())
                         {
-                            FindRelabeling(rule as YamlMapping, $"{below}[{index}]");
+                            CheckRelabeling(rule as YamlMapping, $"{childPath}[{index}]");
                         }
                     }
 
-                    Find(value, below);
+                    Check(value, childPath);
                 }
 
                 break;
             case YamlSequence list:
                 foreach (var (index, item) in list.Items.Index())
                 {
-                    Find(item, $"{path}[{index}]");
+                    Check(item, $"{path}[{index}]");
                 }
 
                 break;
@@ -74,73 +74,81 @@ internal sealed class MonitorValidator(FindingList findings)
     /// <summary>
     /// Validates the prober URL of a Probe. The URL must consist of a host and port, because the scheme is a separate field.
     /// </summary>
-    public void FindProber(YamlMapping spec)
+    public void CheckProber(YamlMapping spec)
     {
-        if ((spec["prober"] as YamlMapping)?["url"] is YamlScalar { Text: var url } at && url.Contains("://", StringComparison.Ordinal))
+        if ((spec["prober"] as YamlMapping)?["url"] is YamlScalar { Text: var url } node && url.Contains("://", StringComparison.Ordinal))
         {
-            Error(
-                at,
+            AddError(
+                node,
                 "spec.prober.url",
-                $"{DisplayText.Quoted(url)} must not include a scheme. Specify only the host and port, and set prober.scheme "
+                $"{DisplayText.Quote(url)} must not include a scheme. Specify only the host and port, and set prober.scheme "
                     + $"to http or https"
             );
         }
     }
 
-    private void FindEndpoints(YamlSequence endpoints, string path)
+    private void CheckEndpoints(YamlSequence endpoints, string path)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, endpoint) in endpoints.Items.Index())
         {
             if ((endpoint as YamlMapping)?["name"] is YamlScalar { Text.Length: > 0 } name && !names.Add(name.Text))
             {
-                Error(name, $"{path}[{index}].name", $"duplicate name {DisplayText.Quoted(name.Text)}. Each entry must have a unique name");
+                AddError(
+                    name,
+                    $"{path}[{index}].name",
+                    $"duplicate name {DisplayText.Quote(name.Text)}. Each entry must have a unique name"
+                );
             }
 
-            if ((endpoint as YamlMapping)?["url"] is YamlScalar url && !IsWeb(url.Text))
+            if ((endpoint as YamlMapping)?["url"] is YamlScalar url && !IsHttpUrl(url.Text))
             {
-                Error(url, $"{path}[{index}].url", $"invalid URL {DisplayText.Quoted(url.Text)}: must start with http:// or https://");
+                AddError(url, $"{path}[{index}].url", $"invalid URL {DisplayText.Quote(url.Text)}: must start with http:// or https://");
             }
         }
     }
 
-    private static bool IsWeb(string url) =>
+    private static bool IsHttpUrl(string url) =>
         url.StartsWith("http://", StringComparison.OrdinalIgnoreCase) || url.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
 
-    private void FindCertificate(YamlMapping mapping, string path)
+    private void CheckCertificate(YamlMapping mapping, string path)
     {
         var cert = mapping["cert"];
         var key = mapping["keySecret"];
         if (cert is YamlMapping { Entries.Count: > 0 } && key is null && mapping["keyFile"] is null)
         {
-            Error(cert, $"{path}.cert", "missing private key for this certificate. Set keySecret: {name: …, key: …}");
+            AddError(cert, $"{path}.cert", "missing private key for this certificate. Set keySecret: {name: …, key: …}");
         }
         else if (key is not null && cert is null && mapping["certFile"] is null)
         {
-            Error(key, $"{path}.keySecret", "missing certificate for this key. Set cert: {secret: {name: …, key: …}}");
+            AddError(key, $"{path}.keySecret", "missing certificate for this key. Set cert: {secret: {name: …, key: …}}");
         }
     }
 
-    private void FindAuthentication(YamlMapping mapping, string path)
+    private void CheckAuthentication(YamlMapping mapping, string path)
     {
-        var given = WaysToAuthenticate.Where(way => mapping[way] is YamlMapping { Entries.Count: > 0 }).ToArray();
-        if (given.Length > 1)
+        var methods = AuthenticationFields.Where(method => mapping[method] is YamlMapping { Entries.Count: > 0 }).ToArray();
+        if (methods.Length > 1)
         {
-            Error(mapping[given[1]]!, $"{path}.{given[1]}", $"cannot be combined with {given[0]}. Use only one authentication method");
+            AddError(
+                mapping[methods[1]]!,
+                $"{path}.{methods[1]}",
+                $"cannot be combined with {methods[0]}. Use only one authentication method"
+            );
         }
     }
 
-    private void FindTimeout(YamlMapping mapping, string path)
+    private void CheckTimeout(YamlMapping mapping, string path)
     {
         if (
             mapping["scrapeTimeout"] is YamlScalar timeout
             && (mapping["interval"] ?? mapping["scrapeInterval"]) is YamlScalar interval
-            && PrometheusDuration.TryParse(timeout.Text, out var within)
-            && PrometheusDuration.TryParse(interval.Text, out var each)
-            && within > each
+            && PrometheusDuration.TryParse(timeout.Text, out var timeoutDuration)
+            && PrometheusDuration.TryParse(interval.Text, out var intervalDuration)
+            && timeoutDuration > intervalDuration
         )
         {
-            Error(
+            AddError(
                 timeout,
                 $"{path}.scrapeTimeout",
                 $"{timeout.Text} is longer than the scrape interval of {interval.Text}. Reduce the timeout or increase the interval"
@@ -148,7 +156,7 @@ internal sealed class MonitorValidator(FindingList findings)
         }
     }
 
-    private void FindRelabeling(YamlMapping? rule, string path)
+    private void CheckRelabeling(YamlMapping? rule, string path)
     {
         if (rule is null)
         {
@@ -158,26 +166,26 @@ internal sealed class MonitorValidator(FindingList findings)
 #pragma warning disable CA1308 // Prometheus uses lowercase action names.
         var action = (rule["action"] as YamlScalar)?.Text.ToLowerInvariant() ?? "replace";
 #pragma warning restore CA1308
-        if (WithTarget.Contains(action) && rule["targetLabel"] is not YamlScalar { Text.Length: > 0 })
+        if (ActionsWithTarget.Contains(action) && rule["targetLabel"] is not YamlScalar { Text.Length: > 0 })
         {
-            Error(rule, $"{path}.targetLabel", $"the {action} action requires a target label");
+            AddError(rule, $"{path}.targetLabel", $"the {action} action requires a target label");
         }
 
         if (action == "hashmod" && rule["modulus"] is not YamlScalar { Text: not "0" })
         {
-            Error(rule["modulus"] ?? rule, $"{path}.modulus", "the hashmod action requires a modulus greater than zero");
+            AddError(rule["modulus"] ?? rule, $"{path}.modulus", "the hashmod action requires a modulus greater than zero");
         }
 
-        if (rule["regex"] is YamlScalar regex && UnclosedGroup.In(regex.Text))
+        if (rule["regex"] is YamlScalar regex && UnclosedGroup.ExistsIn(regex.Text))
         {
-            Error(
+            AddError(
                 regex,
                 $"{path}.regex",
-                $"invalid regular expression {DisplayText.Quoted(regex.Text)}: unbalanced parentheses or brackets"
+                $"invalid regular expression {DisplayText.Quote(regex.Text)}: unbalanced parentheses or brackets"
             );
         }
     }
 
-    private void Error(YamlNode at, string path, string message) =>
-        findings.Error(at.Location, path, message, PrometheusRules.RefusedByPrometheus);
+    private void AddError(YamlNode node, string path, string message) =>
+        findings.AddError(node.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
 }

@@ -25,13 +25,13 @@ public sealed record MonitoringDocument(
     public const string DefaultThanosRepository = "quay.io/thanos/thanos";
 
     /// <summary>The location of the <c>scrapeClass</c> field, or null if the field is not set.</summary>
-    public SourceLocation? NamesClassAt { get; init; }
+    public SourceLocation? ScrapeClassLocation { get; init; }
 
     /// <summary>The <c>$(NAME)</c> references of a monitor in Git.</summary>
     public ValueList<LocatedValue> VariableReferences { get; init; } = [];
 
     /// <summary>The locations of a PrometheusRule's expressions.</summary>
-    public RuleLocations RulesAt { get; init; } = RuleLocations.None;
+    public RuleLocations ExpressionLocations { get; init; } = RuleLocations.None;
 
     /// <summary>True for a Prometheus or PrometheusAgent. False for monitors and rules.</summary>
     public bool DefinesCluster => Kind == MonitoringKind.Prometheus.Name || Kind == MonitoringKind.PrometheusAgent.Name;
@@ -42,10 +42,10 @@ public sealed record MonitoringDocument(
     /// </summary>
     public override IEnumerable<string> SetNames =>
         DefinesCluster
-            ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.StatefulSet(Key, shard))
+            ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.GetStatefulSetName(Key, shard))
             : [];
 
-    public override string ObjectName => DefinesCluster ? ShardNames.StatefulSet(Key, 0) : Key.Name;
+    public override string ObjectName => DefinesCluster ? ShardNames.GetStatefulSetName(Key, 0) : Key.Name;
 
     public override OwnObject? FindObject(string suffix) => DefinesCluster ? ShardNames.FindObject(suffix, Spec) : null;
 
@@ -64,8 +64,8 @@ public sealed record MonitoringDocument(
                 .. Spec["thanos"].Exists
                     ? new[] { ("spec.thanos.image", Spec["thanos"]["image"].NonEmptyText ?? DefaultThanosRepository) }
                     : [],
-                .. ImagesOf("containers"),
-                .. ImagesOf("initContainers"),
+                .. ListImages("containers"),
+                .. ListImages("initContainers"),
                 .. VolumeImages.Find(Spec, "spec"),
             ];
         }
@@ -115,7 +115,7 @@ public sealed record MonitoringDocument(
             ? null
             : ("spec.serviceAccountName", Spec["serviceAccountName"].NonEmptyText ?? PodPrivileges.DefaultServiceAccount);
 
-    private IEnumerable<(string Field, string Image)> ImagesOf(string list) =>
+    private IEnumerable<(string Field, string Image)> ListImages(string list) =>
         Spec[list]
             .Items.Select((container, index) => (Field: $"spec.{list}[{index}].image", Image: container["image"].NonEmptyText))
             .Where(entry => entry.Image is not null)

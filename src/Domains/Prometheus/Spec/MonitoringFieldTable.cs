@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 internal static partial class MonitoringFieldTable
 {
-    private static readonly Lazy<FieldTable> Lazily = new(() =>
-        FieldTable.Embedded(
+    private static readonly Lazy<FieldTable> LazyTable = new(() =>
+        FieldTable.LoadEmbedded(
             typeof(MonitoringFieldTable),
             "prometheus-fields.txt",
             FieldTable.Kubernetes,
@@ -19,7 +19,7 @@ internal static partial class MonitoringFieldTable
         )
     );
 
-    public static FieldTable Table => Lazily.Value;
+    public static FieldTable Table => LazyTable.Value;
 
     [GeneratedRegex(@"\A(?:0|[0-9]*\.?[0-9]+(?:[KMGTPE]i?)?B)\z", RegexOptions.CultureInvariant)]
     private static partial Regex ByteSize();

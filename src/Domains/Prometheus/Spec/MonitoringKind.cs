@@ -144,50 +144,50 @@ public sealed class MonitoringKind : DocumentKind
 
     public override ClusterDocument Assemble(
         ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> all,
-        IReadOnlySet<ClusterKey> broken,
+        IReadOnlyCollection<ClusterDocument> manifests,
+        IReadOnlySet<ClusterKey> invalidKeys,
         UnreadFiles unread
-    ) => PrometheusDocument.Create((MonitoringDocument)document, all, broken) with { Unread = unread };
+    ) => PrometheusDocument.Create((MonitoringDocument)document, manifests, invalidKeys) with { Unread = unread };
 
     /// <summary>
     /// The validation rules for Prometheus, monitor and rule manifests. Only the Prometheus kind returns the rules, so that the generated
     /// documentation lists each rule once.
     /// </summary>
-    public override ImmutableArray<Rule> Rules => this == Prometheus ? PrometheusRules.All : [];
+    public override ImmutableArray<Rule> Rules => this == Prometheus ? PrometheusValidationRules.All : [];
 
     public override MetadataStyle MetadataStyle => DefinesCluster ? PrometheusMetadataStyle : MetadataStyle.Object;
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var read = new SpecReader(
+        var parsedSpec = new SpecReader(
             spec.Findings,
             MonitoringFieldTable.Table,
-            _unsupported.Advise,
+            _unsupported.FindAdvice,
             DefinesCluster ? FindingSeverity.Warning : UnknownFields
         )
         {
             Schema = UpstreamKinds.Release,
-            WordsOfOthers = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
+            FindFieldHint = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
         }.Read(spec.Mapping, $"{Name}Spec");
         if (Name == PrometheusRule.Name)
         {
-            new PrometheusRuleValidator(spec.Findings).Find(spec.Mapping);
+            new PrometheusRuleValidator(spec.Findings).Check(spec.Mapping);
             PrometheusVariables.CheckRules(spec);
         }
         else
         {
-            new MonitorValidator(spec.Findings).Find(spec.Mapping, "spec");
+            new MonitorValidator(spec.Findings).Check(spec.Mapping, "spec");
             PortNameValidator.Check(spec);
-            PrometheusConflicts.CheckMonitor(spec, read);
+            PrometheusConflicts.CheckMonitor(spec, parsedSpec);
         }
 
         if (DefinesCluster)
         {
-            PrometheusValidator.Check(metadata, spec, read, isAgent: this == PrometheusAgent);
+            PrometheusValidator.Check(metadata, spec, parsedSpec, isAgent: this == PrometheusAgent);
         }
         else if (Name == Probe.Name)
         {
-            new MonitorValidator(spec.Findings).FindProber(spec.Mapping);
+            new MonitorValidator(spec.Findings).CheckProber(spec.Mapping);
         }
 
         if (metadata is null)
@@ -197,46 +197,61 @@ public sealed class MonitoringKind : DocumentKind
 
         // Objects from the API server are read without their Prometheus, so the definitions of their variables are unknown.
         var isMonitorInGit = !DefinesCluster && Name != PrometheusRule.Name && All.Contains(this);
-        return new MonitoringDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, Name, read)
+        return new MonitoringDocument(
+            metadata.Key,
+            metadata.Location,
+            metadata.BlobId,
+            metadata.Labels,
+            metadata.Annotations,
+            Name,
+            parsedSpec
+        )
         {
-            NamesClassAt = spec.Has("scrapeClass") ? spec.LocationOf("scrapeClass") : null,
+            ScrapeClassLocation = spec.Has("scrapeClass") ? spec.GetLocation("scrapeClass") : null,
             VariableReferences = isMonitorInGit ? ReloaderVariables.FindReferences(spec.Mapping, spec.Path) : [],
-            RulesAt = Name == PrometheusRule.Name ? RuleLocations.Read(spec.Mapping) : RuleLocations.None,
+            ExpressionLocations = Name == PrometheusRule.Name ? RuleLocations.Read(spec.Mapping) : RuleLocations.None,
         };
     }
 
     /// <inheritdoc/>
-    public override IEnumerable<Finding> FindingsBeside(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all) =>
+    public override IEnumerable<Finding> ValidateAcrossManifests(
+        ClusterDocument document,
+        IReadOnlyCollection<ClusterDocument> manifests
+    ) =>
         DefinesCluster
-            ? AlertDestinationValidator.Check(document, all)
-            : UnknownClasses(document, all).Concat(PrometheusVariables.CheckMonitor((MonitoringDocument)document, all));
+            ? AlertDestinationValidator.Check(document, manifests)
+            : FindUnknownScrapeClasses(document, manifests)
+                .Concat(PrometheusVariables.CheckMonitor((MonitoringDocument)document, manifests));
 
     /// <summary>
     /// Warns if a Prometheus selects a monitor but does not define the monitor's scrape class. The monitor is skipped for that Prometheus,
     /// as in prometheus-operator.
     /// </summary>
-    private static IEnumerable<Finding> UnknownClasses(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all)
+    private static IEnumerable<Finding> FindUnknownScrapeClasses(ClusterDocument document, IReadOnlyCollection<ClusterDocument> documents)
     {
-        if (document is not MonitoringDocument { NamesClassAt: { } at } monitor || monitor.Spec["scrapeClass"].Text is not { } name)
+        if (
+            document is not MonitoringDocument { ScrapeClassLocation: { } location } monitor
+            || monitor.Spec["scrapeClass"].Text is not { } name
+        )
         {
             yield break;
         }
 
-        foreach (var prometheus in all.OfType<MonitoringDocument>().Where(other => other.DefinesCluster))
+        foreach (var prometheus in documents.OfType<MonitoringDocument>().Where(other => other.DefinesCluster))
         {
             if (
-                prometheus.Spec["scrapeClasses"].Items.All(known => known["name"].Text != name)
-                && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.Known(monitor.Key.Namespace)).IsSelected
+                prometheus.Spec["scrapeClasses"].Items.All(scrapeClass => scrapeClass["name"].Text != name)
+                && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.GetBuiltIn(monitor.Key.Namespace)).IsSelected
             )
             {
                 yield return new(
                     FindingSeverity.Warning,
-                    at,
+                    location,
                     "spec.scrapeClass",
                     $"{prometheus.Kind} {prometheus.Key.Namespace}/{prometheus.Key.Name} does not define scrape class "
-                        + $"{DisplayText.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or "
+                        + $"{DisplayText.Quote(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or "
                         + $"use another class",
-                    PrometheusRules.RefusedByPrometheus.Id,
+                    PrometheusValidationRules.RefusedByPrometheus.Id,
                     monitor.Key
                 );
             }

@@ -56,9 +56,9 @@ internal static class PortNameValidator
                 findings.Warn(
                     port.Location,
                     $"{path}[{index}].{field}",
-                    $"{DisplayText.Quoted(port.Text)} is treated as a port name, not a port number, so it matches only a port with "
+                    $"{DisplayText.Quote(port.Text)} is treated as a port name, not a port number, so it matches only a port with "
                         + $"that name. {fix}",
-                    PrometheusRules.PortNumberAsName
+                    PrometheusValidationRules.PortNumberAsName
                 );
             }
         }

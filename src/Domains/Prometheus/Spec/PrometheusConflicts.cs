@@ -10,38 +10,42 @@ internal static class PrometheusConflicts
 {
     private static readonly string[] SelectorPrefixes = ["serviceMonitor", "podMonitor", "probe", "scrapeConfig", "rule"];
 
-    public static void CheckServer(Fields spec, SpecNode read)
+    public static void CheckServer(Fields spec, SpecNode parsedSpec)
     {
-        ServerConflicts.Check(spec, read, "prometheus", SelectorPrefixes);
-        CheckListenAddress(spec, read);
-        var volumeSize = read["storage"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"];
-        if (PrometheusSize.TryParse(read["retentionSize"].Text, out var limit) && volumeSize.Quantity is > 0 and var size && limit >= size)
+        ServerConflicts.Check(spec, parsedSpec, "prometheus", SelectorPrefixes);
+        CheckListenAddress(spec, parsedSpec);
+        var volumeSize = parsedSpec["storage"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"];
+        if (
+            PrometheusSize.TryParse(parsedSpec["retentionSize"].Text, out var limit)
+            && volumeSize.Quantity is > 0 and var size
+            && limit >= size
+        )
         {
             spec.Warn(
                 "retentionSize",
                 $"the limit is not smaller than the volume ({DisplayText.Shorten(volumeSize.ScalarText!)}), so the volume fills up before "
                     + $"Prometheus deletes data. Use at most {(long)(size * 0.8) >> 20}MB, which leaves 20% of the volume for compaction",
-                ServerRules.ConflictingSettings
+                ServerValidationRules.ConflictingSettings
             );
         }
     }
 
-    public static void CheckMonitor(Fields spec, SpecNode read)
+    public static void CheckMonitor(Fields spec, SpecNode parsedSpec)
     {
-        if (read["namespaceSelector"]["any"].Boolean == true && read["namespaceSelector"]["matchNames"].Count > 0)
+        if (parsedSpec["namespaceSelector"]["any"].Boolean == true && parsedSpec["namespaceSelector"]["matchNames"].Count > 0)
         {
             spec.Warn(
                 "namespaceSelector",
                 "matchNames is ignored, because any: true selects all namespaces. Remove one of the two fields",
-                ServerRules.ConflictingSettings
+                ServerValidationRules.ConflictingSettings
             );
         }
     }
 
-    private static void CheckListenAddress(Fields spec, SpecNode read)
+    private static void CheckListenAddress(Fields spec, SpecNode parsedSpec)
     {
         var arguments = ServerConflicts.FindEntries(spec, "additionalArgs", "web.listen-address").ToList();
-        if (read["listenLocal"].Boolean == true || arguments.Count == 0 || arguments.Exists(argument => IsReachable(argument.Entry)))
+        if (parsedSpec["listenLocal"].Boolean == true || arguments.Count == 0 || arguments.Exists(argument => IsReachable(argument.Entry)))
         {
             return;
         }
@@ -51,7 +55,7 @@ internal static class PrometheusConflicts
             $"{arguments[0].Path}.name",
             "the pods never become ready, because the probes and the operator connect to port 9090 of the pod's address. Remove the "
                 + "flag. To listen only on the loopback address, set spec.listenLocal",
-            ServerRules.ConflictingSettings
+            ServerValidationRules.ConflictingSettings
         );
 
         static bool IsReachable(YamlMapping argument) =>

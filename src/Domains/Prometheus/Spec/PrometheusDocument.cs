@@ -33,9 +33,9 @@ public sealed record PrometheusDocument(
     /// True if the <c>objects-from</c> annotation allows monitors and rules from the Kubernetes cluster. Null if the annotation is absent,
     /// in which case the operator's configuration applies.
     /// </summary>
-    public bool? TakesFromCluster => Annotations.TryGetValue(ObjectsFromAnnotation, out var from) ? from == "GitAndCluster" : null;
+    public bool? SelectsFromCluster => Annotations.TryGetValue(ObjectsFromAnnotation, out var source) ? source == "GitAndCluster" : null;
 
-    public override bool IsSwitchedOff => Prometheus.Spec["paused"].Boolean == true;
+    public override bool IsSuspended => Prometheus.Spec["paused"].Boolean == true;
 
     private Lazy<ImmutableSortedDictionary<string, string>>? _fields;
 
@@ -45,7 +45,7 @@ public sealed record PrometheusDocument(
     /// </summary>
     public override ImmutableSortedDictionary<string, string> Fields => _fields?.Value ?? base.Fields;
 
-    public override IEnumerable<string> PartFiles => Objects.Select(part => part.Location.Path);
+    public override IEnumerable<string> ResourceFiles => Objects.Select(resource => resource.Location.Path);
 
     /// <summary>
     /// The monitors and rules whose manifests in Git are currently invalid. Their last known good versions remain active.
@@ -59,40 +59,40 @@ public sealed record PrometheusDocument(
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 
     /// <inheritdoc/>
-    public override ClusterDocument After(ClusterDocument before)
+    public override ClusterDocument WithLastKnownGood(ClusterDocument before)
     {
-        var objects = Unread.Keep(Objects, ((PrometheusDocument)before).Objects, BrokenObjects);
+        var objects = Unread.KeepLastKnownGood(Objects, ((PrometheusDocument)before).Objects, BrokenObjects);
         return objects == Objects
             ? this
             : this with
             {
                 Objects = objects,
-                BrokenObjects = UnreadFiles.AddKept(BrokenObjects, Objects, objects),
-                _fields = new(() => FieldsOf(Prometheus, objects)),
+                BrokenObjects = UnreadFiles.AddRetainedKeys(BrokenObjects, Objects, objects),
+                _fields = new(() => CollectFields(Prometheus, objects)),
             };
     }
 
     /// <inheritdoc/>
     public override ClusterDocument ShareFieldsWith(ClusterDocument before)
     {
-        var own = Fields;
-        var former = before.Fields;
-        var shared = former
-            .RemoveRange(former.Keys.Where(path => !own.ContainsKey(path)))
-            .SetItems(own.Where(entry => former.GetValueOrDefault(entry.Key) != entry.Value));
-        return this with { _fields = new(shared) };
+        var currentFields = Fields;
+        var previousFields = before.Fields;
+        var sharedFields = previousFields
+            .RemoveRange(previousFields.Keys.Where(path => !currentFields.ContainsKey(path)))
+            .SetItems(currentFields.Where(entry => previousFields.GetValueOrDefault(entry.Key) != entry.Value));
+        return this with { _fields = new(sharedFields) };
     }
 
-    public override ClusterDocument WithSpecOf(ClusterDocument other)
+    public override ClusterDocument WithSpecFrom(ClusterDocument other)
     {
-        var complete = Prometheus with
+        var withSpec = Prometheus with
         {
             Spec = ((PrometheusDocument)other).Prometheus.Spec,
             Fields = Prometheus.Fields.SetItems(other.DesiredFields),
             UnknownFields = other.UnknownFields,
             AwaitsSpec = false,
         };
-        return Create(complete, Objects, BrokenObjects) with { Unread = Unread, Policy = Policy, Origin = Origin };
+        return Create(withSpec, Objects, BrokenObjects) with { Unread = Unread, Policy = Policy, Origin = Origin };
     }
 
     public bool Equals(PrometheusDocument? other) =>
@@ -106,31 +106,32 @@ public sealed record PrometheusDocument(
 
     internal static PrometheusDocument Create(
         MonitoringDocument prometheus,
-        IEnumerable<ClusterDocument> all,
-        IEnumerable<ClusterKey> broken
+        IEnumerable<ClusterDocument> documents,
+        IEnumerable<ClusterKey> invalidKeys
     )
     {
-        var objects = all.OfType<MonitoringDocument>()
+        var objects = documents
+            .OfType<MonitoringDocument>()
             .Where(document => MonitorSelection.IsCandidate(prometheus, document))
             .OrderBy(document => document.Key)
             .ToImmutableArray();
         return new(prometheus.Key, prometheus.Location, prometheus.BlobId, prometheus.Labels, prometheus.Annotations, prometheus, objects)
         {
-            _fields = new(() => FieldsOf(prometheus, objects)),
+            _fields = new(() => CollectFields(prometheus, objects)),
             UnknownFields = prometheus.UnknownFields,
             AwaitsSpec = prometheus.AwaitsSpec,
             BrokenObjects =
             [
-                .. broken.Where(key => MonitoringKind.All.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain)).Order(),
+                .. invalidKeys.Where(key => MonitoringKind.All.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain)).Order(),
             ],
         };
     }
 
-    private static ImmutableSortedDictionary<string, string> FieldsOf(
+    private static ImmutableSortedDictionary<string, string> CollectFields(
         MonitoringDocument prometheus,
         ImmutableArray<MonitoringDocument> objects
     ) =>
-        PossibleSelection.Join(
+        PossibleSelection.MergeFields(
             prometheus.Fields,
             objects
                 .Where(candidate => prometheus.AwaitsSpec || MonitorSelection.MaySelect(prometheus, candidate))

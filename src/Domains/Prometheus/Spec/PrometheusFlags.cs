@@ -16,8 +16,8 @@ internal static class PrometheusFlags
     /// <summary>
     /// Returns true if a flag is valid only in server mode, according to <c>--help</c>. An agent fails to start if the flag is set.
     /// </summary>
-    public static bool IsServerOnly(string name) => ServerOnlyPrefixes.Any(start => name.StartsWith(start, StringComparison.Ordinal));
+    public static bool IsServerOnly(string name) => ServerOnlyPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>Returns true if a flag is valid only in agent mode. A server fails to start if the flag is set.</summary>
-    public static bool IsAgentOnly(string name) => Prometheus.TypeOf(name) == "agent";
+    public static bool IsAgentOnly(string name) => Prometheus.FindFlagType(name) == "agent";
 }

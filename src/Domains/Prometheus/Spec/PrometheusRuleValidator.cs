@@ -13,30 +13,30 @@ internal sealed class PrometheusRuleValidator(FindingList findings)
 
     private const string ReservedLabels = "gitops_operator_";
 
-    public void Find(YamlMapping spec)
+    public void Check(YamlMapping spec)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (index, item) in Items(spec, "groups"))
+        foreach (var (index, ruleGroup) in ListMappings(spec, "groups"))
         {
             var path = $"spec.groups[{index}]";
-            if (item["name"] is YamlScalar name && !names.Add(name.Text))
+            if (ruleGroup["name"] is YamlScalar name && !names.Add(name.Text))
             {
-                Error(name, $"{path}.name", $"duplicate group name {DisplayText.Quoted(name.Text)}. Each group must have a unique name");
+                AddError(name, $"{path}.name", $"duplicate group name {DisplayText.Quote(name.Text)}. Each group must have a unique name");
             }
 
-            foreach (var (number, rule) in Items(item, "rules"))
+            foreach (var (ruleIndex, rule) in ListMappings(ruleGroup, "rules"))
             {
-                FindIn(rule, $"{path}.rules[{number}]");
+                CheckRule(rule, $"{path}.rules[{ruleIndex}]");
             }
         }
     }
 
-    private void FindIn(YamlMapping rule, string path)
+    private void CheckRule(YamlMapping rule, string path)
     {
         var labels = (rule["labels"] as YamlMapping)?.Entries ?? [];
         foreach (var (key, _) in labels.Where(label => label.Key.Text.StartsWith(ReservedLabels, StringComparison.Ordinal)))
         {
-            Error(
+            AddError(
                 key,
                 $"{path}.labels.{key.Text}",
                 "this label name is reserved, because the operator uses it to track loaded rules. Remove or rename the label"
@@ -46,27 +46,27 @@ internal sealed class PrometheusRuleValidator(FindingList findings)
         switch (rule["record"], rule["alert"])
         {
             case (null, null):
-                Error(rule, $"{path}.alert", "missing rule name. Set alert for an alerting rule, or record for a recording rule");
+                AddError(rule, $"{path}.alert", "missing rule name. Set alert for an alerting rule, or record for a recording rule");
                 break;
             case ({ } record, not null):
-                Error(record, $"{path}.record", "a rule cannot set both record and alert. Split it into two rules");
+                AddError(record, $"{path}.record", "a rule cannot set both record and alert. Split it into two rules");
                 break;
             case (not null, null):
                 foreach (var field in AlertOnlyFields.Where(field => rule[field] is not (null or YamlMapping { Entries.Count: 0 })))
                 {
-                    Error(rule[field]!, $"{path}.{field}", "this field is not allowed in a recording rule. Remove the field");
+                    AddError(rule[field]!, $"{path}.{field}", "this field is not allowed in a recording rule. Remove the field");
                 }
 
                 break;
         }
     }
 
-    private static IEnumerable<(int Index, YamlMapping Item)> Items(YamlMapping parent, string field) =>
+    private static IEnumerable<(int Index, YamlMapping Item)> ListMappings(YamlMapping parent, string field) =>
         ((parent[field] as YamlSequence)?.Items ?? [])
             .Index()
             .Where(item => item.Item is YamlMapping)
             .Select(item => (item.Index, (YamlMapping)item.Item));
 
-    private void Error(YamlNode at, string path, string message) =>
-        findings.Error(at.Location, path, message, PrometheusRules.RefusedByPrometheus);
+    private void AddError(YamlNode node, string path, string message) =>
+        findings.AddError(node.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
 }

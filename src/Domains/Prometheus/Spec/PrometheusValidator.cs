@@ -18,60 +18,62 @@ internal static partial class PrometheusValidator
 
     private static readonly PrometheusVersion FirstWithPercentage = PrometheusVersion.Parse("3.11.0");
 
-    public static void Check(Metadata? metadata, Fields spec, SpecNode read, bool isAgent)
+    public static void Check(Metadata? metadata, Fields spec, SpecNode parsedSpec, bool isAgent)
     {
-        CheckVersion(spec, read);
-        AdditionalArgsValidator.Check(spec, read, isAgent);
+        CheckVersion(spec, parsedSpec);
+        AdditionalArgsValidator.Check(spec, parsedSpec, isAgent);
         LimitFlagValidator.Check(spec);
-        FlagFieldValidator.Check(spec, read);
-        ServerTlsValidator.CheckWeb(spec, TlsProgram(read["version"].Text));
-        if (ZoneShards.FindError(read) is { } fault)
+        FlagFieldValidator.Check(spec, parsedSpec);
+        ServerTlsValidator.CheckWeb(spec, CreateTlsProgram(parsedSpec["version"].Text));
+        if (ZoneShards.FindError(parsedSpec) is { } error)
         {
-            spec.Error("shardingStrategy", fault, DocumentRules.FieldValue);
+            spec.AddError("shardingStrategy", error, DocumentRules.FieldValue);
         }
 
-        string[] containers = [.. ContainersOf(read)];
-        new PodValidator(containers, [], PrometheusRules.UnsupportedField).Check(spec, read);
-        LogFiles.Check(spec, read);
-        CheckTimeout(spec, read);
-        CheckRetentionPercentage(spec, read);
-        CheckThanosSecrets(spec, read["thanos"]);
+        string[] containers = [.. ListContainerNames(parsedSpec)];
+        new PodValidator(containers, [], PrometheusValidationRules.UnsupportedField).Check(spec, parsedSpec);
+        LogFiles.Check(spec, parsedSpec);
+        CheckTimeout(spec, parsedSpec);
+        CheckRetentionPercentage(spec, parsedSpec);
+        CheckThanosSecrets(spec, parsedSpec["thanos"]);
         if (metadata is not null)
         {
-            ShardNames.Check(spec, read, metadata.Key);
-            PrometheusVariables.CheckServer(spec, read, metadata.Key);
+            ShardNames.Check(spec, parsedSpec, metadata.Key);
+            PrometheusVariables.CheckServer(spec, parsedSpec, metadata.Key);
         }
 
         if (!spec.Findings.HasErrors)
         {
-            new MountValidator(spec.Findings, read, containers, name => IsOwnVolume(name, read, metadata?.Key)).Check(spec.Mapping);
+            new MountValidator(spec.Findings, parsedSpec, containers, name => IsReservedVolume(name, parsedSpec, metadata?.Key)).Check(
+                spec.Mapping
+            );
         }
 
-        CheckServiceAccount(spec, read);
-        PartialSupportWarnings.Check(spec, read);
-        PrometheusConflicts.CheckServer(spec, read);
+        CheckServiceAccount(spec, parsedSpec);
+        PartialSupportWarnings.Check(spec, parsedSpec);
+        PrometheusConflicts.CheckServer(spec, parsedSpec);
         if (isAgent)
         {
-            AgentValidator.Check(spec, read);
+            AgentValidator.Check(spec, parsedSpec);
         }
     }
 
-    private static void CheckRetentionPercentage(Fields spec, SpecNode read)
+    private static void CheckRetentionPercentage(Fields spec, SpecNode parsedSpec)
     {
         const string Field = "retentionPercentage";
-        if (read[Field] is { Exists: true, Quantity: not (>= 0 and <= 100) })
+        if (parsedSpec[Field] is { Exists: true, Quantity: not (>= 0 and <= 100) })
         {
-            spec.Error(Field, "invalid percentage. Specify a number from 0 to 100, without a percent sign", DocumentRules.FieldValue);
+            spec.AddError(Field, "invalid percentage. Specify a number from 0 to 100, without a percent sign", DocumentRules.FieldValue);
         }
         else if (
-            read[Field].Quantity > 0
-            && !(PrometheusVersion.TryParse(read["version"].Text, out var version) && version >= FirstWithPercentage)
+            parsedSpec[Field].Quantity > 0
+            && !(PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) && version >= FirstWithPercentage)
         )
         {
             spec.Warn(
                 Field,
                 "Prometheus ignores this field before 3.11. Set spec.version to v3.11.0 or later, or use retentionSize",
-                PrometheusRules.UnsupportedField
+                PrometheusValidationRules.UnsupportedField
             );
         }
     }
@@ -83,7 +85,7 @@ internal static partial class PrometheusValidator
         {
             if (thanos[field].Exists && thanos[field]["name"].NonEmptyText is null && thanos[$"{field}File"].NonEmptyText is null)
             {
-                spec.Error("thanos", $"missing {field}.name. Set it to the name of the Secret", DocumentRules.FieldValue);
+                spec.AddError("thanos", $"missing {field}.name. Set it to the name of the Secret", DocumentRules.FieldValue);
             }
         }
     }
@@ -91,27 +93,27 @@ internal static partial class PrometheusValidator
     /// <summary>
     /// Returns true if the operator reserves the volume name. Some reserved volumes exist only if there are many rules or monitors.
     /// </summary>
-    private static bool IsOwnVolume(string name, SpecNode spec, ClusterKey? cluster) =>
+    private static bool IsReservedVolume(string name, SpecNode spec, ClusterKey? cluster) =>
         name switch
         {
             "config" or "jobs" => true,
-            LogFiles.Volume => LogFiles.HaveVolume(spec),
+            LogFiles.Volume => LogFiles.MayNeedVolume(spec),
             "web-config" => !spec["web"].IsBlank,
             "config-out" => spec["mode"].Text == "DaemonSet",
-            _ => cluster is { } key && (name == $"{ShardNames.StatefulSet(key, 0)}-db" || IsOfRules(name, key)),
+            _ => cluster is { } key && (name == $"{ShardNames.GetStatefulSetName(key, 0)}-db" || IsRuleVolume(name, key)),
         };
 
     /// <summary>
     /// Returns true if the name belongs to the volume of a rule ConfigMap. Such a volume name includes the name of the Prometheus, unless
     /// that would make the volume name too long.
     /// </summary>
-    private static bool IsOfRules(string name, ClusterKey cluster)
+    private static bool IsRuleVolume(string name, ClusterKey cluster)
     {
-        var start = $"{ShardNames.StatefulSet(cluster, 0)}-";
-        return RuleVolume().IsMatch(name.StartsWith(start, StringComparison.Ordinal) ? name[start.Length..] : name);
+        var prefix = $"{ShardNames.GetStatefulSetName(cluster, 0)}-";
+        return RuleVolume().IsMatch(name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name);
     }
 
-    private static IEnumerable<string> ContainersOf(SpecNode spec)
+    private static IEnumerable<string> ListContainerNames(SpecNode spec)
     {
         var runsOnEachNode = spec["mode"].Text == "DaemonSet";
         yield return "prometheus";
@@ -131,24 +133,24 @@ internal static partial class PrometheusValidator
         }
     }
 
-    private static TlsProgram TlsProgram(string? version) =>
+    private static TlsProgram CreateTlsProgram(string? version) =>
         new(
             "Prometheus",
-            PrometheusRules.RefusedByPrometheus,
-            HasOlderCiphers: PrometheusVersion.TryParse(version, out var known) && known < ForwardSecrecyOnly
+            PrometheusValidationRules.RefusedByPrometheus,
+            HasOlderCiphers: PrometheusVersion.TryParse(version, out var release) && release < ForwardSecrecyOnly
         );
 
     /// <summary>Warns if no ServiceAccount is set. The default ServiceAccount normally lacks permission to discover targets.</summary>
-    private static void CheckServiceAccount(Fields spec, SpecNode read)
+    private static void CheckServiceAccount(Fields spec, SpecNode parsedSpec)
     {
-        if (read["serviceAccountName"].NonEmptyText is null && read["serviceMonitorSelector"].Exists)
+        if (parsedSpec["serviceAccountName"].NonEmptyText is null && parsedSpec["serviceMonitorSelector"].Exists)
         {
             spec.Findings.Warn(
-                spec.LocationOf("serviceMonitorSelector"),
-                spec.PathOf("serviceAccountName"),
+                spec.GetLocation("serviceMonitorSelector"),
+                spec.GetPath("serviceAccountName"),
                 "missing ServiceAccount. The default ServiceAccount usually lacks permission to discover targets. Specify a "
                     + "ServiceAccount that can list services, endpoints and pods (see examples/prometheus)",
-                PrometheusRules.ServiceAccount
+                PrometheusValidationRules.ServiceAccount
             );
         }
     }
@@ -157,63 +159,70 @@ internal static partial class PrometheusValidator
     /// Checks <c>scrapeTimeout</c> against the default scrape interval. If the manifest sets an interval, <see cref="MonitorValidator"/>
     /// performs the check.
     /// </summary>
-    private static void CheckTimeout(Fields spec, SpecNode read)
+    private static void CheckTimeout(Fields spec, SpecNode parsedSpec)
     {
         if (
             !spec.Has("scrapeInterval")
-            && PrometheusDuration.TryParse(read["scrapeTimeout"].Text, out var within)
-            && PrometheusDuration.TryParse(read["scrapeInterval"].Text, out var each)
-            && within > each
+            && PrometheusDuration.TryParse(parsedSpec["scrapeTimeout"].Text, out var timeout)
+            && PrometheusDuration.TryParse(parsedSpec["scrapeInterval"].Text, out var interval)
+            && timeout > interval
         )
         {
-            spec.Error(
+            spec.AddError(
                 "scrapeTimeout",
-                $"{read["scrapeTimeout"].Text} is longer than the default scrape interval of {read["scrapeInterval"].Text}. "
+                $"{parsedSpec["scrapeTimeout"].Text} is longer than the default scrape interval of {parsedSpec["scrapeInterval"].Text}. "
                     + "Reduce the timeout or set a longer scrapeInterval",
-                PrometheusRules.RefusedByPrometheus
+                PrometheusValidationRules.RefusedByPrometheus
             );
         }
     }
 
-    private static void CheckVersion(Fields spec, SpecNode read)
+    private static void CheckVersion(Fields spec, SpecNode parsedSpec)
     {
-        if (read["version"].NonEmptyText is { } text && !(PrometheusVersion.TryParse(text, out var version) && version.Major is 2 or 3))
+        if (
+            parsedSpec["version"].NonEmptyText is { } text
+            && !(PrometheusVersion.TryParse(text, out var version) && version.Major is 2 or 3)
+        )
         {
-            spec.Error(
+            spec.AddError(
                 "version",
-                $"unsupported Prometheus version {DisplayText.Quoted(text)}. Use a 2.x or 3.x release, such as v3.5.0",
-                PrometheusRules.PrometheusVersion
+                $"unsupported Prometheus version {DisplayText.Quote(text)}. Use a 2.x or 3.x release, such as v3.5.0",
+                PrometheusValidationRules.PrometheusVersion
             );
         }
 
-        if (PrometheusVersion.TryParse(read["version"].Text, out var release) && release.Major == 2)
+        if (PrometheusVersion.TryParse(parsedSpec["version"].Text, out var release) && release.Major == 2)
         {
-            foreach (var label in read["externalLabels"].SortedFields.Select(entry => entry.Key).Where(name => !LabelOf2().IsMatch(name)))
+            foreach (
+                var label in parsedSpec["externalLabels"]
+                    .SortedFields.Select(entry => entry.Key)
+                    .Where(name => !LegacyLabel().IsMatch(name))
+            )
             {
-                spec.Error(
+                spec.AddError(
                     "externalLabels",
-                    $"invalid label name {DisplayText.Quoted(label)} for Prometheus 2. Use only letters, digits and underscores",
-                    PrometheusRules.RefusedByPrometheus
+                    $"invalid label name {DisplayText.Quote(label)} for Prometheus 2. Use only letters, digits and underscores",
+                    PrometheusValidationRules.RefusedByPrometheus
                 );
             }
 
-            if (read["enforcedNamespaceLabel"].NonEmptyText is { } enforced && !LabelOf2().IsMatch(enforced))
+            if (parsedSpec["enforcedNamespaceLabel"].NonEmptyText is { } enforcedLabel && !LegacyLabel().IsMatch(enforcedLabel))
             {
                 spec.Warn(
                     "enforcedNamespaceLabel",
-                    $"{DisplayText.Quoted(enforced)} is not a valid label name in Prometheus 2, so monitors and rules will "
+                    $"{DisplayText.Quote(enforcedLabel)} is not a valid label name in Prometheus 2, so monitors and rules will "
                         + $"be skipped. Use only "
                         + "letters, digits and underscores",
-                    PrometheusRules.RefusedByPrometheus
+                    PrometheusValidationRules.RefusedByPrometheus
                 );
             }
         }
 
-        if (read["thanos"]["version"].NonEmptyText is { } sidecar && !PrometheusVersion.TryParse(sidecar, out _))
+        if (parsedSpec["thanos"]["version"].NonEmptyText is { } thanosVersion && !PrometheusVersion.TryParse(thanosVersion, out _))
         {
-            spec.Error(
+            spec.AddError(
                 "thanos",
-                $"invalid Thanos version {DisplayText.Quoted(sidecar)}. Specify a version such as v0.42.4",
+                $"invalid Thanos version {DisplayText.Quote(thanosVersion)}. Specify a version such as v0.42.4",
                 DocumentRules.FieldValue
             );
         }
@@ -223,5 +232,5 @@ internal static partial class PrometheusValidator
     private static partial Regex RuleVolume();
 
     [GeneratedRegex(@"\A[a-zA-Z_][a-zA-Z0-9_]*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex LabelOf2();
+    private static partial Regex LegacyLabel();
 }

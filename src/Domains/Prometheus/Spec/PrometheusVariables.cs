@@ -46,19 +46,19 @@ internal static class PrometheusVariables
             : variables.FindProblem(name, server, allowSecrets);
     }
 
-    public static void CheckServer(Fields spec, SpecNode read, ClusterKey key)
+    public static void CheckServer(Fields spec, SpecNode parsedSpec, ClusterKey key)
     {
-        var variables = Read(read, key.Namespace);
+        var variables = Read(parsedSpec, key.Namespace);
         foreach (var field in ConfigurationFields)
         {
-            foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[field], spec.PathOf(field)))
+            foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[field], spec.GetPath(field)))
             {
                 var name = reference.Text;
                 var problem =
-                    field == "externalLabels" ? FindLabelProblem(name) : FindProblem(variables, read, name, "this manifest", true);
+                    field == "externalLabels" ? FindLabelProblem(name) : FindProblem(variables, parsedSpec, name, "this manifest", true);
                 if (problem is not null)
                 {
-                    spec.Findings.Add(ReloaderVariables.Warn(reference, problem));
+                    spec.Findings.Add(ReloaderVariables.CreateWarning(reference, problem));
                 }
             }
         }
@@ -66,7 +66,7 @@ internal static class PrometheusVariables
         // Prometheus itself expands ${NAME} in external labels, so these labels can differ between replicas.
         string? FindLabelProblem(string name)
         {
-            if (name == PodName || FindProblem(variables, read, name, "this manifest", allowSecrets: true) is not { } problem)
+            if (name == PodName || FindProblem(variables, parsedSpec, name, "this manifest", allowSecrets: true) is not { } problem)
             {
                 return null;
             }
@@ -84,20 +84,21 @@ internal static class PrometheusVariables
         foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping, spec.Path, "annotations"))
         {
             spec.Findings.Add(
-                ReloaderVariables.Warn(reference, "rule files do not support variables. Replace the variable with its value")
+                ReloaderVariables.CreateWarning(reference, "rule files do not support variables. Replace the variable with its value")
             );
         }
     }
 
     /// <summary>Checks a monitor against every Prometheus that selects it.</summary>
-    public static IEnumerable<Finding> CheckMonitor(MonitoringDocument monitor, IReadOnlyCollection<ClusterDocument> all)
+    public static IEnumerable<Finding> CheckMonitor(MonitoringDocument monitor, IReadOnlyCollection<ClusterDocument> documents)
     {
         if (monitor.VariableReferences.Count == 0)
         {
             return [];
         }
 
-        var servers = all.OfType<MonitoringDocument>()
+        var servers = documents
+            .OfType<MonitoringDocument>()
             .Where(server => server.DefinesCluster && MonitorSelection.MaySelect(server, monitor))
             .Select(server => (server.Spec, server.Key.Namespace, Name: $"{server.Kind} {server.Key.Namespace}/{server.Key.Name}"))
             .DefaultIfEmpty((default, "", "this set of manifests"));
@@ -106,6 +107,6 @@ internal static class PrometheusVariables
             from reference in monitor.VariableReferences
             let problem = FindProblem(variables, server.Spec, reference.Text, server.Name, allowSecrets: false)
             where problem is not null
-            select ReloaderVariables.Warn(reference, problem, monitor.Key);
+            select ReloaderVariables.CreateWarning(reference, problem, monitor.Key);
     }
 }

@@ -42,14 +42,14 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
         }
 
         version = new(
-            Number(match.Groups["major"]),
-            Number(match.Groups["minor"]),
-            Number(match.Groups["patch"]),
+            ParseNumber(match.Groups["major"]),
+            ParseNumber(match.Groups["minor"]),
+            ParseNumber(match.Groups["patch"]),
             match.Groups["suffix"].Value
         );
         return true;
 
-        static int Number(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
+        static int ParseNumber(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
     }
 
     public override string ToString() => $"{Major}.{Minor}.{Patch}{(Suffix is { Length: > 0 } ? "-" + Suffix : "")}";
@@ -60,8 +60,8 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
 
     public int CompareTo(PrometheusVersion other)
     {
-        var byRelease = (Major, Minor, Patch).CompareTo((other.Major, other.Minor, other.Patch));
-        return byRelease != 0 ? byRelease : ComparePreReleases(PreRelease ?? "", other.PreRelease ?? "");
+        var order = (Major, Minor, Patch).CompareTo((other.Major, other.Minor, other.Patch));
+        return order != 0 ? order : ComparePreReleases(PreRelease ?? "", other.PreRelease ?? "");
     }
 
     public static bool operator <(PrometheusVersion left, PrometheusVersion right) => left.CompareTo(right) < 0;
@@ -82,24 +82,24 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
             return right.Length.CompareTo(left.Length);
         }
 
-        var lefts = left.Split('.');
-        var rights = right.Split('.');
-        for (var i = 0; i < Math.Min(lefts.Length, rights.Length); i++)
+        var leftParts = left.Split('.');
+        var rightParts = right.Split('.');
+        for (var i = 0; i < Math.Min(leftParts.Length, rightParts.Length); i++)
         {
-            var byPart = (int.TryParse(lefts[i], out var leftNumber), int.TryParse(rights[i], out var rightNumber)) switch
+            var order = (int.TryParse(leftParts[i], out var leftNumber), int.TryParse(rightParts[i], out var rightNumber)) switch
             {
                 (true, true) => leftNumber.CompareTo(rightNumber),
                 (true, false) => -1,
                 (false, true) => 1,
-                _ => string.CompareOrdinal(lefts[i], rights[i]),
+                _ => string.CompareOrdinal(leftParts[i], rightParts[i]),
             };
-            if (byPart != 0)
+            if (order != 0)
             {
-                return byPart;
+                return order;
             }
         }
 
-        return lefts.Length.CompareTo(rights.Length);
+        return leftParts.Length.CompareTo(rightParts.Length);
     }
 
     [GeneratedRegex(

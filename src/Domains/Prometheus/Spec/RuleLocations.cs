@@ -19,9 +19,10 @@ public sealed record RuleLocations(ImmutableArray<ImmutableArray<SourceLocation>
     public override int GetHashCode() => Groups.Length;
 
     internal static RuleLocations Read(YamlMapping spec) =>
-        new([.. Items(spec, "groups").Select(group => Items(group, "rules").Select(LocateExpression).ToImmutableArray())]);
+        new([.. ListItems(spec, "groups").Select(group => ListItems(group, "rules").Select(LocateExpression).ToImmutableArray())]);
 
     private static SourceLocation LocateExpression(YamlNode rule) => ((rule as YamlMapping)?["expr"] ?? rule).Location;
 
-    private static List<YamlNode> Items(YamlNode parent, string field) => ((parent as YamlMapping)?[field] as YamlSequence)?.Items ?? [];
+    private static List<YamlNode> ListItems(YamlNode parent, string field) =>
+        ((parent as YamlMapping)?[field] as YamlSequence)?.Items ?? [];
 }

@@ -14,18 +14,18 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 internal static partial class ShardNames
 {
     /// <summary>Returns the name of a shard's StatefulSet. The name of the first shard has no number.</summary>
-    public static string StatefulSet(ClusterKey cluster, int shard)
+    public static string GetStatefulSetName(ClusterKey cluster, int shard)
     {
-        var first = $"{PrometheusMode.FromKey(cluster).Prefix}-{cluster.Name}";
-        return shard == 0 ? first : string.Create(CultureInfo.InvariantCulture, $"{first}-shard-{shard}");
+        var baseName = $"{PrometheusMode.FromKey(cluster).Prefix}-{cluster.Name}";
+        return shard == 0 ? baseName : string.Create(CultureInfo.InvariantCulture, $"{baseName}-shard-{shard}");
     }
 
-    public static void Check(Fields spec, SpecNode read, ClusterKey cluster)
+    public static void Check(Fields spec, SpecNode parsedSpec, ClusterKey cluster)
     {
-        var last = (int)Math.Clamp(read["shards"].WholeNumber ?? 1, 1, 1000) - 1;
-        if (StatefulSetName.FindError(StatefulSet(cluster, last), cluster.Name) is { } fault)
+        var lastShard = (int)Math.Clamp(parsedSpec["shards"].WholeNumber ?? 1, 1, 1000) - 1;
+        if (StatefulSetName.FindError(GetStatefulSetName(cluster, lastShard), cluster.Name) is { } error)
         {
-            spec.Warn("shards", $"{fault}, or use fewer shards", DocumentRules.Name);
+            spec.Warn("shards", $"{error}, or use fewer shards", DocumentRules.Name);
         }
     }
 
@@ -35,15 +35,15 @@ internal static partial class ShardNames
     /// </summary>
     public static OwnObject? FindObject(string suffix, SpecNode spec)
     {
-        if (Further().Match(suffix) is { Success: true } shard)
+        if (ShardSuffix().Match(suffix) is { Success: true } shard)
         {
-            var isThere = int.Parse(shard.Groups["number"].ValueSpan, CultureInfo.InvariantCulture) < (spec["shards"].WholeNumber ?? 1);
-            return isThere ? new(FindingSeverity.Error, "spec.shards") : null;
+            var shardExists = int.Parse(shard.Groups["number"].ValueSpan, CultureInfo.InvariantCulture) < (spec["shards"].WholeNumber ?? 1);
+            return shardExists ? new(FindingSeverity.Error, "spec.shards") : null;
         }
 
         // Only the "confirmed" Secret always exists. The other Secrets exist only if the Prometheus was adopted from prometheus-operator or
         // has many monitors.
-        if (!Secret().IsMatch(suffix))
+        if (!SecretSuffix().IsMatch(suffix))
         {
             return null;
         }
@@ -52,8 +52,8 @@ internal static partial class ShardNames
     }
 
     [GeneratedRegex(@"\Ashard-(?<number>[1-9][0-9]{0,3})\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Further();
+    private static partial Regex ShardSuffix();
 
     [GeneratedRegex(@"\A(?:shard-[0-9]+-)?(?:confirmed(?:-[ab]-[0-9]+)?|configuration|jobs-[0-9]+)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Secret();
+    private static partial Regex SecretSuffix();
 }

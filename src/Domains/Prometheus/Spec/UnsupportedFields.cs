@@ -14,7 +14,7 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     /// The unsupported fields that cause an error instead of a warning. Ignoring these fields would leave the connections of the Thanos
     /// sidecar unencrypted.
     /// </summary>
-    private static readonly ImmutableHashSet<string> Protecting =
+    private static readonly ImmutableHashSet<string> SecurityFields =
     [
         "spec.thanos.grpcServerTlsConfig.ca",
         "spec.thanos.grpcServerTlsConfig.cert",
@@ -29,7 +29,7 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     /// </summary>
     private const string Optional = ".optional";
 
-    private static readonly ImmutableArray<string> OptionalCounts =
+    private static readonly ImmutableArray<string> PathsHonoringOptional =
     [
         "spec.containers[]",
         "spec.initContainers[]",
@@ -46,26 +46,26 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     /// <param name="path">The field path, as it appears in findings.</param>
     public bool Contains(string path)
     {
-        var general = Index().Replace(path, "[]");
-        return Paths.Contains(general)
+        var pattern = Index().Replace(path, "[]");
+        return Paths.Contains(pattern)
             || (
-                general.EndsWith(Optional, StringComparison.Ordinal)
-                && !OptionalCounts.Any(start => general.StartsWith(start, StringComparison.Ordinal))
+                pattern.EndsWith(Optional, StringComparison.Ordinal)
+                && !PathsHonoringOptional.Any(prefix => pattern.StartsWith(prefix, StringComparison.Ordinal))
             );
     }
 
     /// <summary>Returns the message for a field that has no effect, or null if the field is supported.</summary>
-    public FieldAdvice? Advise(string path)
+    public FieldAdvice? FindAdvice(string path)
     {
         if (!Contains(path))
         {
             return null;
         }
 
-        if (Protecting.Contains(path))
+        if (SecurityFields.Contains(path))
         {
             return new(
-                PrometheusRules.UnsupportedField,
+                PrometheusValidationRules.UnsupportedField,
                 "both this operator and prometheus-operator ignore this field, so the sidecar would accept unencrypted connections from "
                     + "any client. Instead, mount the TLS files with thanos.volumeMounts and set certFile, keyFile and caFile "
                     + "to their paths",
@@ -74,8 +74,8 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
         }
 
         return new(
-            PrometheusRules.UnsupportedField,
-            DeprecatedImageFields.Advise(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
+            PrometheusValidationRules.UnsupportedField,
+            DeprecatedImageFields.FindWarning(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
         );
     }
 

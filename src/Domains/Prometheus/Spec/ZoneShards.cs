@@ -22,8 +22,8 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     public static ZoneShards? FromSpec(SpecNode spec)
     {
         var strategy = spec["shardingStrategy"];
-        var zones = ZonesOf(spec);
-        return strategy["mode"].Text == Mode && zones.Length > 0 ? new(zones, Math.Max(1, ShardsOf(spec) / zones.Length)) : null;
+        var zones = GetZones(spec);
+        return strategy["mode"].Text == Mode && zones.Length > 0 ? new(zones, Math.Max(1, GetShardCount(spec) / zones.Length)) : null;
     }
 
     /// <summary>
@@ -42,8 +42,8 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     /// </summary>
     public static string? FindError(SpecNode spec)
     {
-        var zones = ZonesOf(spec);
-        var shards = ShardsOf(spec);
+        var zones = GetZones(spec);
+        var shards = GetShardCount(spec);
         if (spec["shardingStrategy"]["mode"].Text != Mode)
         {
             return null;
@@ -70,12 +70,12 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     /// other zones. Round-robin assignment also lets resharding use the same formula with or without zones. Shard <c>i</c> of <c>n</c>
     /// scrapes the targets whose hash modulo <c>n</c> is <c>i</c>.
     /// </summary>
-    public string ZoneOf(int shard) => Zones[shard % Zones.Length];
+    public string GetZone(int shard) => Zones[shard % Zones.Length];
 
     /// <summary>Returns the index of a shard within its zone.</summary>
     public int GetIndexInZone(int shard) => shard / Zones.Length;
 
-    private static ImmutableArray<string> ZonesOf(SpecNode spec) => [.. spec["shardingStrategy"]["topology"]["values"].Texts];
+    private static ImmutableArray<string> GetZones(SpecNode spec) => [.. spec["shardingStrategy"]["topology"]["values"].Texts];
 
-    private static long ShardsOf(SpecNode spec) => Math.Max(1, spec["shards"].WholeNumber ?? 1);
+    private static long GetShardCount(SpecNode spec) => Math.Max(1, spec["shards"].WholeNumber ?? 1);
 }

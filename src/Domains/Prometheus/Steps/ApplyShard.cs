@@ -13,15 +13,15 @@ public static partial class PrometheusStep
         public bool KeepsVolumes { get; init; }
 
         /// <inheritdoc/>
-        protected override string What => "the shard";
+        protected override string WorkloadNoun => "the shard";
 
         /// <inheritdoc/>
-        protected override ClientImpact Impact(ServersLive before)
+        protected override ClientImpact DescribeImpact(ServersLive before)
         {
             var isAgent = ((PrometheusLive)before).Names.Mode.IsAgent;
             if (!IsNew)
             {
-                return Replicas == 0 && !isAgent ? DescribeStop(before.Shard(Shard)!) : "";
+                return Replicas == 0 && !isAgent ? DescribeStop(before.FindShard(Shard)!) : "";
             }
 
             if (HasPods(before))

@@ -14,51 +14,54 @@ internal static class CanaryComparison
     /// The minimum target count of the upgraded replica, as a fraction of the old replica's count. The counts do not have to be equal,
     /// because some targets are always down and each replica sees different failures.
     /// </summary>
-    private const double LeastShare = 0.9;
+    private const double MinShare = 0.9;
 
     /// <summary>Returns a decision that pauses or blocks the upgrade, or null if the remaining replicas can be restarted.</summary>
-    public static Decision<ServerStep>? Judge(PrometheusComparison context, ShardLive shard)
+    public static Decision<ServerStep>? Evaluate(PrometheusComparison context, ShardLive shard)
     {
-        var before = shard.Replicas.FirstOrDefault(replica =>
+        var oldReplica = shard.Replicas.FirstOrDefault(replica =>
             HasReportedTargets(replica) && replica.TemplateHash != shard.Set!.TemplateHash
         );
-        var first = shard.Replicas.FirstOrDefault(replica =>
+        var canary = shard.Replicas.FirstOrDefault(replica =>
             HasReportedTargets(replica)
             && replica.TemplateHash == shard.Set!.TemplateHash
-            && replica.Server!.Version != before?.Server!.Version
+            && replica.Server!.Version != oldReplica?.Server!.Version
         );
-        if (before?.Process() is not { Targets: { } had } old || first?.Process() is not { Targets: { } has } young)
+        if (
+            oldReplica?.GetProcess() is not { Targets: { } oldTargets } oldProcess
+            || canary?.GetProcess() is not { Targets: { } newTargets } newProcess
+        )
         {
             return null;
         }
 
         // Skip the comparison during a rollback. A replica of the faulty version must not block the return to the last known good version.
-        if (young.Release is { } release && release == context.Live.Kept?.Version)
+        if (newProcess.Release is { } release && release == context.Live.KeptHistory?.Version)
         {
             return null;
         }
 
-        var name = $"{context.Replica(shard, first)} (version {young.Version})";
-        var other = $"{context.Replica(shard, before)} (version {old.Version})";
-        if (IsStillDiscovering(has, had))
+        var name = $"{context.GetPodName(shard, canary)} (version {newProcess.Version})";
+        var oldName = $"{context.GetPodName(shard, oldReplica)} (version {oldProcess.Version})";
+        if (IsStillDiscovering(newTargets, oldTargets))
         {
-            return new Progress($"{name} to scrape as many targets as {other}: {has.Known} of {had.Known} so far");
+            return new Progress($"{name} to scrape as many targets as {oldName}: {newTargets.Known} of {oldTargets.Known} so far");
         }
 
-        return has.Up < had.Up * LeastShare
-            ? Worse($"{name} has fewer healthy targets than {other}: {has.Up} compared with {had.Up}")
+        return newTargets.Up < oldTargets.Up * MinShare
+            ? BlockRollout($"{name} has fewer healthy targets than {oldName}: {newTargets.Up} compared with {oldTargets.Up}")
             : null;
     }
 
     /// <summary>Returns whether a replica has scraped too few targets to be compared with another replica.</summary>
-    public static bool IsStillDiscovering(ScrapedTargets targets, ScrapedTargets other) => targets.Known < other.Known * LeastShare;
+    public static bool IsStillDiscovering(ScrapedTargets targets, ScrapedTargets baseline) => targets.Known < baseline.Known * MinShare;
 
-    private static bool HasReportedTargets(ReplicaLive replica) => replica.Process() is { Targets: not null };
+    private static bool HasReportedTargets(ReplicaLive replica) => replica.GetProcess() is { Targets: not null };
 
-    private static Blocked Worse(string what) =>
+    private static Blocked BlockRollout(string reason) =>
         new(
             ServerBlockers.CanaryWorse,
-            $"{what}. The operator has paused the rollout",
+            $"{reason}. The operator has paused the rollout",
             "Fix the errors shown on the upgraded replica's Targets page, or revert spec.version"
         );
 }

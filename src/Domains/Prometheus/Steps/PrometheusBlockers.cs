@@ -35,13 +35,13 @@ internal static class PrometheusBlockers
     /// </remarks>
     public static readonly BlockerRule UpgradeStuck = new("retention-upgrade-stuck");
 
-    public static readonly ServerMessages Words = new("Prometheus", Live.PrometheusNames.WebPort)
+    public static readonly ServerMessages Messages = new("Prometheus", Live.PrometheusNames.WebPort)
     {
         Validator = "promtool",
         UncheckedFiles = "certificate and credential files",
         ClientSettings = "the monitors that scrape this Prometheus",
         Items = "jobs and rule groups",
-        ToKeepItems =
+        KeepItemsAdvice =
             "To keep the jobs and rule groups, add their manifests to Git, or set prometheus.objectsFromCluster: true in the operator "
             + "configuration. Also check allow.namespaces, the selectors, and the plan's warnings about skipped resources",
         Paused = Paused,

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 /// <param name="hashes">The functions that hash rendered objects.</param>
 public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) : ServerComparison
 {
-    public override PrometheusDesired Desired { get; } = desired.WithRoomFor(live);
+    public override PrometheusDesired Desired { get; } = desired.WithMountsFor(live);
 
     public override PrometheusLive Live => live;
 
@@ -17,7 +17,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
     public PrometheusHashes Hashes => hashes;
 
-    public override ServerMessages Words => PrometheusBlockers.Words;
+    public override ServerMessages Messages => PrometheusBlockers.Messages;
 
     public override PrometheusFileComparison Files => field ??= new(this);
 
@@ -30,22 +30,27 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     /// <summary>
     /// True if new shards have not discovered their targets yet. The existing shards keep scraping those targets in the meantime.
     /// </summary>
-    public bool WaitsForShards => Desired.Replicas > 0 && live.WaitsForShares(Desired.Shards);
+    public bool WaitsForShards => Desired.Replicas > 0 && live.WaitsForTargets(Desired.Shards);
 
-    protected override bool IsMoreToRemember =>
-        live.Confirmed is { Sources: null } or { Own: null }
-        || Processes.Shown.Any(shown => live.Shown.GetValueOrDefault(shown.Key)?.Of != shown.Value.Of);
+    protected override bool HasUnstoredState =>
+        live.Confirmed is { Sources: null } or { Settings: null }
+        || Processes.ReportedDigests.Any(entry =>
+            live.ReportedDigests.GetValueOrDefault(entry.Key)?.InputDigest != entry.Value.InputDigest
+        );
 
-    public override PrometheusLive Remember(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
+    public override PrometheusLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
     {
-        var loaded = (PrometheusLive)base.Remember(files, isFullyRolledOut, now) with { Shown = Processes.Shown };
+        var updatedLive = (PrometheusLive)base.BuildConfirmedState(files, isFullyRolledOut, now) with
+        {
+            ReportedDigests = Processes.ReportedDigests,
+        };
         return !isFullyRolledOut
-            ? loaded
-            : loaded with
+            ? updatedLive
+            : updatedLive with
             {
-                Kept = new(PrometheusRendering.VersionOf(Desired), Desired.Retention),
+                KeptHistory = new(PrometheusRendering.GetVersion(Desired), Desired.Retention),
                 Removed = Pods
-                    .Running.Where(shard => shard.Index >= Desired.Shards)
+                    .RunningShards.Where(shard => shard.Index >= Desired.Shards)
                     .ToImmutableSortedDictionary(shard => shard.Index, shard => live.Removed.GetValueOrDefault(shard.Index, now)),
             };
     }

@@ -10,9 +10,10 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
 {
     private PrometheusLive Live => context.Live;
 
-    public override FileVariants Variants => new(Live.Rendered.Files, Live.Rendered.ForWhatRuns, ChooseVariant(), Live.Rendered.Fallback);
+    public override FileVariants Variants =>
+        new(Live.Rendered.Files, Live.Rendered.ForRunningPods, ChooseVariant(), Live.Rendered.Fallback);
 
-    public override (string Reason, string Remediation)? RenderingFault =>
+    public override (string Reason, string Remediation)? RenderingError =>
         Live.Rendered.Files is null
             ? (
                 Live.Rendered.Refusal ?? "cannot render the configuration",
@@ -22,14 +23,14 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
             : null;
 
     public override bool IsPublished(ServerFiles files) =>
-        Differing(files, Live.Shards.Select(shard => shard.Index)).IsEmpty
+        ListChangedShards(files, Live.Shards.Select(shard => shard.Index)).IsEmpty
         && Live.RuleDigests.OfType<string>().SequenceEqual(((PrometheusFiles)files).Rules.Select(rules => rules.Digest));
 
     public override bool HasPublishedOtherThan(ServerFiles files)
     {
         var rules = ((PrometheusFiles)files).Rules;
-        var written = Live.Shards.Where(shard => shard.ConfigurationDigest is not null).Select(shard => shard.Index);
-        return !Differing(files, written).IsEmpty
+        var publishedShards = Live.Shards.Where(shard => shard.ConfigurationDigest is not null).Select(shard => shard.Index);
+        return !ListChangedShards(files, publishedShards).IsEmpty
             || Live.RuleDigests.Where((digest, index) => digest is not null && digest != rules.ElementAtOrDefault(index)?.Digest).Any();
     }
 
@@ -40,14 +41,16 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     public override bool CanStartWith(ServerFiles files) =>
         context.Desired.IsAgent
         || ((PrometheusFiles)files).SetsRetention
-        || !context.Pods.Staying.Any(shard =>
-            !shard.Set!.IsOthers && PrometheusVersion.TryParse(shard.Set.Version, out var version) && PrometheusLive.ReadsRetention(version)
+        || !context.Pods.RetainedShards.Any(shard =>
+            !shard.Set!.IsUpstream
+            && PrometheusVersion.TryParse(shard.Set.Version, out var version)
+            && PrometheusLive.ReadsRetention(version)
         );
 
-    public override ImmutableArray<int> Differing(ServerFiles files, IEnumerable<int> shards)
+    public override ImmutableArray<int> ListChangedShards(ServerFiles files, IEnumerable<int> shards)
     {
         var texts = ((PrometheusFiles)files).Shards;
-        return [.. shards.Where(shard => shard < texts.Length && Live.Shard(shard)?.ConfigurationDigest != texts[shard].Digest)];
+        return [.. shards.Where(shard => shard < texts.Length && Live.FindShard(shard)?.ConfigurationDigest != texts[shard].Digest)];
     }
 
     public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) =>
@@ -64,20 +67,20 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
         var keepsHistory = KeepsHistory;
         if (
             keepsHistory
-            && Live.Rendered.ForWhatRuns is null
-            && VersionGates.Storage.Retention.Admits(PrometheusRendering.VersionOf(context.Desired))
+            && Live.Rendered.ForRunningPods is null
+            && VersionGates.Storage.Retention.Supports(PrometheusRendering.GetVersion(context.Desired))
         )
         {
             // The files from Git contain the shorter retention, so they must not be published yet.
             return null;
         }
 
-        var waits =
+        var mustWait =
             context.WaitsForShards
             || keepsHistory
-            || Live.VersionLeftServing is not null
+            || Live.VersionStillServing is not null
             || !context.Pods.Active.All(context.Pods.IsTemplateAsDesired);
-        var files = waits || Live.Rendered.Files is null ? Live.Rendered.ForWhatRuns ?? Live.Rendered.Files : Live.Rendered.Files;
-        return files is null || context.Pods.Active.All(shard => shard.Set!.IsOthers || files.FitsInto(shard.Set.Layout)) ? files : null;
+        var files = mustWait || Live.Rendered.Files is null ? Live.Rendered.ForRunningPods ?? Live.Rendered.Files : Live.Rendered.Files;
+        return files is null || context.Pods.Active.All(shard => shard.Set!.IsUpstream || files.FitsInto(shard.Set.Layout)) ? files : null;
     }
 }

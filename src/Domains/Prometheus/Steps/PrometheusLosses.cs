@@ -14,32 +14,40 @@ internal static class PrometheusLosses
     /// <summary>
     /// Returns the data losses that the change would cause. Agents store no queryable data, so they can only lose jobs in a takeover.
     /// </summary>
-    public static ImmutableArray<DataEffect> Find(PrometheusComparison s) =>
-        s.Desired.IsAgent
-            ? s.Takeover.Losses
-            : [.. s.Takeover.Losses, .. Retention(s), .. Replicas(s), .. Storage(s), .. Version(s), .. FindMountLosses(s)];
+    public static ImmutableArray<DataEffect> Find(PrometheusComparison context) =>
+        context.Desired.IsAgent
+            ? context.Takeover.Losses
+            :
+            [
+                .. context.Takeover.Losses,
+                .. FindRetentionLosses(context),
+                .. FindScaleDownLosses(context),
+                .. FindStorageLosses(context),
+                .. FindDowngradeLosses(context),
+                .. FindMountLosses(context),
+            ];
 
-    public static bool ShortensRetention(PrometheusComparison s) => !s.Desired.IsAgent && Retention(s).Any();
+    public static bool ShortensRetention(PrometheusComparison context) => !context.Desired.IsAgent && FindRetentionLosses(context).Any();
 
-    private static IEnumerable<DataEffect> Retention(PrometheusComparison s)
+    private static IEnumerable<DataEffect> FindRetentionLosses(PrometheusComparison context)
     {
-        var desired = s.Desired.Retention;
-        var longer = s
-            .Live.Shards.SelectMany(shard => Kept(s, shard))
-            .Concat(LeftBehind(s).Select(left => (left.Name, left.Kept.Retention, History: (HistoryLive?)null)))
+        var desired = context.Desired.Retention;
+        var longerRetentions = context
+            .Live.Shards.SelectMany(shard => ListRetentions(context, shard))
+            .Concat(ListOrphanedHistory(context).Select(volume => (volume.Name, volume.Kept.Retention, History: (HistoryLive?)null)))
             .Where(entry => desired.IsShorterThan(entry.Retention))
             .ToArray();
-        if (longer.Length == 0)
+        if (longerRetentions.Length == 0)
         {
             yield break;
         }
 
         // Compare with the longest retention in use, so that the reported data loss does not change until the last process has applied the
         // new retention.
-        var before = longer
+        var before = longerRetentions
             .Select(entry => entry.Retention)
             .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue))!;
-        var holds = longer
+        var estimates = longerRetentions
             .Where(entry => entry.History is not null && desired.Percentage is null)
             .Select(entry => DescribeHistory(entry.Name, entry.History!, desired))
             .Distinct()
@@ -48,7 +56,7 @@ internal static class PrometheusLosses
             desired.Effect,
             before.Text,
             $"{(before == Live.Retention.Unknown ? "changing" : "reducing")} the retention from {before.Text} to {desired.Text} "
-                + $"deletes all data beyond the new limit{(holds.Length > 0 ? $" ({string.Join("; ", holds)})" : "")}"
+                + $"deletes all data beyond the new limit{(estimates.Length > 0 ? $" ({string.Join("; ", estimates)})" : "")}"
         );
     }
 
@@ -56,91 +64,99 @@ internal static class PrometheusLosses
     /// Estimates how much data would be deleted. The estimate assumes a constant size per day and ignores that Prometheus deletes whole
     /// blocks.
     /// </summary>
-    private static string DescribeHistory(string replica, HistoryLive held, Retention desired)
+    private static string DescribeHistory(string replica, HistoryLive history, Retention desired)
     {
-        var beyond = desired.Time is { } time && held.Age > time ? held.Age - time : TimeSpan.Zero;
-        var bytes = Math.Max((long)(held.Bytes * (beyond / held.Age)), desired.Bytes is { } most ? held.Bytes - most : 0);
-        return $"{replica} stores {Days(held.Age)} of data ({Size(held.Bytes)}) and {DescribeLoss(beyond, bytes)}";
+        var excessAge = desired.Time is { } time && history.Age > time ? history.Age - time : TimeSpan.Zero;
+        var bytes = Math.Max(
+            (long)(history.Bytes * (excessAge / history.Age)),
+            desired.Bytes is { } maxBytes ? history.Bytes - maxBytes : 0
+        );
+        return $"{replica} stores {FormatAge(history.Age)} of data ({FormatSize(history.Bytes)}) and {DescribeLoss(excessAge, bytes)}";
     }
 
     private static string DescribeLoss(TimeSpan time, long bytes)
     {
         if (time > TimeSpan.Zero)
         {
-            return $"would lose {Days(time)}, or about {Size(bytes)}";
+            return $"would lose {FormatAge(time)}, or about {FormatSize(bytes)}";
         }
 
-        return bytes > 0 ? $"would lose about {Size(bytes)}" : "would not lose any data yet";
+        return bytes > 0 ? $"would lose about {FormatSize(bytes)}" : "would not lose any data yet";
     }
 
     /// <summary>
     /// Returns the current retention of a shard, as reported by its processes. If no process reports a retention, the value comes from the
     /// StatefulSet's flags. If the flags set no retention either, the value that the operator recorded is used.
     /// </summary>
-    private static (string Name, Retention Retention, HistoryLive? History)[] Kept(PrometheusComparison s, ShardLive shard)
+    private static (string Name, Retention Retention, HistoryLive? History)[] ListRetentions(PrometheusComparison context, ShardLive shard)
     {
-        var told = shard
-            .Replicas.Where(replica => replica.Process()?.Retention is not null)
-            .Select(replica => (s.Replica(shard, replica), replica.Process()!.Retention!, replica.Process()!.History))
+        var reportedRetentions = shard
+            .Replicas.Where(replica => replica.GetProcess()?.Retention is not null)
+            .Select(replica => (context.GetPodName(shard, replica), replica.GetProcess()!.Retention!, replica.GetProcess()!.History))
             .ToArray();
-        if (told.Length > 0)
+        if (reportedRetentions.Length > 0)
         {
-            return told;
+            return reportedRetentions;
         }
 
-        var known =
+        var retention =
             Live.Retention.FromArguments(shard.Set?.Arguments ?? [])
-            ?? WrittenDown(s, shard)?.Retention
+            ?? FindRecordedHistory(context, shard)?.Retention
             ?? (HasUnknownHistory(shard) ? Live.Retention.Unknown : null);
-        return known is null || !MayHaveData(shard) ? [] : [(s.Names.Shard(shard.Index), known, null)];
+        return retention is null || !MayHaveData(shard) ? [] : [(context.Names.GetShardName(shard.Index), retention, null)];
     }
 
     /// <summary>A takeover needs no approval for a replica that is merely unreachable, because it waits for that replica.</summary>
     private static bool HasUnknownHistory(ShardLive shard) =>
         shard.Replicas.Any(replica => replica.Server is { Ready: true, IsAssumed: false })
-        || (shard.Set is { IsOthers: true } && shard.Replicas.All(replica => ProcessComparison.StateOf(replica) != Availability.Silent));
+        || (
+            shard.Set is { IsUpstream: true }
+            && shard.Replicas.All(replica => ProcessComparison.GetAvailability(replica) != Availability.Unresponsive)
+        );
 
     /// <summary>Returns the recorded version and retention of a shard's data, or null if the shard has no data.</summary>
-    private static KeptHistory? WrittenDown(PrometheusComparison s, ShardLive shard) => MayHaveData(shard) ? s.Live.Kept : null;
+    private static KeptHistory? FindRecordedHistory(PrometheusComparison context, ShardLive shard) =>
+        MayHaveData(shard) ? context.Live.KeptHistory : null;
 
     /// <summary>Returns false for a shard that has no volumes and no pod that has ever started.</summary>
     private static bool MayHaveData(ShardLive shard) =>
         shard.Set?.Claim is not null || shard.Replicas.Any(replica => !replica.HasNeverStarted || !replica.DataInPod);
 
     /// <summary>Returns the recorded version and retention for shards that have no pod or StatefulSet but may still have volumes.</summary>
-    private static IEnumerable<(string Name, KeptHistory Kept)> LeftBehind(PrometheusComparison s) =>
-        s.Live is { Kept: { } kept, Confirmed: { } confirmed } && ServerObjects.Claim(s.Desired) is not null
-            ? s
+    private static IEnumerable<(string Name, KeptHistory Kept)> ListOrphanedHistory(PrometheusComparison context) =>
+        context.Live is { KeptHistory: { } history, Confirmed: { } confirmed }
+        && ServerObjects.GetClaimTemplate(context.Desired) is not null
+            ? context
                 .Pods.ActiveShards.Where(shard =>
-                    shard < confirmed.Shards.Length && s.Live.Shard(shard) is null or { Set: null, Replicas.IsEmpty: true }
+                    shard < confirmed.Shards.Length && context.Live.FindShard(shard) is null or { Set: null, Replicas.IsEmpty: true }
                 )
-                .Select(shard => (s.Names.Shard(shard), kept))
+                .Select(shard => (context.Names.GetShardName(shard), history))
             : [];
 
     /// <summary>
     /// Reports the data loss from moving to persistent volumes. The loss is reported until the last replica has a volume, so that the
     /// user's approval remains valid for the whole rollout.
     /// </summary>
-    private static IEnumerable<DataEffect> Storage(PrometheusComparison s)
+    private static IEnumerable<DataEffect> FindStorageLosses(PrometheusComparison context)
     {
-        if (ServerObjects.Claim(s.Desired) is null)
+        if (ServerObjects.GetClaimTemplate(context.Desired) is null)
         {
             yield break;
         }
 
-        var without = s
+        var ephemeralReplicas = context
             .Live.Shards.SelectMany(shard =>
                 shard
                     .Replicas.Where(replica => replica is { HoldsData: true, Terminating: false })
-                    .Select(replica => s.Replica(shard, replica))
+                    .Select(replica => context.GetPodName(shard, replica))
             )
             .ToArray();
-        if (without.Length > 0)
+        if (ephemeralReplicas.Length > 0)
         {
             yield return new(
                 "storage on volumes",
                 "in the pods",
-                $"moving to persistent volumes deletes the data on {string.Join(", ", without)}, because the replicas restart "
+                $"moving to persistent volumes deletes the data on {string.Join(", ", ephemeralReplicas)}, because the replicas restart "
                     + "one at a time with empty volumes"
             );
         }
@@ -150,49 +166,53 @@ internal static class PrometheusLosses
     private static IEnumerable<DataEffect> FindMountLosses(PrometheusComparison context)
     {
         var layout = context.Desired.Layout;
-        var affected = (
-            from shard in context.Pods.Staying
-            where !shard.Set!.Layout.Covers(layout) && context.Pods.IsReached
+        var affectedReplicas = (
+            from shard in context.Pods.RetainedShards
+            where !shard.Set!.Layout.Covers(layout) && context.Pods.IsRolledOut
             from replica in shard.Replicas
             where replica.HoldsData
-            select context.Replica(shard, replica)
+            select context.GetPodName(shard, replica)
         ).ToList();
-        if (affected.Count > 0)
+        if (affectedReplicas.Count > 0)
         {
             yield return new(
                 $"mounts {layout.RuleMaps} {layout.JobSecrets}",
                 "fewer",
                 "the selected monitors or rules need more Secrets or ConfigMaps than the pods mount. The required restart deletes the data "
-                    + $"on {string.Join(", ", affected)}, because the replicas have no persistent volumes"
+                    + $"on {string.Join(", ", affectedReplicas)}, because the replicas have no persistent volumes"
             );
         }
     }
 
     /// <summary>Reports the data loss from scaling down. No loss is reported if the volumes of the removed replicas are retained.</summary>
-    private static IEnumerable<DataEffect> Replicas(PrometheusComparison s)
+    private static IEnumerable<DataEffect> FindScaleDownLosses(PrometheusComparison context)
     {
-        if (KeptVolumes.Has(s.Desired.Spec))
+        if (KeptVolumes.SurviveScaleDown(context.Desired.Spec))
         {
             yield break;
         }
 
         // Count terminating pods too, because the scale-down is in progress until they are deleted.
-        foreach (var shard in s.Pods.Running)
+        foreach (var shard in context.Pods.RunningShards)
         {
-            var last = Math.Max(shard.Set!.Replicas, shard.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max());
-            var removed = Enumerable
-                .Range(s.Desired.Replicas, Math.Max(0, last - s.Desired.Replicas))
+            var replicaCount = Math.Max(shard.Set!.Replicas, shard.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max());
+            var removedOrdinals = Enumerable
+                .Range(context.Desired.Replicas, Math.Max(0, replicaCount - context.Desired.Replicas))
                 .Where(ordinal => MayHaveData(shard, ordinal))
                 .ToList();
-            if (removed.Count > 0)
+            if (removedOrdinals.Count > 0)
             {
-                var claims = shard.Set.Claim is not null;
-                var names = string.Join(", ", removed.Select(ordinal => s.Names.Pod(shard.Index, ordinal)));
+                var hasClaims = shard.Set.Claim is not null;
+                var names = string.Join(", ", removedOrdinals.Select(ordinal => context.Names.GetPodName(shard.Index, ordinal)));
                 yield return new(
-                    $"replicas of {s.Names.Shard(shard.Index)} {s.Desired.Replicas}",
+                    $"replicas of {context.Names.GetShardName(shard.Index)} {context.Desired.Replicas}",
                     "more",
                     $"scaling down deletes the data on {names}, because "
-                        + (claims ? "persistentVolumeClaimRetentionPolicy.whenScaled is Delete" : "the replicas have no persistent volumes")
+                        + (
+                            hasClaims
+                                ? "persistentVolumeClaimRetentionPolicy.whenScaled is Delete"
+                                : "the replicas have no persistent volumes"
+                        )
                 );
             }
         }
@@ -205,34 +225,34 @@ internal static class PrometheusLosses
         return shard.Set!.Claim is not null || (pod is null ? ordinal < shard.Set.Replicas : !pod.HasNeverStarted);
     }
 
-    private static IEnumerable<DataEffect> Version(PrometheusComparison s)
+    private static IEnumerable<DataEffect> FindDowngradeLosses(PrometheusComparison context)
     {
         // Compare only major and minor versions, because patch releases do not change the storage format.
-        var desired = PrometheusRendering.VersionOf(s.Desired);
-        var unheard = s.Live.Shards.Where(shard => shard.Replicas.All(replica => replica.Server is null));
-        var newer = s
+        var desired = PrometheusRendering.GetVersion(context.Desired);
+        var unresponsiveShards = context.Live.Shards.Where(shard => shard.Replicas.All(replica => replica.Server is null));
+        var newerVersions = context
             .Live.Shards.SelectMany(shard => shard.Replicas)
             .Select(replica => PrometheusVersion.TryParse(replica.Server?.Version, out var version) ? version : desired)
-            .Concat(LeftBehind(s).Select(left => left.Kept.Version))
-            .Concat(unheard.Select(shard => WrittenDown(s, shard)?.Version ?? desired))
+            .Concat(ListOrphanedHistory(context).Select(volume => volume.Kept.Version))
+            .Concat(unresponsiveShards.Select(shard => FindRecordedHistory(context, shard)?.Version ?? desired))
             .Where(version => (version.Major, version.Minor).CompareTo((desired.Major, desired.Minor)) > 0)
             .ToArray();
-        if (newer.Length > 0)
+        if (newerVersions.Length > 0)
         {
             yield return new(
                 $"version {desired}",
-                newer.Max().ToString(),
-                $"Prometheus {desired} may be unable to read the data written by version {newer.Max()} and could fail to start"
+                newerVersions.Max().ToString(),
+                $"Prometheus {desired} may be unable to read the data written by version {newerVersions.Max()} and could fail to start"
             );
         }
     }
 
-    private static string Days(TimeSpan history) =>
+    private static string FormatAge(TimeSpan history) =>
         history < TimeSpan.FromDays(2)
             ? string.Create(CultureInfo.InvariantCulture, $"{(int)history.TotalHours} h")
             : string.Create(CultureInfo.InvariantCulture, $"{(int)history.TotalDays} d");
 
-    private static string Size(long bytes)
+    private static string FormatSize(long bytes)
     {
         string[] units = ["B", "KiB", "MiB", "GiB", "TiB"];
         var unit = bytes < 1024 ? 0 : Math.Min(units.Length - 1, (int)Math.Log(bytes, 1024));

@@ -13,30 +13,30 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     public override PrometheusComparison Compare(ServersLive live) => new(desired, (PrometheusLive)live, hashes);
 
     /// <inheritdoc/>
-    public override PrometheusLive Publish(ServersLive live, ServerStep.Publish step)
+    public override PrometheusLive SimulatePublish(ServersLive live, ServerStep.Publish step)
     {
         var before = (PrometheusLive)live;
         var files = (PrometheusFiles)step.Files;
-        var written = step.Shards.Aggregate(before, (world, index) => WithFilesOf(world, index, files, step));
+        var after = step.Shards.Aggregate(before, (state, index) => WithShardFiles(state, index, files, step));
         if (step.Reason == PublishReason.NewShards)
         {
-            return written;
+            return after;
         }
 
-        return written with
+        return after with
         {
             RuleDigests =
             [
                 .. Enumerable
-                    .Range(0, Math.Max(files.Rules.Length, PrometheusLayout.SmallestOf(live.Cluster).RuleMaps))
+                    .Range(0, Math.Max(files.Rules.Length, PrometheusLayout.GetSmallest(live.Cluster).RuleMaps))
                     .Select(index => index < files.Rules.Length ? files.Rules[index].Digest : null),
             ],
             RuleGenerations =
             [
                 .. files.Rules.Select(
                     (rules, index) =>
-                        step.Writes(before.RuleDigests.ElementAtOrDefault(index), rules.Digest)
-                            ? GenerationAfter(before)
+                        step.NeedsWrite(before.RuleDigests.ElementAtOrDefault(index), rules.Digest)
+                            ? GetNextGeneration(before)
                             : before.RuleGenerations.ElementAtOrDefault(index)
                 ),
             ],
@@ -44,24 +44,24 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     }
 
     /// <inheritdoc/>
-    public override PrometheusLive InNextGeneration(ServersLive live, string target) =>
-        RevertedObject.InGeneration((PrometheusLive)live, target, NextGeneration);
+    public override PrometheusLive WithNextGeneration(ServersLive live, string target) =>
+        RevertedObject.WithGeneration((PrometheusLive)live, target, NextGeneration);
 
     /// <inheritdoc/>
     protected override PrometheusProcess SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         new(
-            PrometheusRendering.VersionOf(desired).ToString(),
+            PrometheusRendering.GetVersion(desired).ToString(),
             Ready: true,
             shard.ConfigurationDigest,
             [.. ((PrometheusLive)live).RuleMarks],
             ReloadSucceeded: true,
-            replica.Process()?.RuleGroups ?? 0
+            replica.GetProcess()?.RuleGroups ?? 0
         )
         {
             ConfigurationGeneration = shard.ConfigurationGeneration,
-            JobMarks = [.. shard.JobMarks()],
+            JobMarks = [.. shard.ListJobMarks()],
             Retention = desired.Retention,
-            ScrapingShards = ScrapingShards((PrometheusLive)live, shard),
+            ScrapingShards = CountScrapingShards((PrometheusLive)live, shard),
             IsAssumed = replica.Server?.IsAssumed ?? desired.ListensLocally,
         };
 
@@ -71,10 +71,10 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     /// </summary>
     protected override PrometheusProcess SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica)
     {
-        var before = replica.Process()!;
+        var before = replica.GetProcess()!;
         var readsRetention =
             PrometheusVersion.TryParse(before.Version, out var version)
-            && VersionGates.Storage.Retention.Admits(version)
+            && VersionGates.Storage.Retention.Supports(version)
             && Compare(live).FilePlan.ToLoad?.Digest == ((PrometheusLive)live).Rendered.Files?.Digest;
         return SimulateStatus(live, shard, replica) with
         {
@@ -84,41 +84,41 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     }
 
     /// <summary>Assumes that a replica that is still discovering its targets will scrape the same targets as the other replicas.</summary>
-    protected override IEnumerable<ReplicaLive> Meet(ImmutableArray<ReplicaLive> replicas)
+    protected override IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas)
     {
-        var most = replicas.Select(replica => replica.Process()?.Targets).OfType<ScrapedTargets>().MaxBy(targets => targets.Known);
+        var maxTargets = replicas.Select(replica => replica.GetProcess()?.Targets).OfType<ScrapedTargets>().MaxBy(targets => targets.Known);
         return replicas.Select(replica =>
-            replica.Process() is { Targets: { } targets } server && CanaryComparison.IsStillDiscovering(targets, most!)
+            replica.GetProcess() is { Targets: { } targets } server && CanaryComparison.IsStillDiscovering(targets, maxTargets!)
                 ? replica with
                 {
-                    Server = server with { Targets = most },
+                    Server = server with { Targets = maxTargets },
                 }
                 : replica
         );
     }
 
-    private static PrometheusLive WithFilesOf(PrometheusLive live, int index, PrometheusFiles files, ServerStep.Publish step) =>
-        With(
+    private static PrometheusLive WithShardFiles(PrometheusLive live, int index, PrometheusFiles files, ServerStep.Publish step) =>
+        WithShard(
             live,
             index,
             shard =>
                 shard with
                 {
                     ConfigurationDigest = files.Shards[index].Digest,
-                    ConfigurationGeneration = GenerationAfter(live),
-                    FurtherFiles =
+                    ConfigurationGeneration = GetNextGeneration(live),
+                    AdditionalFiles =
                     [
                         .. files
-                            .JobsOf(index)
+                            .GetJobs(index)
                             .Select(
-                                (jobs, part) =>
-                                    shard.FurtherFiles.ElementAtOrDefault(part) is { } published
-                                    && !step.Writes(published.Digest, jobs.Digest)
+                                (jobs, jobIndex) =>
+                                    shard.AdditionalFiles.ElementAtOrDefault(jobIndex) is { } published
+                                    && !step.NeedsWrite(published.Digest, jobs.Digest)
                                         ? published
-                                        : new AdditionalFilesLive(jobs.Digest, GenerationAfter(live))
+                                        : new AdditionalFilesLive(jobs.Digest, GetNextGeneration(live))
                             ),
                     ],
-                    Replicas = [.. shard.Replicas.Select(replica => replica with { MadeAfterFiles = false })],
+                    Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
                 }
         );
 
@@ -126,9 +126,9 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     /// Returns the generation marker for the next write of the files. A new marker forces a reload even if the rest of the content is
     /// unchanged.
     /// </summary>
-    private static string? GenerationAfter(PrometheusLive live) => live.Confirmed is null ? null : NextGeneration;
+    private static string? GetNextGeneration(PrometheusLive live) => live.Confirmed is null ? null : NextGeneration;
 
-    private static int ScrapingShards(PrometheusLive live, ShardLive shard) =>
+    private static int CountScrapingShards(PrometheusLive live, ShardLive shard) =>
         live.KnownFiles.Select(files => files.Shards.ElementAtOrDefault(shard.Index))
             .FirstOrDefault(text => text?.Digest == shard.ConfigurationDigest)
             ?.ScrapingShards

@@ -12,17 +12,17 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLive live, ProcessOutput output) : ServerRendering
 {
     /// <inheritdoc/>
-    public override V1Service GoverningService => PrometheusRendering.GoverningService(desired, live.ServiceHash);
+    public override V1Service GoverningService => PrometheusRendering.RenderGoverningService(desired, live.ServiceHash);
 
     /// <inheritdoc/>
-    public override Workload Workload(int shard) => PrometheusRendering.Workload(desired, shard);
+    public override Workload CreateWorkload(int shard) => PrometheusRendering.CreateWorkload(desired, shard);
 
     /// <inheritdoc/>
-    public override IEnumerable<V1Secret> Remembered(ServersLive live, Func<string, V1Secret?> find) =>
-        ChunkedSecret.Divide(PrometheusRendering.Confirmed(desired, (PrometheusLive)live), ConfirmedFiles.FilesKey, find);
+    public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret) =>
+        ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, (PrometheusLive)live), ConfirmedFiles.FilesKey, findSecret);
 
     /// <inheritdoc/>
-    protected override IKubernetesObject<V1ObjectMeta>? RevertedFiles(string target, string? generation) =>
+    protected override IKubernetesObject<V1ObjectMeta>? RenderOriginalFiles(string target, string? generation) =>
         RevertedObject.Render(desired, live, target, generation);
 
     public override IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard)
@@ -32,15 +32,15 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         var published = (PrometheusFiles)files;
 
         // A syntax check does not follow scrape_config_files.
-        var jobCount = shard < published.ShardCount ? published.JobsOf(shard).Length : 0;
-        var jobFiles = Enumerable.Range(0, jobCount).Select(index => $"{JobFiles.Folder}/{JobFiles.NameOf(index, jobCount)}");
+        var jobCount = shard < published.ShardCount ? published.GetJobs(shard).Length : 0;
+        var jobFiles = Enumerable.Range(0, jobCount).Select(index => $"{JobFiles.Folder}/{JobFiles.GetFileName(index, jobCount)}");
         yield return [Promtool, .. PromtoolCheck.BuildConfigurationCheckArguments(desired.IsAgent), configuration, .. jobFiles];
 
         string[] ruleFiles =
         [
             .. from map in published.Rules.Index()
             from name in map.Item.Files.Keys
-            select $"{PrometheusPod.RuleFolder}/{desired.Names.RuleFolder(map.Index)}/{name}",
+            select $"{PrometheusPod.RuleFolder}/{desired.Names.GetRuleFolder(map.Index)}/{name}",
         ];
         if (ruleFiles.Length > 0)
         {
@@ -49,7 +49,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     }
 
     /// <inheritdoc/>
-    public override string Mask(string words, int shard) => output.Mask(words, live, shard);
+    public override string MaskSecrets(string message, int shard) => output.Mask(message, live, shard);
 
     /// <summary>
     /// Writes the rules before the configurations, so that a configuration never refers to missing rule files. If the step adds shards, it
@@ -57,66 +57,71 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     /// </summary>
     public override async Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken)
     {
-        var writing = new Writing(execution, (PrometheusFiles)step.Files, step, live.Confirmed is null ? null : execution.Generation);
+        var request = new PublishRequest(
+            execution,
+            (PrometheusFiles)step.Files,
+            step,
+            live.Confirmed is null ? null : execution.Generation
+        );
         if (step.Reason != PublishReason.NewShards)
         {
-            await PublishRulesAsync(writing, cancellationToken);
+            await PublishRulesAsync(request, cancellationToken);
         }
 
         foreach (var shard in step.Shards)
         {
-            await PublishConfigurationAsync(writing, shard, cancellationToken);
+            await PublishConfigurationAsync(request, shard, cancellationToken);
         }
     }
 
-    private async Task PublishRulesAsync(Writing writing, CancellationToken cancellationToken)
+    private async Task PublishRulesAsync(PublishRequest request, CancellationToken cancellationToken)
     {
-        var objects = writing.Execution.Objects;
-        var files = writing.Files;
+        var objects = request.Execution.Objects;
+        var files = request.Files;
         for (var index = 0; index < Math.Max(files.Rules.Length, live.RuleDigests.Length); index++)
         {
-            var there = live.RuleDigests.ElementAtOrDefault(index);
-            if (index < files.Rules.Length && writing.Step.Writes(there, files.Rules[index].Digest))
+            var liveDigest = live.RuleDigests.ElementAtOrDefault(index);
+            if (index < files.Rules.Length && request.Step.NeedsWrite(liveDigest, files.Rules[index].Digest))
             {
-                await writing.Execution.ApplyAsync(
+                await request.Execution.ApplyAsync(
                     objects.Kinds.ConfigMaps,
-                    PrometheusRendering.Rules(desired, files, index, writing.Generation),
+                    PrometheusRendering.RenderRules(desired, files, index, request.Generation),
                     cancellationToken
                 );
             }
-            else if (index >= files.Rules.Length && there is not null)
+            else if (index >= files.Rules.Length && liveDigest is not null)
             {
-                var key = writing.Execution.Key(live.Names.Rules(index));
+                var key = request.Execution.GetKey(live.Names.GetRuleMap(index));
                 await objects.DeleteAsync(objects.Kinds.ConfigMaps, key, desired.Owner, uid: null, cancellationToken);
             }
         }
     }
 
-    private async Task PublishConfigurationAsync(Writing writing, int shard, CancellationToken cancellationToken)
+    private async Task PublishConfigurationAsync(PublishRequest request, int shard, CancellationToken cancellationToken)
     {
-        var objects = writing.Execution.Objects;
-        var files = writing.Files;
-        var there = live.Shard(shard)?.FurtherFiles ?? [];
-        var jobs = files.JobsOf(shard);
+        var objects = request.Execution.Objects;
+        var files = request.Files;
+        var liveJobs = live.FindShard(shard)?.AdditionalFiles ?? [];
+        var jobs = files.GetJobs(shard);
         for (var index = 0; index < jobs.Length; index++)
         {
-            if (writing.Step.Writes(there.ElementAtOrDefault(index)?.Digest, jobs[index].Digest))
+            if (request.Step.NeedsWrite(liveJobs.ElementAtOrDefault(index)?.Digest, jobs[index].Digest))
             {
-                await writing.Execution.ApplyAsync(
+                await request.Execution.ApplyAsync(
                     objects.Kinds.Secrets,
-                    PrometheusRendering.Jobs(desired, files, shard, index, writing.Generation),
+                    PrometheusRendering.RenderJobs(desired, files, shard, index, request.Generation),
                     cancellationToken
                 );
             }
         }
 
-        await writing.Execution.ApplyAsync(
+        await request.Execution.ApplyAsync(
             objects.Kinds.Secrets,
-            PrometheusRendering.Configuration(desired, files, shard, writing.Generation),
+            PrometheusRendering.RenderConfiguration(desired, files, shard, request.Generation),
             cancellationToken
         );
     }
 
     /// <param name="Generation">The generation marker, or null for the first files of a Prometheus.</param>
-    private sealed record Writing(ServerExecution Execution, PrometheusFiles Files, ServerStep.Publish Step, string? Generation);
+    private sealed record PublishRequest(ServerExecution Execution, PrometheusFiles Files, ServerStep.Publish Step, string? Generation);
 }

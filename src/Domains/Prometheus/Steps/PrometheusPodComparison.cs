@@ -10,23 +10,23 @@ public sealed class PrometheusPodComparison(PrometheusDesired desired, Prometheu
     private readonly PrometheusDesired _desired = desired;
     private readonly PrometheusLive _live = live;
 
-    public override string DesiredVersion => PrometheusRendering.VersionOf(_desired).ToString();
+    public override string DesiredVersion => PrometheusRendering.GetVersion(_desired).ToString();
 
-    public override string? KeptVersion => _live.Kept?.Version.ToString();
+    public override string? ConfirmedVersion => _live.KeptHistory?.Version.ToString();
 
-    public override bool IsServiceOfOurs => PrometheusRendering.IsGoverningService(_desired, _live.ServiceHash);
+    public override bool IsServiceOwned => PrometheusRendering.IsGoverningService(_desired, _live.ServiceHash);
 
-    public override string PodManagement => PrometheusRendering.PodManagement(_desired);
+    public override string PodManagement => PrometheusRendering.GetPodManagement(_desired);
 
-    public override bool IsRestartedByHand => _desired.Spec["updateStrategy"]["type"].Text == "OnDelete";
+    public override bool IsRestartManual => _desired.Spec["updateStrategy"]["type"].Text == "OnDelete";
 
-    public override ServerStep.Restart Restart(ShardLive shard, ReplicaLive replica) =>
+    public override ServerStep.Restart CreateRestartStep(ShardLive shard, ReplicaLive replica) =>
         new PrometheusStep.RestartReplica(shard.Index, replica.Ordinal, replica.PodUid) { OnEachNode = _desired.OnEachNode };
 
-    public override ServerStep.ApplySet ApplySet(int shard, int replicas, bool isNew) =>
+    public override ServerStep.ApplySet CreateApplyStep(int shard, int replicas, bool isNew) =>
         new PrometheusStep.ApplyShard(shard, replicas, isNew)
         {
             OnEachNode = _desired.OnEachNode,
-            KeepsVolumes = KeptVolumes.Has(_desired.Spec),
+            KeepsVolumes = KeptVolumes.SurviveScaleDown(_desired.Spec),
         };
 }

@@ -9,18 +9,21 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     /// The digest of the configuration and rules that each replica reports, keyed by pod name. A replica is included only after it has
     /// loaded the files that the operator last wrote.
     /// </summary>
-    public ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown =>
+    public ImmutableSortedDictionary<string, ReplicaReportedDigest> ReportedDigests =>
         context
-            .Pods.Current.Select(entry => (Name: context.Replica(entry.Shard, entry.Replica), Shows: ShownBy(entry.Shard, entry.Replica)))
+            .Pods.CurrentReplicas.Select(entry =>
+                (Name: context.GetPodName(entry.Shard, entry.Replica), Shows: FindReportedDigest(entry.Shard, entry.Replica))
+            )
             .Where(entry => entry.Shows is not null)
             .ToImmutableSortedDictionary(entry => entry.Name, entry => entry.Shows!, StringComparer.Ordinal);
 
     public override bool RunsPublished(ShardLive shard, ReplicaLive replica) =>
-        replica.Process() is { ReloadSucceeded: true, Ready: true } server
-        && HasRead(shard, server)
-        && server.JobMarks.SetEquals(shard.JobMarks());
+        replica.GetProcess() is { ReloadSucceeded: true, Ready: true } server
+        && HasLoadedPublished(shard, server)
+        && server.JobMarks.SetEquals(shard.ListJobMarks());
 
-    public override bool IsLoading(ShardLive shard, ReplicaLive replica) => replica.Process() is { } server && HasRead(shard, server);
+    public override bool IsLoading(ShardLive shard, ReplicaLive replica) =>
+        replica.GetProcess() is { } server && HasLoadedPublished(shard, server);
 
     /// <summary>Prometheus 3.11 and later fall back to 15 days if they reload files without a retention, and delete older data.</summary>
     public override bool CanLoadSafely(ReplicaLive replica, ServerFiles files) =>
@@ -31,7 +34,7 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     /// rollout it was.
     /// </summary>
     public override bool MayMountUnsafeFiles(ReplicaLive replica) =>
-        context.Live is { Reached: null, Kept: not null }
+        context.Live is { ReachedHash: null, KeptHistory: not null }
         && context.Live.NeedsRetentionInFiles(replica)
         && context.Desired.Retention.ExceedsPrometheusDefault();
 
@@ -42,22 +45,22 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     /// Returns true if a process has loaded a manual edit that was undone before the operator observed it. Such a process reports the
     /// expected digest markers, but the configuration or rules that it reports have changed.
     /// </summary>
-    public bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) =>
-        ShownBy(shard, replica) is { } shows
-        && context.Live.Shown.GetValueOrDefault(context.Replica(shard, replica)) is { } known
-        && known.Of == shows.Of
-        && known.Digest != shows.Digest;
+    public bool HasLoadedEdit(ShardLive shard, ReplicaLive replica) =>
+        FindReportedDigest(shard, replica) is { } currentDigest
+        && context.Live.ReportedDigests.GetValueOrDefault(context.GetPodName(shard, replica)) is { } storedDigest
+        && storedDigest.InputDigest == currentDigest.InputDigest
+        && storedDigest.Digest != currentDigest.Digest;
 
-    private bool HasRead(ShardLive shard, PrometheusProcess server) =>
-        shard.ConfigurationMark() is { } published
-        && server.ConfigurationMark == published
+    private bool HasLoadedPublished(ShardLive shard, PrometheusProcess server) =>
+        shard.GetConfigurationMark() is { } publishedMark
+        && server.ConfigurationMark == publishedMark
         && server.RuleMarks.SetEquals(context.Live.RuleMarks);
 
-    private ReplicaReportedDigest? ShownBy(ShardLive shard, ReplicaLive replica) =>
-        replica.Process() is { Shown: { } shown } server && RunsPublished(shard, replica)
+    private ReplicaReportedDigest? FindReportedDigest(ShardLive shard, ReplicaLive replica) =>
+        replica.GetProcess() is { ReportedDigest: { } digest } server && RunsPublished(shard, replica)
             ? new(
-                Digests.Combine([shard.ConfigurationMark()!, .. context.Live.RuleMarks, replica.TemplateHash ?? "", server.Version]),
-                shown
+                Digests.Combine([shard.GetConfigurationMark()!, .. context.Live.RuleMarks, replica.TemplateHash ?? "", server.Version]),
+                digest
             )
             : null;
 }

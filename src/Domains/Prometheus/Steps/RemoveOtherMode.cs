@@ -24,7 +24,7 @@ public static partial class PrometheusStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            var key = execution.Key(Other.Name);
+            var key = execution.GetKey(Other.Name);
             var owner = execution.Desired.Owner;
             await (
                 Other.Kind == NodeSet.Kind

@@ -13,19 +13,19 @@ public static partial class PrometheusStep
         public bool OnEachNode { get; init; }
 
         /// <inheritdoc/>
-        protected override string Impact(ServersLive before)
+        protected override string DescribeImpact(ServersLive before)
         {
             if (OnEachNode)
             {
                 return "the targets on this agent's node are not scraped until the agent is ready";
             }
 
-            var others = StateOfOthers(before);
-            var gap = others switch
+            var peerState = GetPeerAvailability(before);
+            var gap = peerState switch
             {
                 null => "the shard's targets are not scraped while its only replica restarts",
                 Availability.Down => "the shard's targets are not scraped until a replica is ready, because the other replicas are down",
-                Availability.Silent => "the shard's targets may not be scraped, because no other replica responds",
+                Availability.Unresponsive => "the shard's targets may not be scraped, because no other replica responds",
                 _ => "the shard's other replicas keep scraping",
             };
             if (LosesHistory(before))
@@ -33,18 +33,18 @@ public static partial class PrometheusStep
                 return $"{gap}. The replica loses its data, because it has no persistent volume";
             }
 
-            return others == Availability.Serving ? $"{gap}, but this replica's data will have a gap" : gap;
+            return peerState == Availability.Serving ? $"{gap}, but this replica's data will have a gap" : gap;
         }
 
         /// <inheritdoc/>
-        protected override RiskClass Risk(ServersLive before)
+        protected override RiskClass GetRisk(ServersLive before)
         {
             if (LosesHistory(before))
             {
                 return RiskClass.Data;
             }
 
-            return HasOthers(before) ? RiskClass.Availability : RiskClass.Outage;
+            return HasPeers(before) ? RiskClass.Availability : RiskClass.Outage;
         }
 
         private bool LosesHistory(ServersLive before) => !((PrometheusLive)before).Names.Mode.IsAgent && DeletesData(before);

@@ -12,24 +12,24 @@ internal static class StuckUpgrade
     /// <summary>Returns the blocking decision, or null if the upgrade is not stuck.</summary>
     public static Blocked? Find(PrometheusComparison context)
     {
-        if (context.Live.VersionWithoutFiles is not { } older)
+        if (context.Live.VersionWithoutFiles is not { } oldVersion)
         {
             return null;
         }
 
         return new(
             PrometheusBlockers.UpgradeStuck,
-            $"Prometheus {context.Live.Version} pods cannot start ({Cause(context)}), but the configuration already requires that "
-                + $"version. As a result, replicas still on {older} cannot load new monitors or rules and would not survive a restart",
-            $"Fix the new pod's startup error, or set spec.version to v{older} and revert any change to spec.image. "
+            $"Prometheus {context.Live.Version} pods cannot start ({DescribeCause(context)}), but the configuration already requires that "
+                + $"version. As a result, replicas still on {oldVersion} cannot load new monitors or rules and would not survive a restart",
+            $"Fix the new pod's startup error, or set spec.version to v{oldVersion} and revert any change to spec.image. "
                 + "Until then, do not restart any replica"
         );
     }
 
-    private static string? Cause(PrometheusComparison context) =>
+    private static string? DescribeCause(PrometheusComparison context) =>
         context
-            .Pods.Current.Where(entry => entry.Replica.CannotStart)
-            .Select(entry => $"{context.Replica(entry.Shard, entry.Replica)}: {entry.Replica.NotReadyReason}")
-            .Concat(context.Pods.Running.Select(shard => shard.Set!.PodRefusal).OfType<string>())
+            .Pods.CurrentReplicas.Where(entry => entry.Replica.CannotStart)
+            .Select(entry => $"{context.GetPodName(entry.Shard, entry.Replica)}: {entry.Replica.NotReadyReason}")
+            .Concat(context.Pods.RunningShards.Select(shard => shard.Set!.PodRefusal).OfType<string>())
             .FirstOrDefault("the new pod is not ready");
 }

@@ -13,36 +13,37 @@ internal static class TargetShares
     /// The maximum number of hash remainders to test when checking for dropped targets. If there are more remainders, the check is skipped
     /// and the replica may load the new files. Reaching the limit requires hundreds of shards.
     /// </summary>
-    private const long MaxClasses = 100_000;
+    private const long MaxModulus = 100_000;
 
     /// <summary>
     /// Returns true if a replica can load the files without leaving any target unscraped. Every target that the replica would drop must
     /// already be scraped by another replica.
     /// </summary>
-    public static bool CanLoad(PrometheusComparison s, ShardLive shard, ReplicaLive replica, PrometheusFiles files)
+    public static bool CanLoad(PrometheusComparison context, ShardLive shard, ReplicaLive replica, PrometheusFiles files)
     {
-        var has = Find(shard, replica);
-        var gets = new Share(shard.Index, files.Shards[shard.Index].ScrapingShards);
-        if (has == gets)
+        var currentShare = GetShare(shard, replica);
+        var nextShare = new Share(shard.Index, files.Shards[shard.Index].ScrapingShards);
+        if (currentShare == nextShare)
         {
             return true;
         }
 
-        Share[] others =
+        Share[] otherShares =
         [
-            .. s.Live.Shards.SelectMany(one =>
-                one.Staying.Where(other => other.PodUid != replica.PodUid && s.Processes.HasCaughtUp(other))
-                    .Select(other => Find(one, other))
+            .. context.Live.Shards.SelectMany(liveShard =>
+                liveShard
+                    .RetainedReplicas.Where(peer => peer.PodUid != replica.PodUid && context.Processes.HasCaughtUp(peer))
+                    .Select(peer => GetShare(liveShard, peer))
             ),
         ];
-        var classes = others
-            .Append(has)
-            .Append(gets)
+        var modulus = otherShares
+            .Append(currentShare)
+            .Append(nextShare)
             .Where(share => share.Count > 0)
-            .Aggregate(1L, (all, share) => Multiple(all, share.Count));
-        for (var remainder = 0L; remainder < classes && classes <= MaxClasses; remainder++)
+            .Aggregate(1L, (multiple, share) => ComputeLeastCommonMultiple(multiple, share.Count));
+        for (var remainder = 0L; remainder < modulus && modulus <= MaxModulus; remainder++)
         {
-            if (has.Contains(remainder) && !gets.Contains(remainder) && !others.Any(other => other.Contains(remainder)))
+            if (currentShare.Contains(remainder) && !nextShare.Contains(remainder) && !otherShares.Any(share => share.Contains(remainder)))
             {
                 return false;
             }
@@ -52,19 +53,19 @@ internal static class TargetShares
     }
 
     /// <summary>Returns the share of targets that a replica scrapes. An unresponsive replica is assumed to scrape all targets.</summary>
-    private static Share Find(ShardLive shard, ReplicaLive replica) =>
-        replica.Process() is { } server ? new(shard.Index, server.ScrapingShards) : new(0, 1);
+    private static Share GetShare(ShardLive shard, ReplicaLive replica) =>
+        replica.GetProcess() is { } server ? new(shard.Index, server.ScrapingShards) : new(0, 1);
 
-    private static long Multiple(long one, long other)
+    private static long ComputeLeastCommonMultiple(long left, long right)
     {
-        var a = one;
-        var b = other;
-        while (b != 0)
+        var divisor = left;
+        var remainder = right;
+        while (remainder != 0)
         {
-            (a, b) = (b, a % b);
+            (divisor, remainder) = (remainder, divisor % remainder);
         }
 
-        return one / a * other;
+        return left / divisor * right;
     }
 
     /// <param name="Count">The modulus for target hashes, or 0 if the shard has no targets.</param>

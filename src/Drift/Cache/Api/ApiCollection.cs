@@ -21,32 +21,32 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
     public bool MetadataOnly { get; init; }
 
     /// <summary>Restricts the collection to the objects whose owner label matches <c>owner</c>.</summary>
-    internal ApiCollection OwnedBy(OwnerId owner) => this with { LabelSelector = $"{ObjectLabels.Owner}={owner.Label}" };
+    internal ApiCollection WithOwner(OwnerId owner) => this with { LabelSelector = $"{ObjectLabels.Owner}={owner.Label}" };
 
-    internal string ListPath(string? continueToken) => Path(("limit", Number(PageSize)), ("continue", continueToken));
+    internal string BuildListPath(string? continueToken) => BuildPath(("limit", FormatNumber(PageSize)), ("continue", continueToken));
 
-    internal string WatchPath(string version, TimeSpan timeout) =>
-        Path(
+    internal string BuildWatchPath(string version, TimeSpan timeout) =>
+        BuildPath(
             ("watch", "true"),
             ("allowWatchBookmarks", "true"),
             ("resourceVersion", version),
-            ("timeoutSeconds", Number((int)timeout.TotalSeconds))
+            ("timeoutSeconds", FormatNumber((int)timeout.TotalSeconds))
         );
 
     public override string ToString() =>
         $"{Resource.Kind}{(MetadataOnly ? " (metadata)" : "")}{(Namespace is null ? "" : $" in {Namespace}")}";
 
-    private string Path(params ReadOnlySpan<(string Name, string? Value)> parameters)
+    private string BuildPath(params ReadOnlySpan<(string Name, string? Value)> parameters)
     {
-        var path = new StringBuilder(Resource.PathOf(Namespace));
+        var path = new StringBuilder(Resource.GetPath(Namespace));
         var separator = '?';
-        ReadOnlySpan<(string Name, string? Value)> all =
+        ReadOnlySpan<(string Name, string? Value)> allParameters =
         [
             ("labelSelector", LabelSelector),
             ("fieldSelector", FieldSelector),
             .. parameters,
         ];
-        foreach (var (name, value) in all)
+        foreach (var (name, value) in allParameters)
         {
             if (!string.IsNullOrEmpty(value))
             {
@@ -58,5 +58,5 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
         return path.ToString();
     }
 
-    private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -29,7 +29,7 @@ public sealed class ApiConnection : IDisposable
         params DelegatingHandler[] handlers
     ) => Open(configuration, maxAge, time, handlers, []);
 
-    /// <param name="beneath">
+    /// <param name="innerHandlers">
     /// The inner HTTP handlers, which receive each request just before it is sent. They run after the handler that enforces time and size
     /// limits.
     /// </param>
@@ -38,25 +38,25 @@ public sealed class ApiConnection : IDisposable
         TimeSpan maxAge,
         TimeProvider time,
         DelegatingHandler[] handlers,
-        DelegatingHandler[] beneath
+        DelegatingHandler[] innerHandlers
     )
     {
         var liveness = new ApiLiveness(time);
-        var bounded = new BoundedCalls(time, liveness);
-        var client = new Kubernetes(configuration, [.. handlers, bounded, .. beneath]);
-        if ((beneath.LastOrDefault() ?? bounded).InnerHandler is SocketsHttpHandler sockets)
+        var limitHandler = new BoundedCalls(time, liveness);
+        var client = new Kubernetes(configuration, [.. handlers, limitHandler, .. innerHandlers]);
+        if ((innerHandlers.LastOrDefault() ?? limitHandler).InnerHandler is SocketsHttpHandler sockets)
         {
             // An idle connection is pinged after a third of the maximum cache age, and the ping times out after another third. The watches
             // on a dead connection are therefore closed before the cache becomes stale.
-            var part = maxAge / 3;
+            var pingDelay = maxAge / 3;
             sockets.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
-            sockets.KeepAlivePingDelay = sockets.KeepAlivePingTimeout = part > MinPingDelay ? part : MinPingDelay;
+            sockets.KeepAlivePingDelay = sockets.KeepAlivePingTimeout = pingDelay > MinPingDelay ? pingDelay : MinPingDelay;
             sockets.ConnectTimeout = maxAge > MinPingDelay ? maxAge : MinPingDelay;
 
             // Like kubectl, ignore the system's CAs if the client configuration has its own.
-            if (configuration is { SkipTlsVerify: false, SslCaCerts: { Count: > 0 } authorities })
+            if (configuration is { SkipTlsVerify: false, SslCaCerts: { Count: > 0 } caCertificates })
             {
-                new TrustedAuthorities(authorities).ApplyTo(sockets.SslOptions);
+                new TrustedAuthorities(caCertificates).ApplyTo(sockets.SslOptions);
             }
 
             // A server allows about 100 streams per connection, and each watch uses one stream.

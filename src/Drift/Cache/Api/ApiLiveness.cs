@@ -5,9 +5,9 @@ namespace GitOpsOperator.Drift.Cache;
 /// <summary>Records the monotonic time at which the API server last responded to any request, such as a Lease renewal.</summary>
 public sealed class ApiLiveness(TimeProvider time)
 {
-    private long _heardAt = time.GetTimestamp();
+    private long _lastResponseAt = time.GetTimestamp();
 
-    public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _heardAt));
+    public TimeSpan TimeSinceResponse => time.GetElapsedTime(Interlocked.Read(ref _lastResponseAt));
 
     /// <summary>
     /// Records a response. Server errors (5xx) do not count, because they indicate that a dependency of the API server, such as its
@@ -17,7 +17,7 @@ public sealed class ApiLiveness(TimeProvider time)
     {
         if (code < HttpStatusCode.InternalServerError)
         {
-            Interlocked.Exchange(ref _heardAt, time.GetTimestamp());
+            Interlocked.Exchange(ref _lastResponseAt, time.GetTimestamp());
         }
     }
 }

@@ -14,29 +14,29 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
     {
         while (true)
         {
-            var due = (maxAge / 2) - liveness.Silence;
-            if (due > TimeSpan.Zero)
+            var delay = (maxAge / 2) - liveness.TimeSinceResponse;
+            if (delay > TimeSpan.Zero)
             {
-                await Task.Delay(due, time, cancellationToken);
+                await Task.Delay(delay, time, cancellationToken);
                 continue;
             }
 
-            if (!await QueryAsync(cancellationToken))
+            if (!await TryProbeAsync(cancellationToken))
             {
                 await Task.Delay(maxAge / 10, time, cancellationToken);
             }
         }
     }
 
-    private async Task<bool> QueryAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryProbeAsync(CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(maxAge / 2, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {
-            await reader.ProbeAsync(either.Token);
+            await reader.ProbeAsync(cancellation.Token);
         }
-        catch (ApiResponseException refused) when ((int)refused.Code < 500)
+        catch (ApiResponseException exception) when ((int)exception.Code < 500)
         {
             // A client error (4xx) still proves that the server is alive.
         }

@@ -25,14 +25,14 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     /// Returns the Accept header that requests only metadata (https://kubernetes.io/docs/reference/using-api/api-concepts/). A server that
     /// does not support this format returns full objects.
     /// </summary>
-    private static string MetadataOf(string kind) => $"{Json};as={kind};g=meta.k8s.io;v=v1,{Json}";
+    private static string GetMetadataMediaType(string kind) => $"{Json};as={kind};g=meta.k8s.io;v=v1,{Json}";
 
     public async Task<ApiPage<T>> ListAsync<T>(ApiCollection collection, string? continueToken, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var accept = collection.MetadataOnly ? MetadataOf("PartialObjectMetadataList") : Json;
-        using var answer = await SendAsync(collection.ListPath(continueToken), accept, cancellationToken);
-        await using var body = await ReadBodyAsync(answer, cancellationToken);
+        var accept = collection.MetadataOnly ? GetMetadataMediaType("PartialObjectMetadataList") : Json;
+        using var response = await SendAsync(collection.BuildListPath(continueToken), accept, cancellationToken);
+        await using var body = await ReadBodyAsync(response, cancellationToken);
         return ObjectReading.ReadPage<T>(body);
     }
 
@@ -42,34 +42,34 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     {
         try
         {
-            var path = resource.PathOf(key.Namespace.Length == 0 ? null : key.Namespace, key.Name);
-            using var answer = await SendAsync(path, Json, cancellationToken);
-            await using var body = await ReadBodyAsync(answer, cancellationToken);
+            var path = resource.GetPath(key.Namespace.Length == 0 ? null : key.Namespace, key.Name);
+            using var response = await SendAsync(path, Json, cancellationToken);
+            await using var body = await ReadBodyAsync(response, cancellationToken);
             using var item = await JsonDocument.ParseAsync(body, default, cancellationToken);
             return ObjectReading.Read<T>(item.RootElement);
         }
-        catch (ApiResponseException missing) when (missing.Code == HttpStatusCode.NotFound)
+        catch (ApiResponseException exception) when (exception.Code == HttpStatusCode.NotFound)
         {
             return null;
         }
     }
 
     /// <param name="timeout">How long the server keeps the watch open.</param>
-    /// <param name="opened">Called when the response headers arrive.</param>
+    /// <param name="onOpened">Called when the response headers arrive.</param>
     /// <exception cref="ApiResponseException">The server rejected the watch or sent an error event.</exception>
     public async IAsyncEnumerable<WatchLine<T>> WatchAsync<T>(
         ApiCollection collection,
         string version,
         TimeSpan timeout,
-        Action<Version> opened,
+        Action<Version> onOpened,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var accept = collection.MetadataOnly ? MetadataOf("PartialObjectMetadata") : Json;
-        using var answer = await SendAsync(collection.WatchPath(version, timeout), accept, cancellationToken);
-        opened(answer.Version);
-        using var lines = new StreamReader(await answer.Content.ReadAsStreamAsync(cancellationToken));
+        var accept = collection.MetadataOnly ? GetMetadataMediaType("PartialObjectMetadata") : Json;
+        using var response = await SendAsync(collection.BuildWatchPath(version, timeout), accept, cancellationToken);
+        onOpened(response.Version);
+        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
         while (await lines.ReadLineAsync(cancellationToken) is { } line)
         {
             if (line.Length > 0)
@@ -82,7 +82,7 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     /// <summary>Probes the API server by requesting a path that needs no special permission.</summary>
     public async Task ProbeAsync(CancellationToken cancellationToken)
     {
-        using var answer = await SendAsync("livez", "*/*", cancellationToken);
+        using var response = await SendAsync("livez", "*/*", cancellationToken);
     }
 
     private async Task<HttpResponseMessage> SendAsync(string path, string accept, CancellationToken cancellationToken)
@@ -100,36 +100,36 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
             await credentials.ProcessHttpRequestAsync(request, cancellationToken);
         }
 
-        var answer = await client.HttpClient.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        var response = await client.HttpClient.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         try
         {
-            liveness.RecordResponse(answer.StatusCode);
-            if (answer.IsSuccessStatusCode)
+            liveness.RecordResponse(response.StatusCode);
+            if (response.IsSuccessStatusCode)
             {
-                return answer;
+                return response;
             }
 
-            var reason = await ReasonAsync(answer, cancellationToken);
-            throw new ApiResponseException(answer.StatusCode, $"{path.Split('?')[0]}: {(int)answer.StatusCode}: {reason}");
+            var reason = await ReadErrorAsync(response, cancellationToken);
+            throw new ApiResponseException(response.StatusCode, $"{path.Split('?')[0]}: {(int)response.StatusCode}: {reason}");
         }
         catch
         {
-            answer.Dispose();
+            response.Dispose();
             throw;
         }
     }
 
-    private static async Task<Stream> ReadBodyAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    private static async Task<Stream> ReadBodyAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         // Buffer the body first, because the deserializer reads synchronously and would block a thread on a slow network.
-        await answer.Content.LoadIntoBufferAsync(cancellationToken);
-        return await answer.Content.ReadAsStreamAsync(cancellationToken);
+        await response.Content.LoadIntoBufferAsync(cancellationToken);
+        return await response.Content.ReadAsStreamAsync(cancellationToken);
     }
 
-    private static async Task<string> ReasonAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    private static async Task<string> ReadErrorAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         const int MaxLength = 500;
-        var text = await answer.Content.ReadAsStringAsync(cancellationToken);
+        var text = await response.Content.ReadAsStringAsync(cancellationToken);
         try
         {
             text = KubernetesJson.Deserialize<V1Status>(text)?.Message ?? text;

@@ -16,7 +16,7 @@ public sealed record ApiResource(string Kind, string Group, string Version, stri
 
     /// <param name="namespace">The namespace, or null for all namespaces or a cluster-scoped kind.</param>
     /// <param name="name">The name of the object, or null for the collection.</param>
-    internal string PathOf(string? @namespace, string? name = null)
+    internal string GetPath(string? @namespace, string? name = null)
     {
         var root = Group.Length == 0 ? $"api/{Version}" : $"apis/{Group}/{Version}";
         var scope = @namespace is null ? "" : $"/namespaces/{Uri.EscapeDataString(@namespace)}";
@@ -47,6 +47,6 @@ public static class ApiResources
     };
 
     /// <summary>Describes a custom resource kind. The kind is optional, because its CRD may not be installed.</summary>
-    public static ApiResource Custom(string kind, string group, string version, string plural) =>
+    public static ApiResource CreateCustom(string kind, string group, string version, string plural) =>
         new(kind, group, version, plural) { MayBeMissing = true };
 }

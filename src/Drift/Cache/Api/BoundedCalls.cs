@@ -26,20 +26,20 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
             return await base.SendAsync(request, cancellationToken);
         }
 
-        using var limit = new CancellationTokenSource(Limit, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
-        HttpResponseMessage? answer = null;
+        using var deadline = new CancellationTokenSource(Limit, time);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        HttpResponseMessage? response = null;
         try
         {
-            answer = await base.SendAsync(request, stop.Token);
-            await answer.Content.LoadIntoBufferAsync(MaxBytes, stop.Token);
-            liveness.RecordResponse(answer.StatusCode);
-            return answer;
+            response = await base.SendAsync(request, cancellation.Token);
+            await response.Content.LoadIntoBufferAsync(MaxBytes, cancellation.Token);
+            liveness.RecordResponse(response.StatusCode);
+            return response;
         }
         catch (Exception error)
-            when (error is not HttpRequestException && limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+            when (error is not HttpRequestException && deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            answer?.Dispose();
+            response?.Dispose();
             throw new HttpRequestException(
                 $"{request.Method} {request.RequestUri?.AbsolutePath}: "
                     + $"the API server did not send a complete response within {Limit.TotalSeconds} s",
@@ -48,7 +48,7 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
         }
         catch
         {
-            answer?.Dispose();
+            response?.Dispose();
             throw;
         }
     }

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Drift.Cache;
 /// Fetches full objects one at a time when a watch provides only their metadata. Such fetches are rare and are mainly needed for objects
 /// whose owner label was removed.
 /// </summary>
-/// <param name="arrived">A callback that receives each fetched object.</param>
-public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResource resource, Action<ObjectKey, T> arrived)
+/// <param name="onFetched">A callback that receives each fetched object.</param>
+public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResource resource, Action<ObjectKey, T> onFetched)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
     private static readonly Backoff Pause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
@@ -18,10 +18,10 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     private readonly ILogger _logger = reflectors.Logger;
     private readonly Lock _lock = new();
     private readonly ChangeSignal _changed = new();
-    private readonly Dictionary<ObjectKey, Body> _read = [];
+    private readonly Dictionary<ObjectKey, Body> _bodies = [];
 
     /// <summary>The objects to fetch, each with its minimum acceptable resource version and the time of the first request.</summary>
-    private readonly Dictionary<ObjectKey, (string Version, long Since)> _desired = [];
+    private readonly Dictionary<ObjectKey, (string Version, long Since)> _requests = [];
     private (long Since, string Reason)? _error;
 
     /// <summary>
@@ -35,9 +35,9 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
             lock (_lock)
             {
                 var delay = _error;
-                if (delay is null && _desired.Count > 0)
+                if (delay is null && _requests.Count > 0)
                 {
-                    delay = (_desired.Values.Min(request => request.Since), "some objects have not been fetched yet");
+                    delay = (_requests.Values.Min(request => request.Since), "some objects have not been fetched yet");
                 }
 
                 return delay is var (since, reason) ? new(resource.Kind, reflectors.Time.GetElapsedTime(since), reason) : null;
@@ -46,16 +46,16 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     }
 
     /// <summary>Returns the object if it has been fetched. Otherwise, schedules a fetch and returns null.</summary>
-    public T? FindOrRead(ObjectKey key, string version)
+    public T? FindOrRequest(ObjectKey key, string version)
     {
         lock (_lock)
         {
-            if (_read.TryGetValue(key, out var read) && read.IsFor(version))
+            if (_bodies.TryGetValue(key, out var body) && body.CoversVersion(version))
             {
-                return read.Item;
+                return body.Item;
             }
 
-            _desired[key] = (version, _desired.TryGetValue(key, out var pending) ? pending.Since : reflectors.Time.GetTimestamp());
+            _requests[key] = (version, _requests.TryGetValue(key, out var pending) ? pending.Since : reflectors.Time.GetTimestamp());
         }
 
         _changed.Notify();
@@ -66,8 +66,8 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     {
         lock (_lock)
         {
-            _read.Remove(key);
-            if (!_desired.Remove(key))
+            _bodies.Remove(key);
+            if (!_requests.Remove(key))
             {
                 return;
             }
@@ -76,20 +76,20 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         _changed.Notify();
     }
 
-    public async Task WhenAllReadAsync()
+    public async Task WaitForReadsAsync()
     {
         while (true)
         {
-            var seen = _changed.Count;
+            var changeCount = _changed.Count;
             lock (_lock)
             {
-                if (_desired.Count == 0)
+                if (_requests.Count == 0)
                 {
                     return;
                 }
             }
 
-            await _changed.WaitAsync(seen, CancellationToken.None);
+            await _changed.WaitAsync(changeCount, CancellationToken.None);
         }
     }
 
@@ -98,10 +98,10 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         var failures = 0;
         while (true)
         {
-            var seen = _changed.Count;
-            var desired = ListDesired();
+            var changeCount = _changed.Count;
+            var requests = ListRequests();
             var isAllRead = true;
-            foreach (var (key, version) in desired)
+            foreach (var (key, version) in requests)
             {
                 // Continue after a failure, so that one unreadable object does not delay the rest.
                 isAllRead &= await TryReadAsync(key, version, cancellationToken);
@@ -109,7 +109,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
 
             if (!isAllRead)
             {
-                await Task.Delay(Pause.After(++failures), reflectors.Time, cancellationToken);
+                await Task.Delay(Pause.GetDelay(++failures), reflectors.Time, cancellationToken);
                 continue;
             }
 
@@ -119,18 +119,18 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
                 _error = null;
             }
 
-            if (desired.Count == 0)
+            if (requests.Count == 0)
             {
-                await _changed.WaitAsync(seen, cancellationToken);
+                await _changed.WaitAsync(changeCount, cancellationToken);
             }
         }
     }
 
-    private List<(ObjectKey Key, string Version)> ListDesired()
+    private List<(ObjectKey Key, string Version)> ListRequests()
     {
         lock (_lock)
         {
-            return [.. _desired.Select(request => (request.Key, request.Value.Version))];
+            return [.. _requests.Select(request => (request.Key, request.Value.Version))];
         }
     }
 
@@ -138,15 +138,15 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     {
         try
         {
-            Take(key, version, await reflectors.Reader.FindAsync<T>(resource, key, cancellationToken));
+            StoreBody(key, version, await reflectors.Reader.FindAsync<T>(resource, key, cancellationToken));
             return true;
         }
-        catch (Exception e) when (!cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(e))
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(exception))
         {
-            LogFailed(resource.Kind, key, e.Message);
+            LogFailed(resource.Kind, key, exception.Message);
             lock (_lock)
             {
-                _error = (_error?.Since ?? reflectors.Time.GetTimestamp(), $"cannot read {key}: {e.Message}");
+                _error = (_error?.Since ?? reflectors.Time.GetTimestamp(), $"cannot read {key}: {exception.Message}");
             }
 
             return false;
@@ -156,30 +156,30 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     /// <param name="item">
     /// The fetched object, or null if the object was deleted. This method does not report deletions, because the watch reports them.
     /// </param>
-    private void Take(ObjectKey key, string version, T? item)
+    private void StoreBody(ObjectKey key, string version, T? item)
     {
         lock (_lock)
         {
-            if (item is not null && _desired.ContainsKey(key))
+            if (item is not null && _requests.ContainsKey(key))
             {
-                _read[key] = new(Pruning.Whole(item), version);
+                _bodies[key] = new(Pruning.KeepFullObject(item), version);
             }
         }
 
         if (item is not null)
         {
-            arrived(key, item);
+            onFetched(key, item);
         }
 
         // Mark the object as fetched only after the callback has published it.
         lock (_lock)
         {
             if (
-                _desired.TryGetValue(key, out var desired)
-                && (desired.Version == version || (_read.TryGetValue(key, out var read) && read.IsFor(desired.Version)))
+                _requests.TryGetValue(key, out var request)
+                && (request.Version == version || (_bodies.TryGetValue(key, out var body) && body.CoversVersion(request.Version)))
             )
             {
-                _desired.Remove(key);
+                _requests.Remove(key);
             }
         }
 
@@ -189,7 +189,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     /// <param name="Version">The resource version that the watch reported. The fetched object has this version or a newer one.</param>
     private sealed record Body(T Item, string Version)
     {
-        public bool IsFor(string version) => Version == version || ObjectVersion.IsAtLeast(Item.Metadata.ResourceVersion, version);
+        public bool CoversVersion(string version) => Version == version || ObjectVersion.IsAtLeast(Item.Metadata.ResourceVersion, version);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot read {Kind} {Key}: {Reason}")]

@@ -8,14 +8,14 @@ public sealed class CollectionSource<T> : IObjectSource
 {
     private readonly Reflector<T> _reflector;
 
-    public CollectionSource(ReflectorFactory reflectors, ApiCollection collection, Func<T, T> keep, Action<ObjectKey, T?, T> show) =>
+    public CollectionSource(ReflectorFactory reflectors, ApiCollection collection, Func<T, T> prune, Action<ObjectKey, T?, T> publish) =>
         _reflector = reflectors.Create<T>(
             collection,
-            keep,
+            prune,
             item =>
             {
                 var key = ObjectKey.From(item);
-                show(key, _reflector!.Now.Objects.GetValueOrDefault(key), item);
+                publish(key, _reflector!.Snapshot.Objects.GetValueOrDefault(key), item);
             }
         );
 

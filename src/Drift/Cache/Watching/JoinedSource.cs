@@ -18,25 +18,42 @@ public sealed class JoinedSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>, new()
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<ObjectKey, T> _shown = [];
+    private readonly Dictionary<ObjectKey, T> _publishedObjects = [];
     private readonly Reflector<T> _names;
     private readonly Reflector<T>? _owned;
     private readonly BodyReader<T> _bodies;
     private readonly string _ownerLabel;
     private readonly CacheContent _content;
-    private readonly Action<ObjectKey, T?, T> _show;
+    private readonly Action<ObjectKey, T?, T> _publish;
 
-    public JoinedSource(ReflectorFactory reflectors, ApiCollection all, OwnerId owner, CacheContent content, Action<ObjectKey, T?, T> show)
+    public JoinedSource(
+        ReflectorFactory reflectors,
+        ApiCollection collection,
+        OwnerId owner,
+        CacheContent content,
+        Action<ObjectKey, T?, T> publish
+    )
     {
         _ownerLabel = owner.Label;
         _content = content;
-        _show = show;
-        _names = reflectors.Create<T>(all with { MetadataOnly = true }, Pruning.Name, item => Decide(ObjectKey.From(item), item));
+        _publish = publish;
+        _names = reflectors.Create<T>(
+            collection with
+            {
+                MetadataOnly = true,
+            },
+            Pruning.KeepNameAndOwner,
+            item => PublishIfChanged(ObjectKey.From(item), item)
+        );
         _owned = content.OwnedObjects
-            ? reflectors.Create<T>(all.OwnedBy(owner), Pruning.Whole, item => Decide(ObjectKey.From(item), item))
+            ? reflectors.Create<T>(
+                collection.WithOwner(owner),
+                Pruning.KeepFullObject,
+                item => PublishIfChanged(ObjectKey.From(item), item)
+            )
             : null;
-        _bodies = new(reflectors, all.Resource, (key, item) => Decide(key, item));
-        Synced = SyncedAsync();
+        _bodies = new(reflectors, collection.Resource, (key, item) => PublishIfChanged(key, item));
+        Synced = WaitSyncedAsync();
     }
 
     public Task Synced { get; }
@@ -47,83 +64,86 @@ public sealed class JoinedSource<T> : IObjectSource
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task> running = [_names.RunAsync(stop.Token), _bodies.RunAsync(stop.Token)];
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        List<Task> tasks = [_names.RunAsync(cancellation.Token), _bodies.RunAsync(cancellation.Token)];
         if (_owned is not null)
         {
-            running.Add(_owned.RunAsync(stop.Token));
+            tasks.Add(_owned.RunAsync(cancellation.Token));
         }
 
-        var ended = await Task.WhenAny(running);
-        await stop.CancelAsync();
-        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await ended;
+        var completedTask = await Task.WhenAny(tasks);
+        await cancellation.CancelAsync();
+        await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await completedTask;
     }
 
-    private async Task SyncedAsync()
+    private async Task WaitSyncedAsync()
     {
         await _names.Synced;
         await (_owned?.Synced ?? Task.CompletedTask);
-        await _bodies.WhenAllReadAsync();
+        await _bodies.WaitForReadsAsync();
     }
 
-    private void Decide(ObjectKey key, T item)
+    private void PublishIfChanged(ObjectKey key, T item)
     {
         lock (_lock)
         {
-            var before = _shown.GetValueOrDefault(key);
-            var now = Now(key, before);
-            if (ReferenceEquals(now, before))
+            var before = _publishedObjects.GetValueOrDefault(key);
+            var after = ResolveObject(key, before);
+            if (ReferenceEquals(after, before))
             {
                 return;
             }
 
-            if (now is null)
+            if (after is null)
             {
-                _shown.Remove(key);
+                _publishedObjects.Remove(key);
             }
             else
             {
-                _shown[key] = now;
+                _publishedObjects[key] = after;
             }
 
-            _show(key, now, item);
+            _publish(key, after, item);
         }
     }
 
-    private T? Now(ObjectKey key, T? before)
+    private T? ResolveObject(ObjectKey key, T? before)
     {
-        var names = _names.Now;
-        var owned = _owned?.Now;
-        var name = names.Objects.GetValueOrDefault(key);
-        var whole = owned?.Objects.GetValueOrDefault(key);
-        if (name is null)
+        var names = _names.Snapshot;
+        var owned = _owned?.Snapshot;
+        var stub = names.Objects.GetValueOrDefault(key);
+        var fullObject = owned?.Objects.GetValueOrDefault(key);
+        if (stub is null)
         {
             // The metadata watch does not have the object, but the full watch might. If the full watch's copy is newer than the metadata
             // watch's resource version, the object was just created. Otherwise, the object was deleted.
             _bodies.Forget(key);
-            return whole is not null && ObjectVersion.IsNewer(whole.Metadata.ResourceVersion, names.Version) ? whole : null;
+            return fullObject is not null && ObjectVersion.IsNewer(fullObject.Metadata.ResourceVersion, names.Version) ? fullObject : null;
         }
 
-        var isOurs = name.GetLabel(ObjectLabels.Owner) == _ownerLabel;
-        if (whole is not null && (isOurs || ObjectVersion.IsNewer(whole.Metadata.ResourceVersion, name.Metadata.ResourceVersion)))
+        var isOwned = stub.GetLabel(ObjectLabels.Owner) == _ownerLabel;
+        if (
+            fullObject is not null
+            && (isOwned || ObjectVersion.IsNewer(fullObject.Metadata.ResourceVersion, stub.Metadata.ResourceVersion))
+        )
         {
             _bodies.Forget(key);
-            return whole;
+            return fullObject;
         }
 
-        if (isOurs && owned is not null)
+        if (isOwned && owned is not null)
         {
             // Keep the previous state until the full watch delivers the object or the metadata watch reports its deletion.
             return before;
         }
 
-        if (_content.Desired?.Invoke(name.Metadata) == true || (owned is not null && Ownership.IsStripped(name.Metadata)))
+        if (_content.Desired?.Invoke(stub.Metadata) == true || (owned is not null && Ownership.HasLostOwnerLabel(stub.Metadata)))
         {
-            return _bodies.FindOrRead(key, name.Metadata.ResourceVersion) ?? before;
+            return _bodies.FindOrRequest(key, stub.Metadata.ResourceVersion) ?? before;
         }
 
         _bodies.Forget(key);
-        return name;
+        return stub;
     }
 }

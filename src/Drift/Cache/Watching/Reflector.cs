@@ -13,18 +13,18 @@ namespace GitOpsOperator.Drift.Cache;
 /// for as long as the maximum cache age. If the API server does not serve an optional kind, the collection counts as empty and is requested
 /// again periodically.
 /// </summary>
-/// <param name="keep">Returns the part of an object to keep. Called as soon as the object is received.</param>
-/// <param name="changed">Called for each added, changed or deleted object, after the copy has been updated.</param>
+/// <param name="prune">Returns the part of an object to keep. Called as soon as the object is received.</param>
+/// <param name="onChanged">Called for each added, changed or deleted object, after the copy has been updated.</param>
 /// <param name="maxAge">The maximum cache age.</param>
 public sealed partial class Reflector<T>(
     ApiReader reader,
     ApiLiveness liveness,
     ApiCollection collection,
-    Func<T, T> keep,
-    Action<T> changed,
+    Func<T, T> prune,
+    Action<T> onChanged,
     TimeSpan maxAge,
     TimeProvider time,
-    MissingKinds missing,
+    MissingKinds missingKinds,
     ILogger logger
 )
     where T : class, IKubernetesObject<V1ObjectMeta>
@@ -36,12 +36,12 @@ public sealed partial class Reflector<T>(
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WatchTimeouts _timeouts = new(maxAge);
     private readonly StreamFreshness _freshness = new(liveness, time);
-    private volatile Copy _copy = new(ImmutableDictionary<ObjectKey, T>.Empty, null);
+    private volatile CollectionSnapshot _snapshot = new(ImmutableDictionary<ObjectKey, T>.Empty, null);
     private volatile bool _served = true;
 
     /// <summary>The resource version from which to resume the watch, or null if the collection must be listed first.</summary>
-    private string? _resumeAt;
-    private bool _heard;
+    private string? _resumeVersion;
+    private bool _receivedEvent;
 
     /// <summary>
     /// Completes after the collection has been listed for the first time, or when the API server reports that it does not serve the kind.
@@ -52,14 +52,14 @@ public sealed partial class Reflector<T>(
     public bool Served => _served;
 
     /// <summary>An immutable snapshot of all objects.</summary>
-    public Copy Now => _copy;
+    public CollectionSnapshot Snapshot => _snapshot;
 
     /// <summary>The age of the cached objects. If the API server does not serve the kind, the cache always counts as up to date.</summary>
     public ViewAge Age
     {
         get
         {
-            var (age, reason) = _freshness.Now;
+            var (age, reason) = _freshness.Current;
             return _served ? new(collection.ToString(), age, reason) : new(collection.ToString(), TimeSpan.Zero, null);
         }
     }
@@ -70,57 +70,57 @@ public sealed partial class Reflector<T>(
         var failures = 0;
         while (true)
         {
-            _heard = false;
+            _receivedEvent = false;
 
             // List again after a long outage. A resumed watch would replay the missed changes without signaling when it has caught up.
-            _resumeAt = _freshness.Now.Age < maxAge ? _resumeAt : null;
+            _resumeVersion = _freshness.Current.Age < maxAge ? _resumeVersion : null;
             try
             {
-                if (_resumeAt is null)
+                if (_resumeVersion is null)
                 {
                     await ListAsync(cancellationToken);
                     failures = 0;
                 }
 
                 await WatchAsync(cancellationToken);
-                _freshness.Closed(null);
-                failures = _heard ? 0 : failures;
+                _freshness.RecordClosed(null);
+                failures = _receivedEvent ? 0 : failures;
 
                 // Avoid a tight loop if the server closes every watch immediately.
-                await PauseAsync(_heard ? 0 : 1, cancellationToken);
+                await PauseAsync(_receivedEvent ? 0 : 1, cancellationToken);
             }
-            catch (ApiResponseException absent)
-                when (absent.Code == HttpStatusCode.NotFound && collection.Resource.MayBeMissing && _resumeAt is null)
+            catch (ApiResponseException exception)
+                when (exception.Code == HttpStatusCode.NotFound && collection.Resource.MayBeMissing && _resumeVersion is null)
             {
                 // A list request returns 404 only if the API server does not serve the kind. If there are no objects, the response is an
                 // empty list, even for a namespace that does not exist.
-                TakeAsMissing();
+                MarkKindMissing();
                 failures = 0;
                 await Task.Delay(MissingPause, time, cancellationToken);
             }
-            catch (Exception e) when (cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(e))
+            catch (Exception exception) when (cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(exception))
             {
                 // Errors are expected during shutdown.
-                throw new OperationCanceledException(e.Message, e, cancellationToken);
+                throw new OperationCanceledException(exception.Message, exception, cancellationToken);
             }
-            catch (Exception e) when (ApiErrors.IsExpired(e))
+            catch (Exception exception) when (ApiErrors.IsExpired(exception))
             {
-                LogExpired(collection, _resumeAt);
-                _freshness.Closed("the watch expired");
-                _resumeAt = null;
+                LogExpired(collection, _resumeVersion);
+                _freshness.RecordClosed("the watch expired");
+                _resumeVersion = null;
                 await PauseAsync(++failures - 1, cancellationToken);
             }
-            catch (Exception e) when (ApiErrors.IsTransient(e))
+            catch (Exception exception) when (ApiErrors.IsTransient(exception))
             {
-                failures = _heard ? 1 : failures + 1;
-                _freshness.Closed(e.Message);
-                if (e is ApiResponseException { Code: HttpStatusCode.Forbidden })
+                failures = _receivedEvent ? 1 : failures + 1;
+                _freshness.RecordClosed(exception.Message);
+                if (exception is ApiResponseException { Code: HttpStatusCode.Forbidden })
                 {
-                    LogForbidden(collection, e.Message);
+                    LogForbidden(collection, exception.Message);
                 }
                 else
                 {
-                    LogFailed(collection, failures, e.Message);
+                    LogFailed(collection, failures, exception.Message);
                 }
 
                 await PauseAsync(failures, cancellationToken);
@@ -128,22 +128,22 @@ public sealed partial class Reflector<T>(
         }
     }
 
-    private void TakeAsMissing()
+    private void MarkKindMissing()
     {
-        missing.Report(collection.Resource, MissingPause);
+        missingKinds.Report(collection.Resource, MissingPause);
 
         // During startup, an API server returns 404 until it has loaded the CRDs. Discard the cached objects only after a second 404.
-        var again = !_served;
+        var wasMissing = !_served;
         // Set _served before the collection is marked as synced, because waiting tasks read _served as soon as they resume.
         _served = false;
-        if (again || _copy.Objects.IsEmpty)
+        if (wasMissing || _snapshot.Objects.IsEmpty)
         {
-            Replace(new(ImmutableDictionary<ObjectKey, T>.Empty, null));
+            ReplaceSnapshot(new(ImmutableDictionary<ObjectKey, T>.Empty, null));
         }
     }
 
     private Task PauseAsync(int failures, CancellationToken cancellationToken) =>
-        failures <= 0 ? Task.CompletedTask : Task.Delay(Pause.After(failures), time, cancellationToken);
+        failures <= 0 ? Task.CompletedTask : Task.Delay(Pause.GetDelay(failures), time, cancellationToken);
 
     /// <summary>
     /// Lists the collection. If the continue token expires (410), listing restarts from the first page, because pages from different
@@ -151,47 +151,47 @@ public sealed partial class Reflector<T>(
     /// </summary>
     private async Task ListAsync(CancellationToken cancellationToken)
     {
-        var found = ImmutableDictionary.CreateBuilder<ObjectKey, T>();
-        string? next = null;
+        var objects = ImmutableDictionary.CreateBuilder<ObjectKey, T>();
+        string? continueToken = null;
         string? version;
         do
         {
-            var page = await reader.ListAsync<T>(collection, next, cancellationToken);
+            var page = await reader.ListAsync<T>(collection, continueToken, cancellationToken);
             foreach (var item in page.Items)
             {
-                found[ObjectKey.From(item)] = keep(item);
+                objects[ObjectKey.From(item)] = prune(item);
             }
 
             version = page.Version;
-            next = page.Continue;
-        } while (next is not null);
+            continueToken = page.Continue;
+        } while (continueToken is not null);
 
-        _resumeAt =
+        _resumeVersion =
             version
             ?? throw new ApiResponseException(HttpStatusCode.OK, $"Cannot watch {collection}: the list response has no resourceVersion");
-        missing.ReportServed(collection.Resource);
+        missingKinds.ReportServed(collection.Resource);
         _served = true;
-        _freshness.Listed();
-        Replace(new(found.ToImmutable(), version));
+        _freshness.RecordListed();
+        ReplaceSnapshot(new(objects.ToImmutable(), version));
     }
 
-    private void Replace(Copy copy)
+    private void ReplaceSnapshot(CollectionSnapshot snapshot)
     {
-        var before = _copy.Objects;
-        _copy = copy;
-        foreach (var (key, item) in copy.Objects)
+        var before = _snapshot.Objects;
+        _snapshot = snapshot;
+        foreach (var (key, item) in snapshot.Objects)
         {
             if (!before.TryGetValue(key, out var old) || old.Metadata.ResourceVersion != item.Metadata.ResourceVersion)
             {
-                changed(item);
+                onChanged(item);
             }
         }
 
         foreach (var (key, item) in before)
         {
-            if (!copy.Objects.ContainsKey(key))
+            if (!snapshot.Objects.ContainsKey(key))
             {
-                changed(item);
+                onChanged(item);
             }
         }
 
@@ -200,51 +200,53 @@ public sealed partial class Reflector<T>(
 
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
-        using var silence = new CancellationTokenSource(_timeouts.Opening, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, silence.Token);
-        var pinged = _freshness.IsPinged;
+        using var idleTimeout = new CancellationTokenSource(_timeouts.OpenTimeout, time);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, idleTimeout.Token);
+        var hasPings = _freshness.IsPinged;
         try
         {
-            await foreach (var line in reader.WatchAsync<T>(collection, _resumeAt!, _timeouts.Length(pinged), Opened, either.Token))
+            await foreach (
+                var line in reader.WatchAsync<T>(collection, _resumeVersion!, _timeouts.GetDuration(hasPings), OnOpened, cancellation.Token)
+            )
             {
-                silence.CancelAfter(_timeouts.GetIdleTimeout(pinged));
+                idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(hasPings));
                 _freshness.RecordResponse();
-                Take(line);
+                ApplyEvent(line);
             }
         }
-        catch (OperationCanceledException) when (silence.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (idleTimeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new TimeoutException("the watch timed out without receiving data");
         }
 
-        void Opened(Version protocol)
+        void OnOpened(Version protocol)
         {
-            _freshness.Opened(protocol);
-            pinged = _freshness.IsPinged;
-            silence.CancelAfter(_timeouts.GetIdleTimeout(pinged));
+            _freshness.RecordOpened(protocol);
+            hasPings = _freshness.IsPinged;
+            idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(hasPings));
         }
     }
 
-    private void Take(WatchLine<T> line)
+    private void ApplyEvent(WatchLine<T> line)
     {
-        _heard = true;
-        _resumeAt = line.Item.Metadata.ResourceVersion ?? _resumeAt;
+        _receivedEvent = true;
+        _resumeVersion = line.Item.Metadata.ResourceVersion ?? _resumeVersion;
         if (line.Type == WatchEventType.Bookmark)
         {
-            _copy = _copy with { Version = _resumeAt };
+            _snapshot = _snapshot with { Version = _resumeVersion };
             return;
         }
 
         var key = ObjectKey.From(line.Item);
-        var kept = keep(line.Item);
-        var objects = _copy.Objects;
-        _copy = new(line.Type == WatchEventType.Deleted ? objects.Remove(key) : objects.SetItem(key, kept), _resumeAt);
-        changed(kept);
+        var item = prune(line.Item);
+        var objects = _snapshot.Objects;
+        _snapshot = new(line.Type == WatchEventType.Deleted ? objects.Remove(key) : objects.SetItem(key, item), _resumeVersion);
+        onChanged(item);
     }
 
     /// <summary>The content of a collection at one point in time.</summary>
     /// <param name="Version">The resource version of the last event, or null if the collection has never been listed.</param>
-    public sealed record Copy(ImmutableDictionary<ObjectKey, T> Objects, string? Version);
+    public sealed record CollectionSnapshot(ImmutableDictionary<ObjectKey, T> Objects, string? Version);
 
     [LoggerMessage(
         Level = LogLevel.Information,

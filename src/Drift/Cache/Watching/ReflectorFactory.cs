@@ -8,11 +8,11 @@ namespace GitOpsOperator.Drift.Cache;
 /// <param name="MaxAge">The maximum cache age.</param>
 public sealed record ReflectorFactory(ApiReader Reader, ApiLiveness Liveness, TimeSpan MaxAge, TimeProvider Time, ILogger Logger)
 {
-    private readonly MissingKinds _missing = new(Logger);
+    private readonly MissingKinds _missingKinds = new(Logger);
 
-    /// <param name="keep">Returns the part of an object to keep.</param>
-    /// <param name="changed">Called for each object that was added, changed or deleted.</param>
-    public Reflector<T> Create<T>(ApiCollection collection, Func<T, T> keep, Action<T> changed)
+    /// <param name="prune">Returns the part of an object to keep.</param>
+    /// <param name="onChanged">Called for each object that was added, changed or deleted.</param>
+    public Reflector<T> Create<T>(ApiCollection collection, Func<T, T> prune, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        new(Reader, Liveness, collection, keep, changed, MaxAge, Time, _missing, Logger);
+        new(Reader, Liveness, collection, prune, onChanged, MaxAge, Time, _missingKinds, Logger);
 }

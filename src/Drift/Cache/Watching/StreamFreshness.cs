@@ -8,7 +8,7 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private long _heardAt = time.GetTimestamp();
+    private long _lastResponseAt = time.GetTimestamp();
     private bool _open;
     private bool _pinged;
     private string? _reason = "the initial list request has not completed";
@@ -16,35 +16,35 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     /// <summary>True if the watch was last opened over HTTP/2, which supports pings.</summary>
     public bool IsPinged => Volatile.Read(ref _pinged);
 
-    public (TimeSpan Age, string? Reason) Now
+    public (TimeSpan Age, string? Reason) Current
     {
         get
         {
             lock (_lock)
             {
-                return (Age(), _reason);
+                return (ComputeAge(), _reason);
             }
         }
     }
 
     /// <summary>Records that the whole collection was listed.</summary>
-    public void Listed()
+    public void RecordListed()
     {
         lock (_lock)
         {
-            _heardAt = time.GetTimestamp();
+            _lastResponseAt = time.GetTimestamp();
             _reason = null;
         }
     }
 
-    public void Opened(Version protocol)
+    public void RecordOpened(Version protocol)
     {
         lock (_lock)
         {
             _open = true;
             _pinged = protocol.Major >= 2;
             _reason = null;
-            _heardAt = time.GetTimestamp();
+            _lastResponseAt = time.GetTimestamp();
         }
     }
 
@@ -52,25 +52,25 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     {
         lock (_lock)
         {
-            _heardAt = time.GetTimestamp();
+            _lastResponseAt = time.GetTimestamp();
         }
     }
 
     /// <param name="reason">The reason why the watch closed, or null if it ended normally and will be reopened immediately.</param>
-    public void Closed(string? reason)
+    public void RecordClosed(string? reason)
     {
         lock (_lock)
         {
             // Preserve the current age. While the watch is closed, responses to other requests must not reset the age.
-            _heardAt = time.GetTimestamp() - (long)(Age().TotalSeconds * time.TimestampFrequency);
+            _lastResponseAt = time.GetTimestamp() - (long)(ComputeAge().TotalSeconds * time.TimestampFrequency);
             _open = false;
             _reason = reason ?? _reason;
         }
     }
 
-    private TimeSpan Age()
+    private TimeSpan ComputeAge()
     {
-        var silence = time.GetElapsedTime(_heardAt);
-        return !_open || !_pinged ? silence : TimeSpan.FromTicks(Math.Min(silence.Ticks, liveness.Silence.Ticks));
+        var idleTime = time.GetElapsedTime(_lastResponseAt);
+        return !_open || !_pinged ? idleTime : TimeSpan.FromTicks(Math.Min(idleTime.Ticks, liveness.TimeSinceResponse.Ticks));
     }
 }

@@ -32,12 +32,12 @@ public sealed record WatchLine<T>(WatchEventType Type, T Item)
             "MODIFIED" => new(WatchEventType.Modified, ObjectReading.Read<T>(item)),
             "DELETED" => new(WatchEventType.Deleted, ObjectReading.Read<T>(item)),
             "BOOKMARK" => new(WatchEventType.Bookmark, ObjectReading.Read<T>(item)),
-            "ERROR" => throw Failure(KubernetesJson.Deserialize<V1Status>(item.GetRawText())),
-            var other => throw new JsonException($"Unknown watch event type '{other}'"),
+            "ERROR" => throw ToException(KubernetesJson.Deserialize<V1Status>(item.GetRawText())),
+            var unknownType => throw new JsonException($"Unknown watch event type '{unknownType}'"),
         };
     }
 
-    private static ApiResponseException Failure(V1Status? status) =>
+    private static ApiResponseException ToException(V1Status? status) =>
         new(
             (HttpStatusCode)(status?.Code ?? (int)HttpStatusCode.InternalServerError),
             status?.Message ?? "the watch failed without an error message"

@@ -10,7 +10,7 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
     /// <summary>
     /// The duration of a watch over HTTP/2. The watch is reopened when it ends, so an idle watch costs six API calls per hour.
     /// </summary>
-    private static readonly TimeSpan Pinged = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Http2Duration = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// How long a watch over HTTP/2 may be idle before the operator aborts it. A watch can stall while the server still responds to other
@@ -18,23 +18,23 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
     /// </summary>
     private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(150);
 
-    private static readonly TimeSpan MinLength = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(1);
 
     /// <summary>How long to wait for the response headers.</summary>
-    public TimeSpan Opening => MaxAge > MinLength ? MaxAge : MinLength;
+    public TimeSpan OpenTimeout => MaxAge > MinDuration ? MaxAge : MinDuration;
 
     /// <summary>How long the server keeps the watch open.</summary>
-    public TimeSpan Length(bool pinged)
+    public TimeSpan GetDuration(bool hasPings)
     {
-        if (pinged)
+        if (hasPings)
         {
-            return Pinged;
+            return Http2Duration;
         }
 
         var half = MaxAge / 2;
-        return half > MinLength ? half : MinLength;
+        return half > MinDuration ? half : MinDuration;
     }
 
     /// <summary>How long the watch may be idle before the operator aborts it.</summary>
-    public TimeSpan GetIdleTimeout(bool pinged) => pinged ? MaxIdleTime : Length(pinged) + (MaxAge / 4);
+    public TimeSpan GetIdleTimeout(bool hasPings) => hasPings ? MaxIdleTime : GetDuration(hasPings) + (MaxAge / 4);
 }

@@ -9,8 +9,8 @@ public sealed class WatchedConfigMap
     private readonly ChangeSignal _changes = new();
     private readonly Reflector<V1ConfigMap> _reflector;
 
-    /// <param name="changed">Called on any thread when the ConfigMap is added, changed or deleted.</param>
-    internal WatchedConfigMap(ReflectorFactory reflectors, string @namespace, string name, Action changed)
+    /// <param name="onChanged">Called on any thread when the ConfigMap is added, changed or deleted.</param>
+    internal WatchedConfigMap(ReflectorFactory reflectors, string @namespace, string name, Action onChanged)
     {
         Namespace = @namespace;
         Name = name;
@@ -21,7 +21,7 @@ public sealed class WatchedConfigMap
             _ =>
             {
                 _changes.Notify();
-                changed();
+                onChanged();
             }
         );
     }
@@ -41,7 +41,7 @@ public sealed class WatchedConfigMap
     public string Name { get; }
 
     /// <summary>The ConfigMap. Null if it does not exist.</summary>
-    public V1ConfigMap? Current => _reflector.Now.Objects.GetValueOrDefault(new(Namespace, Name));
+    public V1ConfigMap? Current => _reflector.Snapshot.Objects.GetValueOrDefault(new(Namespace, Name));
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _reflector.Synced.WaitAsync(cancellationToken);
 
@@ -50,13 +50,13 @@ public sealed class WatchedConfigMap
     {
         while (true)
         {
-            var seen = _changes.Count;
+            var changeCount = _changes.Count;
             if (condition(Current))
             {
                 return;
             }
 
-            await _changes.WaitAsync(seen, cancellationToken);
+            await _changes.WaitAsync(changeCount, cancellationToken);
         }
     }
 

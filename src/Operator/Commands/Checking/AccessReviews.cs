@@ -12,32 +12,32 @@ namespace GitOpsOperator.Operator.Commands.Checking;
 /// </param>
 internal sealed class AccessReviews(IKubernetes client, string? account, bool isImpersonated = false)
 {
-    private const int AtOnce = 8;
+    private const int BatchSize = 8;
 
-    public string Who => account is null ? "the current user" : $"the service account {account}";
+    public string Subject => account is null ? "the current user" : $"the service account {account}";
 
     /// <summary>
     /// Returns true if the API server rejected the access review itself with 403 or 404. The permission under review was not evaluated in
     /// that case.
     /// </summary>
-    public static bool IsUnanswered(HttpOperationException error) =>
+    public static bool IsReviewRejected(HttpOperationException error) =>
         error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound;
 
-    public CheckResult Unanswered(string check, HttpOperationException error) =>
+    public CheckResult DescribeRejection(string check, HttpOperationException error) =>
         CheckResult.Warning(
             check,
-            $"cannot check the permissions of {Who}: the API server returned HTTP {(int)error.Response.StatusCode}",
+            $"cannot check the permissions of {Subject}: the API server returned HTTP {(int)error.Response.StatusCode}",
             "Run the command as a user who can create access reviews, or compare the account's roles with deploy/rbac.yaml"
         );
 
     /// <returns>The denied permissions, in their original order.</returns>
     /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>
-    public async Task<List<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> rights, CancellationToken cancellationToken)
+    public async Task<List<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> permissions, CancellationToken cancellationToken)
     {
         var denied = new List<RbacPermission>();
-        foreach (var batch in rights.Distinct().Chunk(AtOnce))
+        foreach (var batch in permissions.Distinct().Chunk(BatchSize))
         {
-            var isAllowed = await Task.WhenAll(batch.Select(right => IsAllowedAsync(right, cancellationToken)));
+            var isAllowed = await Task.WhenAll(batch.Select(permission => IsAllowedAsync(permission, cancellationToken)));
             denied.AddRange(batch.Where((_, index) => !isAllowed[index]));
         }
 
@@ -50,45 +50,45 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     /// </returns>
     public async Task<string?> FindDeniedSecretsAsync(IEnumerable<string> namespaces, CancellationToken cancellationToken)
     {
-        var list = new RbacPermission("", "secrets", "list", Name: null);
-        var needed = namespaces.DefaultIfEmpty().Select(name => list with { Namespace = name });
+        var listSecrets = new RbacPermission("", "secrets", "list", Name: null);
+        var permissions = namespaces.DefaultIfEmpty().Select(name => listSecrets with { Namespace = name });
         try
         {
-            return await FindDeniedAsync(needed, cancellationToken) is [var denied, ..]
+            return await FindDeniedAsync(permissions, cancellationToken) is [var denied, ..]
                 ? $"the current user cannot list Secrets in {(denied.Namespace is { } name ? $"namespace {name}" : "all namespaces")}. "
                     + "Grant the permissions listed in deploy/plan/secrets.yaml, or run the command inside the Kubernetes cluster"
                 : null;
         }
-        catch (HttpOperationException e) when (IsUnanswered(e))
+        catch (HttpOperationException exception) when (IsReviewRejected(exception))
         {
             return null;
         }
     }
 
     /// <summary>Formats the permissions for one resource, such as <c>create, get secrets</c>.</summary>
-    public static string Format(IEnumerable<RbacPermission> rights, string resource) =>
-        $"{string.Join(", ", rights.Select(right => right.Verb).Distinct().Order(StringComparer.Ordinal))} {resource}";
+    public static string Format(IEnumerable<RbacPermission> permissions, string resource) =>
+        $"{string.Join(", ", permissions.Select(permission => permission.Verb).Distinct().Order(StringComparer.Ordinal))} {resource}";
 
-    private async Task<bool> IsAllowedAsync(RbacPermission right, CancellationToken cancellationToken)
+    private async Task<bool> IsAllowedAsync(RbacPermission permission, CancellationToken cancellationToken)
     {
         var attributes = new V1ResourceAttributes
         {
-            Group = right.Group,
-            Resource = right.Resource.Split('/')[0],
-            Subresource = right.Resource.Split('/') is [_, var part] ? part : null,
-            Verb = right.Verb,
-            Name = right.Name,
-            NamespaceProperty = right.Namespace,
+            Group = permission.Group,
+            Resource = permission.Resource.Split('/')[0],
+            Subresource = permission.Resource.Split('/') is [_, var subresource] ? subresource : null,
+            Verb = permission.Verb,
+            Name = permission.Name,
+            NamespaceProperty = permission.Namespace,
         };
         var user = $"system:serviceaccount:{account?.Replace('/', ':')}";
         if (account is null || isImpersonated)
         {
-            using var answer = await client.AuthorizationV1.CreateSelfSubjectAccessReviewWithHttpMessagesAsync(
+            using var response = await client.AuthorizationV1.CreateSelfSubjectAccessReviewWithHttpMessagesAsync(
                 new V1SelfSubjectAccessReview { Spec = new() { ResourceAttributes = attributes } },
                 customHeaders: account is null ? null : new Dictionary<string, IReadOnlyList<string>> { ["Impersonate-User"] = [user] },
                 cancellationToken: cancellationToken
             );
-            return answer.Body.Status.Allowed;
+            return response.Body.Status.Allowed;
         }
 
         var review = new V1SubjectAccessReview

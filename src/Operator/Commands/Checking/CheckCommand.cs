@@ -24,8 +24,8 @@ internal static class CheckCommand
             CRDs, connectivity to members, promtool, amtool, repositories, Git providers and the running operator. Each
             check prints one line, with a suggested fix if it fails. Repository checks require a configuration file.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a prerequisite is missing")
+            OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a prerequisite is missing")
         );
         var output = command.AddOutput();
         var account = command.AddOption<string?>(
@@ -44,7 +44,7 @@ internal static class CheckCommand
             {
                 var isJson = parsed.GetValue(output) == "json";
                 var results = new List<CheckResult>();
-                if (Read(options, parsed, Add) is { } configuration)
+                if (ReadConfiguration(options, parsed, Add) is { } configuration)
                 {
                     await RunAsync(configuration, parsed.GetValue(account), Add, cancellationToken);
                 }
@@ -73,7 +73,7 @@ internal static class CheckCommand
         CancellationToken cancellationToken
     )
     {
-        var access = KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context);
+        var access = KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context);
         using var connection = ApiConnection.Open(access, KubernetesAccess.Timeout, TimeProvider.System);
         var cluster = new ClusterChecks(connection.Client, configuration, account);
         var server = await cluster.CheckServerAsync(cancellationToken);
@@ -96,22 +96,24 @@ internal static class CheckCommand
     }
 
     /// <returns>The configuration, or null if it is invalid.</returns>
-    private static OperatorConfiguration? Read(ConfigurationOptions options, ParseResult parsed, Action<CheckResult> report)
+    private static OperatorConfiguration? ReadConfiguration(ConfigurationOptions options, ParseResult parsed, Action<CheckResult> report)
     {
         const string Check = "configuration";
         const string Fix = "To check repositories, specify a configuration file with --config";
         try
         {
-            var read = options.ReadIfThere(parsed, isOutside: !KubernetesClientConfiguration.IsInCluster());
-            var path = options.PathIn(parsed);
+            var configuration = options.ReadIfExists(parsed, isOutside: !KubernetesClientConfiguration.IsInCluster());
+            var path = options.GetPath(parsed);
             report(
-                read.File is null ? CheckResult.Warning(Check, $"{path} does not exist", Fix) : CheckResult.Ok(Check, $"{path} is valid")
+                configuration.File is null
+                    ? CheckResult.Warning(Check, $"{path} does not exist", Fix)
+                    : CheckResult.Ok(Check, $"{path} is valid")
             );
-            return read;
+            return configuration;
         }
-        catch (ConfigurationException e)
+        catch (ConfigurationException exception)
         {
-            report(CheckResult.Error(Check, string.Join("; ", e.Errors), "Correct the configuration. Other checks were skipped"));
+            report(CheckResult.Error(Check, string.Join("; ", exception.Errors), "Correct the configuration. Other checks were skipped"));
             return null;
         }
     }
@@ -119,22 +121,26 @@ internal static class CheckCommand
     private static async Task<CheckResult> CheckOperatorAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         const string Check = "operator";
-        using var running = new OperatorShards(OperatorClient.FromConfiguration(configuration));
+        using var shards = new OperatorShards(OperatorClient.FromConfiguration(configuration));
         try
         {
-            var status = await running.ReadAsync(cancellationToken);
-            var clusters = ReviewMessages.Count((status.Clusters ?? []).Count, "cluster");
-            return status.Operator?.Stopped is { } stopped
-                ? CheckResult.Warning(Check, stopped, "To resume the operator, run gitops-operator resume")
+            var status = await shards.ReadStatusAsync(cancellationToken);
+            var clusters = ReviewMessages.FormatCount((status.Clusters ?? []).Count, "cluster");
+            return status.Operator?.Stopped is { } stopReason
+                ? CheckResult.Warning(Check, stopReason, "To resume the operator, run gitops-operator resume")
                 : CheckResult.Ok(Check, $"version {status.Operator?.Version} is running and reports {clusters}");
         }
         catch (NoOperatorException)
         {
-            return CheckResult.Warning(Check, $"{running.Named.Name} has never run in this Kubernetes cluster", ClusterChecks.InstallHint);
+            return CheckResult.Warning(
+                Check,
+                $"{shards.SharedClient.Name} has never run in this Kubernetes cluster",
+                ClusterChecks.InstallHint
+            );
         }
-        catch (CommandException e)
+        catch (CommandException exception)
         {
-            return CheckResult.Error(Check, e.Message, "To view the operator's logs, run gitops-operator logs");
+            return CheckResult.Error(Check, exception.Message, "To view the operator's logs, run gitops-operator logs");
         }
     }
 }

@@ -29,7 +29,7 @@ internal sealed record CheckResult(CheckSeverity Severity, string Check, string 
 
     /// <summary>Formats the result as one line. The line starts with the severity, in color.</summary>
     public string ToText(TerminalColors colors) =>
-        $"{colors.Write(Label.Word, Label.Color)}{new string(' ', 9 - Label.Word.Length)}{Check}: {Message.TrimEnd('.')}"
+        $"{colors.Colorize(Label.Word, Label.Color)}{new string(' ', 9 - Label.Word.Length)}{Check}: {Message.TrimEnd('.')}"
         + (Remediation is null ? "" : $". {Remediation}");
 
     public JsonObject ToJson() =>

@@ -20,37 +20,37 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     {
         try
         {
-            return await ApiServerProbe.QueryAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
+            return await ApiServerProbe.GetVersionAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
                 ? CheckResult.Ok(Server, $"{client.BaseUri} runs Kubernetes {version}")
                 : CheckResult.Warning(Server, $"cannot read the version from {client.BaseUri}", "Check the kubeconfig credentials");
         }
-        catch (IOException unanswered)
+        catch (IOException exception)
         {
-            return new(CheckSeverity.Error, Server, unanswered.Message);
+            return new(CheckSeverity.Error, Server, exception.Message);
         }
     }
 
     public async Task RunAsync(Action<CheckResult> report, CancellationToken cancellationToken)
     {
-        using var running = OperatorClient.FromConfiguration(configuration);
-        var home = (running.Lease.Namespace, running.Lease.Name);
-        (await new PermissionsCheck(new(client, account), configuration, home).RunAsync(cancellationToken)).ForEach(report);
+        using var operatorClient = OperatorClient.FromConfiguration(configuration);
+        var lease = (operatorClient.Lease.Namespace, operatorClient.Lease.Name);
+        (await new PermissionsCheck(new(client, account), configuration, lease).RunAsync(cancellationToken)).ForEach(report);
         foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
         {
-            var team = new TeamAccountCheck(client, configuration, repository, account, home.Namespace);
+            var team = new TeamAccountCheck(client, configuration, repository, account, lease.Namespace);
             (await team.RunAsync(cancellationToken)).ForEach(report);
         }
 
-        foreach (var @namespace in configuration.Namespaces.Append(home.Namespace).Distinct())
+        foreach (var @namespace in configuration.Namespaces.Append(lease.Namespace).Distinct())
         {
-            report(await CheckNamespaceAsync(@namespace, @namespace == home.Namespace, cancellationToken));
+            report(await CheckNamespaceAsync(@namespace, @namespace == lease.Namespace, cancellationToken));
         }
 
         report(await CheckCrdsAsync(cancellationToken));
         report(await new MemberCheck(client, configuration).RunAsync(cancellationToken));
     }
 
-    private async Task<CheckResult> CheckNamespaceAsync(string @namespace, bool isHome, CancellationToken cancellationToken)
+    private async Task<CheckResult> CheckNamespaceAsync(string @namespace, bool hostsOperator, CancellationToken cancellationToken)
     {
         var check = $"namespace {@namespace}";
         try
@@ -58,13 +58,13 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
             await client.CoreV1.ReadNamespaceAsync(@namespace, cancellationToken: cancellationToken);
             return CheckResult.Ok(check, "exists");
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return isHome
+            return hostsOperator
                 ? CheckResult.Warning(check, "the operator's namespace does not exist", InstallHint)
                 : CheckResult.Error(check, "does not exist", "Create the namespace, or remove it from the namespaces setting");
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             return CheckResult.Ok(check, "skipped, because the current user lacks the optional permission to read this namespace");
         }
@@ -76,8 +76,8 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     private async Task<CheckResult> CheckCrdsAsync(CancellationToken cancellationToken)
     {
         const string Check = "definitions";
-        var reading = client.CustomObjects.GetAPIResourcesAsync("gitops-operator.dev", "v1alpha1", cancellationToken);
-        if (await reading.NullIfAsync(HttpStatusCode.NotFound) is not { } kinds)
+        var request = client.CustomObjects.GetAPIResourcesAsync("gitops-operator.dev", "v1alpha1", cancellationToken);
+        if (await request.IgnoreStatusAsync(HttpStatusCode.NotFound) is not { } kinds)
         {
             const string Missing = "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters";
             return CheckResult.Warning(Check, Missing, "To install the CRDs, apply deploy/definitions.yaml");

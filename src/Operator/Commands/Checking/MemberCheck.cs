@@ -29,76 +29,83 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
                 cancellationToken: cancellationToken
             );
         }
-        catch (HttpOperationException refused)
+        catch (HttpOperationException exception)
         {
             return CheckResult.Warning(
                 Check,
-                $"cannot list pods in all namespaces (HTTP {(int)refused.Response.StatusCode})",
+                $"cannot list pods in all namespaces (HTTP {(int)exception.Response.StatusCode})",
                 "The connectivity check was skipped"
             );
         }
 
-        var asked = pods
-            .Items.Where(pod => pod.Status?.PodIP is { Length: > 0 } && PortOf(pod) is not null)
+        var sampledPods = pods
+            .Items.Where(pod => pod.Status?.PodIP is { Length: > 0 } && FindPort(pod) is not null)
             .DistinctBy(pod => (pod.Metadata.NamespaceProperty, pod.GetLabel(ObjectLabels.Cluster)))
             .Take(MaxMembers)
             .ToList();
-        if (asked.Count == 0)
+        if (sampledPods.Count == 0)
         {
             return CheckResult.Ok(Check, "there are no cluster members to connect to yet");
         }
 
-        var connections = KubernetesAccess.PodsOf(client, configuration.Kubeconfig, configuration.Context, TimeProvider.System);
+        var connections = KubernetesAccess.CreatePodConnections(
+            client,
+            configuration.Kubeconfig,
+            configuration.Context,
+            TimeProvider.System
+        );
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = connections.ConnectAsync })
         {
             Timeout = PodConnections.Deadline,
         };
-        var unreached = new List<string>();
-        foreach (var pod in asked)
+        var failures = new List<string>();
+        foreach (var pod in sampledPods)
         {
-            connections.Add(pod.Status.PodIP, new(pod.Metadata.NamespaceProperty, pod.Metadata.Name));
-            if (await WhyNotAsync(http, pod, cancellationToken) is { } why)
+            connections.AddHost(pod.Status.PodIP, new(pod.Metadata.NamespaceProperty, pod.Metadata.Name));
+            if (await ProbeMemberAsync(http, pod, cancellationToken) is { } error)
             {
-                unreached.Add($"{pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}: {why}");
+                failures.Add($"{pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}: {error}");
             }
         }
 
-        return Judge(ReviewMessages.Count(asked.Count, "cluster"), unreached);
+        return CreateResult(ReviewMessages.FormatCount(sampledPods.Count, "cluster"), failures);
     }
 
-    private CheckResult Judge(string clusters, List<string> unreached)
+    private CheckResult CreateResult(string clusters, List<string> failures)
     {
-        if (unreached.Count == 0)
+        if (failures.Count == 0)
         {
             return CheckResult.Ok(Check, $"connected to one member per cluster ({clusters} tested)");
         }
 
-        var message = $"cannot connect to a member in {unreached.Count} of {clusters}: {string.Join("; ", unreached)}";
+        var message = $"cannot connect to a member in {failures.Count} of {clusters}: {string.Join("; ", failures)}";
         return LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
             ? CheckResult.Error(Check, message, "Check that the pods are running and that network policies let the operator connect")
             : CheckResult.Warning(Check, message, "The operator may still be able to connect. Rerun this check in the operator's pod");
     }
 
-    private static int? PortOf(V1Pod pod) => (PodContainers.FindMain(pod) ?? pod.Spec.Containers[0]).Ports?.FirstOrDefault()?.ContainerPort;
+    private static int? FindPort(V1Pod pod) =>
+        (PodContainers.FindMain(pod) ?? pod.Spec.Containers[0]).Ports?.FirstOrDefault()?.ContainerPort;
 
     /// <returns>
     /// The connection error, or null if the member accepts the connection. Protocol errors count as success, because many members require
     /// TLS.
     /// </returns>
-    private static async Task<string?> WhyNotAsync(HttpClient http, V1Pod pod, CancellationToken cancellationToken)
+    private static async Task<string?> ProbeMemberAsync(HttpClient http, V1Pod pod, CancellationToken cancellationToken)
     {
         try
         {
-            using var answer = await http.GetAsync(
-                new UriBuilder(Uri.UriSchemeHttp, pod.Status.PodIP, PortOf(pod)!.Value).Uri,
+            using var response = await http.GetAsync(
+                new UriBuilder(Uri.UriSchemeHttp, pod.Status.PodIP, FindPort(pod)!.Value).Uri,
                 HttpCompletionOption.ResponseHeadersRead,
                 cancellationToken
             );
             return null;
         }
-        catch (HttpRequestException e) when (e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.Unknown)
+        catch (HttpRequestException exception)
+            when (exception.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.Unknown)
         {
-            return (e.InnerException ?? e).Message;
+            return (exception.InnerException ?? exception).Message;
         }
         catch (HttpRequestException)
         {

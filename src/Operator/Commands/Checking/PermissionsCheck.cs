@@ -4,38 +4,46 @@ using k8s.Autorest;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>Checks that the operator's account has every permission that the roles in <c>deploy/</c> grant.</summary>
-/// <param name="home">The namespace and name of the operator's Lease.</param>
-internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfiguration configuration, (string Namespace, string Name) home)
+/// <param name="lease">The namespace and name of the operator's Lease.</param>
+internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfiguration configuration, (string Namespace, string Name) lease)
 {
     private const string Check = "rights";
 
     public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
     {
         var files = RoleFiles.List(configuration.Modules.Where(module => module.IsEnabled));
-        var asked = files.SelectMany(ListPermissions).ToList();
+        var permissions = files.SelectMany(ListPermissions).ToList();
         try
         {
-            var denied = await reviews.FindDeniedAsync(asked, cancellationToken);
-            var groups = denied.GroupBy(right => (right.File, right.Group, right.Resource, right.Namespace)).OrderBy(group => group.Key);
+            var denied = await reviews.FindDeniedAsync(permissions, cancellationToken);
+            var groups = denied
+                .GroupBy(permission => (permission.File, permission.Group, permission.Resource, permission.Namespace))
+                .OrderBy(group => group.Key);
             return denied.Count == 0
-                ? [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} permissions listed in {string.Join(" and ", files)}")]
-                : [.. groups.Select(group => Report([.. group]))];
+                ?
+                [
+                    CheckResult.Ok(
+                        Check,
+                        $"{reviews.Subject} has all {permissions.Count} permissions listed in {string.Join(" and ", files)}"
+                    ),
+                ]
+                : [.. groups.Select(group => DescribeDenied([.. group]))];
         }
-        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
+        catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
-            return [reviews.Unanswered(Check, e)];
+            return [reviews.DescribeRejection(Check, exception)];
         }
     }
 
     /// <param name="denied">The missing permissions for one resource in one namespace.</param>
-    private CheckResult Report(List<RbacPermission> denied)
+    private CheckResult DescribeDenied(List<RbacPermission> denied)
     {
-        var right = denied[0];
+        var permission = denied[0];
         return new(
-            IsOptional(right) ? CheckSeverity.Warning : CheckSeverity.Error,
+            IsOptional(permission) ? CheckSeverity.Warning : CheckSeverity.Error,
             Check,
-            $"{reviews.Who} cannot {AccessReviews.Format(denied, right.FullResource)} in {right.Namespace ?? "all namespaces"}",
-            RemedyFor(right.File, right.Namespace)
+            $"{reviews.Subject} cannot {AccessReviews.Format(denied, permission.FullResource)} in {permission.Namespace ?? "all namespaces"}",
+            DescribeFix(permission.File, permission.Namespace)
         );
     }
 
@@ -43,13 +51,14 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
     /// Returns whether the operator can work without a permission. Permissions for cluster-scoped resources and for the operator's custom
     /// resources are optional.
     /// </summary>
-    private static bool IsOptional(RbacPermission right) => right is { IsOfCluster: true } or { Group: "gitops-operator.dev" };
+    private static bool IsOptional(RbacPermission permission) =>
+        permission is { IsClusterScoped: true } or { Group: "gitops-operator.dev" };
 
     /// <summary>
     /// Returns the fix for a missing permission. A namespace-scoped operator needs the rules of the RBAC file in each namespace that it
     /// watches.
     /// </summary>
-    private string RemedyFor(string file, string? @namespace)
+    private string DescribeFix(string file, string? @namespace)
     {
         var remedy = $"Apply {file}, which grants and documents the required permissions";
         if (@namespace is null || !configuration.Namespaces.Contains(@namespace))
@@ -57,8 +66,8 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
             return remedy;
         }
 
-        var part = file.Split('/') is [_, var folder, _] ? $"-{folder}" : "";
-        return $"{remedy}. Also apply deploy/namespaced/access{part}.yaml in namespace {@namespace}";
+        var suffix = file.Split('/') is [_, var folder, _] ? $"-{folder}" : "";
+        return $"{remedy}. Also apply deploy/namespaced/access{suffix}.yaml in namespace {@namespace}";
     }
 
     /// <summary>
@@ -67,26 +76,26 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
     /// </summary>
     private IEnumerable<RbacPermission> ListPermissions(string file)
     {
-        var everywhere =
-            from right in RoleFiles.ReadClusterRoles(file)
-            from space in configuration.Namespaces.DefaultIfEmpty()
-            where space is null || !right.IsOfCluster
-            select right with
+        var clusterRolePermissions =
+            from permission in RoleFiles.ReadClusterRoles(file)
+            from namespaceName in configuration.Namespaces.DefaultIfEmpty()
+            where namespaceName is null || !permission.IsClusterScoped
+            select permission with
             {
-                Namespace = space,
+                Namespace = namespaceName,
             };
-        return everywhere.Concat(RoleFiles.ReadRoles(file).SelectMany(AtHome));
+        return clusterRolePermissions.Concat(RoleFiles.ReadRoles(file).SelectMany(ScopeToOperator));
     }
 
     /// <summary>
     /// The name of the Lease depends on the operator ID, so the name from the RBAC file is replaced with the actual name. A shard needs its
     /// own Lease in addition to the Lease that all shards share.
     /// </summary>
-    private IEnumerable<RbacPermission> AtHome(RbacPermission right)
+    private IEnumerable<RbacPermission> ScopeToOperator(RbacPermission permission)
     {
-        string?[] names = right is { Group: "coordination.k8s.io", Name: not null }
-            ? [home.Name, configuration.Shard.Shard.InstanceOf(home.Name)]
-            : [right.Name];
-        return names.Distinct().Select(name => right with { Namespace = home.Namespace, Name = name });
+        string?[] names = permission is { Group: "coordination.k8s.io", Name: not null }
+            ? [lease.Name, configuration.Shard.Shard.GetInstanceName(lease.Name)]
+            : [permission.Name];
+        return names.Distinct().Select(name => permission with { Namespace = lease.Namespace, Name = name });
     }
 }

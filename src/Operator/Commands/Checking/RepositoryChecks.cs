@@ -31,13 +31,13 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
             return;
         }
 
-        (await FetchAsync(cancellationToken)).ForEach(report);
+        (await CheckFetchAsync(cancellationToken)).ForEach(report);
         if (repository is { WriteBack: true, StatusAuthor.SigningKeyFile.Length: > 0 })
         {
-            report(await SignAsync(cancellationToken));
+            report(await CheckSigningAsync(cancellationToken));
         }
 
-        if (repository.PullRequests is { } pulls && PullRequestValidation.Options(repository, pulls) is { } forge)
+        if (repository.PullRequests is { } pulls && PullRequestValidation.CreateOptions(repository, pulls) is { } forge)
         {
             report(await CheckForgeAsync(forge, cancellationToken));
         }
@@ -56,34 +56,35 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
             repository.PullRequests?.App?.PrivateKeyFile ?? "",
         ];
 
-    private async Task<List<CheckResult>> FetchAsync(CancellationToken cancellationToken)
+    private async Task<List<CheckResult>> CheckFetchAsync(CancellationToken cancellationToken)
     {
         using var scratch = new ScratchFolder();
         var time = TimeProvider.System;
         using var network = new GitNetwork(time);
         using var mirror = configuration.OpenMirror(repository, scratch.Mirror, repository.OpenRemote(time), network, time);
-        const string UntilThen = "Until this error is fixed, the operator cannot apply changes from this repository";
+        const string Consequence = "Until this error is fixed, the operator cannot apply changes from this repository";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
-            return [CheckResult.Error(_check, error.Message, UntilThen)];
+            return [CheckResult.Error(_check, error.Message, Consequence)];
         }
 
         var files = mirror.ReadFiles(mirror.Revision!);
-        if (files is not RevisionFiles.Read read)
+        if (files is not RevisionFiles.Read revision)
         {
-            return [CheckResult.Error(_check, $"{repository.Url}: {((RevisionFiles.Unusable)files).Message}", UntilThen)];
+            return [CheckResult.Error(_check, $"{repository.Url}: {((RevisionFiles.Unusable)files).Message}", Consequence)];
         }
 
         const string NoEffect = "This setting currently has no effect";
-        var unused = FindUnusedPatterns(read).Select(found => CheckResult.Warning(_check, $"{found.Field}: {found.Message}", NoEffect));
-        return [CheckResult.Ok(_check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"), .. unused];
+        var warnings = FindUnusedPatterns(revision)
+            .Select(finding => CheckResult.Warning(_check, $"{finding.Field}: {finding.Message}", NoEffect));
+        return [CheckResult.Ok(_check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"), .. warnings];
     }
 
     /// <summary>Finds rollout waves and maintenance windows that match no cluster in the repository.</summary>
-    private IEnumerable<Finding> FindUnusedPatterns(RevisionFiles.Read read)
+    private IEnumerable<Finding> FindUnusedPatterns(RevisionFiles.Read revision)
     {
-        var reader = new DocumentReader(configuration.KindsOf(repository), policy: configuration.PolicyOf(repository));
-        var state = reader.Read(read.Files, read.Refused, read.Skipped);
+        var reader = new DocumentReader(configuration.GetKinds(repository), policy: configuration.GetPolicy(repository));
+        var state = reader.Read(revision.Files, revision.Refused, revision.Skipped);
         var errors = state.Findings.Where(finding => finding.Severity == FindingSeverity.Error).ToList();
         if (errors.Exists(finding => finding.Subject is null))
         {
@@ -91,14 +92,14 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         }
 
         return UnusedPatterns.Find(
-            repository.InWaves,
+            repository.RolloutWaves,
             new(repository.Windows, TimeProvider.System),
             state.Documents,
             [.. errors.Select(finding => finding.Subject!.Value).Distinct()]
         );
     }
 
-    private async Task<CheckResult> SignAsync(CancellationToken cancellationToken)
+    private async Task<CheckResult> CheckSigningAsync(CancellationToken cancellationToken)
     {
         var check = $"status of {repository.Name}";
         var author = repository.StatusAuthor;
@@ -107,9 +108,9 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
             await SigningKey.SignAsync(author.SigningKeyFile, "a trial", cancellationToken);
             return CheckResult.Ok(check, $"commits by {author.Email} are signed with the key in {author.SigningKeyFile}");
         }
-        catch (IOException e)
+        catch (IOException exception)
         {
-            return CheckResult.Error(check, e.Message, "Until this error is fixed, the operator cannot write the status to Git");
+            return CheckResult.Error(check, exception.Message, "Until this error is fixed, the operator cannot write the status to Git");
         }
     }
 
@@ -120,15 +121,24 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
     private async Task<CheckResult> CheckForgeAsync(ForgeOptions options, CancellationToken cancellationToken)
     {
         var check = $"forge of {repository.Name}";
-        var branch = PullRequestValidation.BranchOf(repository)!;
+        var branch = PullRequestValidation.FindBranch(repository)!;
         try
         {
-            var open = (await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken)).Into(branch);
-            return CheckResult.Ok(check, $"the token can list pull requests for {options.Repository} at {options.Api} ({open.Count} open)");
+            var pulls = (await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken)).ListByTarget(
+                branch
+            );
+            return CheckResult.Ok(
+                check,
+                $"the token can list pull requests for {options.Repository} at {options.Api} ({pulls.Count} open)"
+            );
         }
-        catch (ForgeException e)
+        catch (ForgeException exception)
         {
-            return CheckResult.Error(check, e.Message, "Until this error is fixed, the operator cannot post plans on pull requests");
+            return CheckResult.Error(
+                check,
+                exception.Message,
+                "Until this error is fixed, the operator cannot post plans on pull requests"
+            );
         }
     }
 }

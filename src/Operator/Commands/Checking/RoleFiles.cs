@@ -16,7 +16,7 @@ internal sealed record RbacPermission(string Group, string Resource, string Verb
     public string File { get; init; } = "";
 
     /// <summary>True if the resource is cluster-scoped.</summary>
-    public bool IsOfCluster => Resource is "nodes" or "namespaces";
+    public bool IsClusterScoped => Resource is "nodes" or "namespaces";
 
     /// <summary>The resource name with its API group, in the format that kubectl uses.</summary>
     public string FullResource => Group.Length > 0 ? $"{Resource}.{Group}" : Resource;
@@ -32,7 +32,7 @@ internal static class RoleFiles
         [
             .. modules
                 .SelectMany(module =>
-                    module.Options is { } options ? options.FurtherRoles().Prepend($"deploy/{options.Section}/rbac.yaml") : []
+                    module.Options is { } options ? options.AdditionalRoles().Prepend($"deploy/{options.Section}/rbac.yaml") : []
                 )
                 .Prepend(Common)
                 .Where(file => typeof(RoleFiles).Assembly.GetManifestResourceInfo(file) is not null),

@@ -20,7 +20,7 @@ internal sealed class TeamAccountCheck(
 )
 {
     private readonly string _check = $"account of {repository.Name}";
-    private readonly string _home = repository.Impersonate.Split('/')[0];
+    private readonly string _namespace = repository.Impersonate.Split('/')[0];
     private readonly string _name = repository.Impersonate.Split('/')[1];
     private readonly string _operatorSubject = operatorAccount?.Replace('/', ':') ?? $"{operatorNamespace}:gitops-operator";
     private readonly AccessReviews _operator = new(client, operatorAccount);
@@ -32,13 +32,13 @@ internal sealed class TeamAccountCheck(
     {
         try
         {
-            var impersonate = new RbacPermission("", "serviceaccounts", "impersonate", _name) { Namespace = _home };
+            var impersonate = new RbacPermission("", "serviceaccounts", "impersonate", _name) { Namespace = _namespace };
             var mayImpersonate = (await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count == 0;
             var namespaces = await ListNamespacesAsync(cancellationToken);
             var results = await FindMissingAsync(namespaces, cancellationToken);
             if (!mayImpersonate)
             {
-                results.Add(NotImpersonated());
+                results.Add(DescribeImpersonationDenied());
             }
 
             // Without --service-account, checking the team's permissions requires impersonation.
@@ -48,11 +48,11 @@ internal sealed class TeamAccountCheck(
             }
 
             results.AddRange(await CheckPermissionsAsync(namespaces, cancellationToken));
-            return results.Count == 0 ? [AllIsGiven(namespaces)] : results;
+            return results.Count == 0 ? [DescribeSuccess(namespaces)] : results;
         }
-        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
+        catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
-            return [_team.Unanswered(_check, e)];
+            return [_team.DescribeRejection(_check, exception)];
         }
     }
 
@@ -60,13 +60,13 @@ internal sealed class TeamAccountCheck(
     /// Reports that the permission to impersonate the team's account is missing. Without <c>--service-account</c>, the result is only a
     /// warning, because the current user might not be the operator.
     /// </summary>
-    private CheckResult NotImpersonated() =>
+    private CheckResult DescribeImpersonationDenied() =>
         new(
             operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error,
             _check,
-            $"{_operator.Who} lacks permission to impersonate {_team.Who}",
-            $"Grant the operator this permission: kubectl -n {_home} create role impersonate-{_name} --verb=impersonate "
-                + $"--resource=serviceaccounts --resource-name={_name} && kubectl -n {_home} create rolebinding impersonate-{_name} "
+            $"{_operator.Subject} lacks permission to impersonate {_team.Subject}",
+            $"Grant the operator this permission: kubectl -n {_namespace} create role impersonate-{_name} --verb=impersonate "
+                + $"--resource=serviceaccounts --resource-name={_name} && kubectl -n {_namespace} create rolebinding impersonate-{_name} "
                 + $"--role=impersonate-{_name} --serviceaccount={_operatorSubject}"
         );
 
@@ -74,10 +74,10 @@ internal sealed class TeamAccountCheck(
     /// Reports success and names the account that is allowed to impersonate the team's service account. Without <c>--service-account</c>,
     /// the command checks the current user. The current user is the operator only if the command runs in the operator's pod.
     /// </summary>
-    private CheckResult AllIsGiven(List<string> namespaces) =>
+    private CheckResult DescribeSuccess(List<string> namespaces) =>
         CheckResult.Ok(
             _check,
-            $"{_operator.Who} can impersonate {_team.Who}, which has all required permissions in {string.Join(", ", namespaces)}"
+            $"{_operator.Subject} can impersonate {_team.Subject}, which has all required permissions in {string.Join(", ", namespaces)}"
         );
 
     /// <summary>
@@ -87,21 +87,27 @@ internal sealed class TeamAccountCheck(
     private async Task<List<CheckResult>> FindMissingAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
         var missing = new List<CheckResult>();
-        foreach (var space in namespaces.Prepend(_home).Distinct())
+        foreach (var namespaceName in namespaces.Prepend(_namespace).Distinct())
         {
-            if (await IsMissingAsync(client.CoreV1.ReadNamespaceAsync(space, cancellationToken: cancellationToken)))
+            if (await IsMissingAsync(client.CoreV1.ReadNamespaceAsync(namespaceName, cancellationToken: cancellationToken)))
             {
-                missing.Add(CheckResult.Warning(_check, $"missing namespace {space}", $"Create it: kubectl create namespace {space}"));
+                missing.Add(
+                    CheckResult.Warning(
+                        _check,
+                        $"missing namespace {namespaceName}",
+                        $"Create it: kubectl create namespace {namespaceName}"
+                    )
+                );
             }
         }
 
-        if (await IsMissingAsync(client.CoreV1.ReadNamespacedServiceAccountAsync(_name, _home, cancellationToken: cancellationToken)))
+        if (await IsMissingAsync(client.CoreV1.ReadNamespacedServiceAccountAsync(_name, _namespace, cancellationToken: cancellationToken)))
         {
             missing.Add(
                 CheckResult.Warning(
                     _check,
-                    $"{_team.Who} does not exist. Role bindings that refer to this account still take effect",
-                    $"Create the account: kubectl -n {_home} create serviceaccount {_name}"
+                    $"{_team.Subject} does not exist. Role bindings that refer to this account still take effect",
+                    $"Create the account: kubectl -n {_namespace} create serviceaccount {_name}"
                 )
             );
         }
@@ -113,16 +119,16 @@ internal sealed class TeamAccountCheck(
     /// Returns true only if the API server reports that the object does not exist. Returns false if the request is forbidden. A forbidden
     /// request is normal, because the operator has no permission to read service accounts.
     /// </summary>
-    private static async Task<bool> IsMissingAsync(Task reading)
+    private static async Task<bool> IsMissingAsync(Task request)
     {
         try
         {
-            await reading;
+            await request;
             return false;
         }
-        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
+        catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
-            return e.Response.StatusCode == HttpStatusCode.NotFound;
+            return exception.Response.StatusCode == HttpStatusCode.NotFound;
         }
     }
 
@@ -132,41 +138,43 @@ internal sealed class TeamAccountCheck(
         {
             const string Fix =
                 "Add the team's namespaces to allow.namespaces, or create the namespaces and rerun as a user who can list them";
-            var reason = $"cannot check the permissions of {_team.Who}, because no namespace was found for the team";
+            var reason = $"cannot check the permissions of {_team.Subject}, because no namespace was found for the team";
             return [CheckResult.Warning(_check, reason, Fix)];
         }
 
-        var policy = configuration.PolicyOf(repository);
-        var asked =
-            from space in namespaces
+        var policy = configuration.GetPolicy(repository);
+        var permissions =
+            from namespaceName in namespaces
             from file in RoleFiles.List(
                 configuration.Modules.Where(module =>
-                    module.IsEnabled && module.Kinds.Any(kind => kind.DefinesCluster && policy.Allows(kind.Name, space))
+                    module.IsEnabled && module.Kinds.Any(kind => kind.DefinesCluster && policy.Allows(kind.Name, namespaceName))
                 )
             )
-            from right in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
-            select right with
+            from permission in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
+            select permission with
             {
-                Namespace = space,
+                Namespace = namespaceName,
             };
-        var denied = await _team.FindDeniedAsync(asked, cancellationToken);
-        return denied.GroupBy(right => (right.Namespace, right.File)).Select(group => Report(group.Key.Namespace!, group.Key.File, group));
+        var denied = await _team.FindDeniedAsync(permissions, cancellationToken);
+        return denied
+            .GroupBy(permission => (permission.Namespace, permission.File))
+            .Select(group => DescribeDenied(group.Key.Namespace!, group.Key.File, group));
     }
 
     /// <summary>
     /// Reports missing permissions. If only one workload type, such as Prometheus, needs a permission, the result is a warning, because the
     /// team might not use that workload type.
     /// </summary>
-    private CheckResult Report(string space, string file, IEnumerable<RbacPermission> denied)
+    private CheckResult DescribeDenied(string namespaceName, string file, IEnumerable<RbacPermission> denied)
     {
         var role = RoleFiles.ReadName(file);
-        var rights = denied.GroupBy(right => right.FullResource).Select(same => AccessReviews.Format(same, same.Key));
+        var permissions = denied.GroupBy(permission => permission.FullResource).Select(group => AccessReviews.Format(group, group.Key));
         return new(
             file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning,
             _check,
-            $"{_team.Who} lacks these permissions in namespace {space}: {string.Join("; ", rights)}",
-            $"Grant the permissions listed in {file}: kubectl -n {space} create rolebinding {_name}-{role} --clusterrole={role} "
-                + $"--serviceaccount={_home}:{_name}"
+            $"{_team.Subject} lacks these permissions in namespace {namespaceName}: {string.Join("; ", permissions)}",
+            $"Grant the permissions listed in {file}: kubectl -n {namespaceName} create rolebinding {_name}-{role} --clusterrole={role} "
+                + $"--serviceaccount={_namespace}:{_name}"
         );
     }
 
@@ -174,12 +182,12 @@ internal sealed class TeamAccountCheck(
     /// Returns whether the team's account needs a permission. The operator uses its own account for watches and for writing Events, custom
     /// resources and statuses.
     /// </summary>
-    private static bool IsUsedByClusters(RbacPermission right) =>
-        right switch
+    private static bool IsUsedByClusters(RbacPermission permission) =>
+        permission switch
         {
-            { Resource: "events" } => right.Verb == "list",
-            { Verb: "list" or "watch" } or { IsOfCluster: true } or { Group: "gitops-operator.dev" } => false,
-            _ => !right.Resource.EndsWith("/status", StringComparison.Ordinal),
+            { Resource: "events" } => permission.Verb == "list",
+            { Verb: "list" or "watch" } or { IsClusterScoped: true } or { Group: "gitops-operator.dev" } => false,
+            _ => !permission.Resource.EndsWith("/status", StringComparison.Ordinal),
         };
 
     /// <summary>
@@ -188,17 +196,17 @@ internal sealed class TeamAccountCheck(
     /// </summary>
     private async Task<List<string>> ListNamespacesAsync(CancellationToken cancellationToken)
     {
-        var allowed = repository.Allow.Namespaces;
-        var named = allowed.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
-        if (named.Count < allowed.Count)
+        var patterns = repository.Allow.Namespaces;
+        var names = patterns.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
+        if (names.Count < patterns.Count)
         {
             // Exclude the operator's namespace from wildcard matches. The check must never advise granting a team permissions in that
             // namespace.
-            var found = allowed.Contains("*") ? [_home] : await ListExistingAsync(cancellationToken);
-            named.AddRange(found.Where(name => name != operatorNamespace));
+            var candidates = patterns.Contains("*") ? [_namespace] : await ListExistingAsync(cancellationToken);
+            names.AddRange(candidates.Where(name => name != operatorNamespace));
         }
 
-        return [.. named.Where(configuration.PolicyOf(repository).Reaches).Distinct().Order(StringComparer.Ordinal)];
+        return [.. names.Where(configuration.GetPolicy(repository).AllowsNamespace).Distinct().Order(StringComparer.Ordinal)];
     }
 
     /// <summary>
@@ -207,7 +215,9 @@ internal sealed class TeamAccountCheck(
     /// </summary>
     private async Task<IEnumerable<string>> ListExistingAsync(CancellationToken cancellationToken)
     {
-        var all = await client.CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken).NullIfAsync(HttpStatusCode.Forbidden);
-        return all?.Items.Select(one => one.Metadata.Name) ?? configuration.Namespaces.Append(_home);
+        var namespaces = await client
+            .CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken)
+            .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+        return namespaces?.Items.Select(item => item.Metadata.Name) ?? configuration.Namespaces.Append(_namespace);
     }
 }

@@ -19,49 +19,51 @@ internal static class Completion
 
     public static async Task<IEnumerable<string>> ListAsync(RootCommand root, IReadOnlyList<string> words)
     {
-        var last = words.Count == 0 ? "" : words[^1];
-        var candidates = await CandidatesAsync(root, [.. words.SkipLast(1)], last);
-        return candidates.Where(candidate => candidate.StartsWith(last, StringComparison.Ordinal));
+        var prefix = words.Count == 0 ? "" : words[^1];
+        var candidates = await ListCandidatesAsync(root, [.. words.SkipLast(1)], prefix);
+        return candidates.Where(candidate => candidate.StartsWith(prefix, StringComparison.Ordinal));
     }
 
-    private static async Task<IEnumerable<string>> CandidatesAsync(RootCommand root, string[] before, string last)
+    private static async Task<IEnumerable<string>> ListCandidatesAsync(RootCommand root, string[] before, string prefix)
     {
-        if (before is not [var name, .. var given] || root.Subcommands.FirstOrDefault(one => one.Name == name) is not { } command)
+        if (before is not [var name, .. var arguments] || root.Subcommands.FirstOrDefault(child => child.Name == name) is not { } command)
         {
             if (before.Length > 0)
             {
                 return [];
             }
 
-            return last.StartsWith('-') ? ["--help", "--version"] : root.Subcommands.Where(one => !one.Hidden).Select(one => one.Name);
+            return prefix.StartsWith('-')
+                ? ["--help", "--version"]
+                : root.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
         }
 
         var position = 0;
-        Option? open = null;
-        foreach (var word in given)
+        Option? pendingOption = null;
+        foreach (var word in arguments)
         {
-            var isValue = open is not null;
-            open = isValue ? null : command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
+            var isValue = pendingOption is not null;
+            pendingOption = isValue ? null : command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
             position += isValue || word.StartsWith('-') ? 0 : 1;
         }
 
-        if (open is not null)
+        if (pendingOption is not null)
         {
-            return Values(open);
+            return ListValues(pendingOption);
         }
 
-        if (last.StartsWith('-'))
+        if (prefix.StartsWith('-'))
         {
             return command.Options.Where(option => !option.Hidden).Select(option => option.Name).Append("--help");
         }
 
-        var repeated = command.Arguments.LastOrDefault(argument => argument.Arity.MaximumNumberOfValues > 1);
-        return (command.Arguments.ElementAtOrDefault(position) ?? repeated) switch
+        var variadicArgument = command.Arguments.LastOrDefault(argument => argument.Arity.MaximumNumberOfValues > 1);
+        return (command.Arguments.ElementAtOrDefault(position) ?? variadicArgument) switch
         {
             null => [],
-            { Name: ClusterArgument.Name } => await QueryAsync(given, withRepositories: false),
-            { Name: ReconcileCommand.Target } => await QueryAsync(given, withRepositories: true),
-            var argument => Values(argument),
+            { Name: ClusterArgument.Name } => await QueryNamesAsync(arguments, withRepositories: false),
+            { Name: ReconcileCommand.Target } => await QueryNamesAsync(arguments, withRepositories: true),
+            var argument => ListValues(argument),
         };
     }
 
@@ -69,27 +71,27 @@ internal static class Completion
 
     private static bool IsNamed(Option option, string word) => option.Name == word || option.Aliases.Contains(word);
 
-    private static IEnumerable<string> Values(Symbol symbol) =>
+    private static IEnumerable<string> ListValues(Symbol symbol) =>
         symbol.GetCompletions(CompletionContext.Empty).Select(completion => completion.Label);
 
     /// <summary>
     /// Returns the cluster and repository names from all shards of the running operator. Returns an empty list on an error or timeout,
     /// because shell completion cannot display errors.
     /// </summary>
-    private static async Task<IEnumerable<string>> QueryAsync(string[] given, bool withRepositories)
+    private static async Task<IEnumerable<string>> QueryNamesAsync(string[] arguments, bool withRepositories)
     {
         var command = new Command("operator") { TreatUnmatchedTokensAsErrors = false };
-        var options = new OperatorOptions(command);
-        using var limit = new CancellationTokenSource(ResponseTimeout);
+        var options = new OperatorConnectionOptions(command);
+        using var deadline = new CancellationTokenSource(ResponseTimeout);
         try
         {
-            using var running = options.Find(command.Parse(given));
-            var status = await running.ReadAsync(limit.Token);
+            using var shards = options.CreateClient(command.Parse(arguments));
+            var status = await shards.ReadStatusAsync(deadline.Token);
             var repositories = (status.Repositories ?? []).Where(_ => withRepositories).Select(repository => repository.Name);
             return repositories.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();
         }
-        catch (Exception e)
-            when (e is CommandException or KubeConfigException or IOException or HttpRequestException or OperationCanceledException)
+        catch (Exception exception)
+            when (exception is CommandException or KubeConfigException or IOException or HttpRequestException or OperationCanceledException)
         {
             return [];
         }

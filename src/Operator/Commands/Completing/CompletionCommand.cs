@@ -49,7 +49,7 @@ internal static class CompletionCommand
             - zsh: add `source <(gitops-operator completion zsh)` to ~/.zshrc, after compinit.
             - fish: run `gitops-operator completion fish > ~/.config/fish/completions/gitops-operator.fish`.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the script was printed")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the script was printed")
         );
         var scripts = new Dictionary<string, string>
         {

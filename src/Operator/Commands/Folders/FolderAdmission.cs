@@ -14,28 +14,28 @@ namespace GitOpsOperator.Operator.Commands;
 /// run locally.
 /// </summary>
 /// <param name="scopes">The URL and folder of each configured repository.</param>
-/// <param name="running">The repository URL and file path that are recorded on each running cluster.</param>
-internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> running)
+/// <param name="origins">The repository URL and file path that are recorded on each running cluster.</param>
+internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins)
 {
     /// <summary>Returns an error for each manifest whose cluster is still defined by another repository.</summary>
-    /// <param name="known">The running operator's cluster reports. Empty if the operator does not respond.</param>
-    public ImmutableArray<Finding> FindOfOthers(FolderDocuments folder, IEnumerable<ClusterReportDto> known)
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
+    public ImmutableArray<Finding> FindOwnershipConflicts(FolderDocuments folder, IEnumerable<ClusterReportDto> reports)
     {
-        if (folder.Place is not { IsGuessed: false } place)
+        if (folder.Location is not { IsGuessed: false } location)
         {
             return [];
         }
 
-        var defined = known.Where(IsDefined).Select(cluster => (cluster.Cluster, cluster.Repository)).ToHashSet();
+        var definedClusters = reports.Where(IsDefined).Select(cluster => (cluster.Cluster, cluster.Repository)).ToHashSet();
         return
         [
             .. from entry in folder.Documents
             let owner = FindOwner(entry.Cluster)
-            where owner is not null && defined.Contains((entry.Cluster.ToString(), owner))
+            where owner is not null && definedClusters.Contains((entry.Cluster.ToString(), owner))
             // Do not report a conflict if the owner is another configuration entry for this Git repository. When the user commits the
             // folder, that commit could also remove the owner's manifest and so resolve the conflict.
-            where !place.Repositories.Any(repository => repository.Name == owner)
-            select RepositoryRules.CreateOwnershipConflict(entry.Document, ClusterOwners.BelongsTo(entry.Cluster, owner)),
+            where !location.Repositories.Any(repository => repository.Name == owner)
+            select RepositoryValidationRules.CreateOwnershipConflict(entry.Document, ClusterOwners.DescribeOwner(entry.Cluster, owner)),
         ];
     }
 
@@ -46,34 +46,36 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
     /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
     public IEnumerable<string> ListNotChecked(FolderDocuments folder, int limit)
     {
-        if (limit > 0 && (folder.Documents.Length > limit || !folder.Gone.IsEmpty))
+        if (limit > 0 && (folder.Documents.Length > limit || !folder.RemovedClusters.IsEmpty))
         {
             yield return $"Not checked: the limit on the number of clusters that one commit may change ({limit}). "
                 + "Use plan --revision to check this limit.";
         }
 
-        var doubtful = folder.Documents.Where(entry => running.ContainsKey(entry.Cluster) && !IsOwn(folder.Place, entry)).ToList();
-        if (doubtful.Count == 0)
+        var uncheckedEntries = folder
+            .Documents.Where(entry => origins.ContainsKey(entry.Cluster) && !IsOwned(folder.Location, entry))
+            .ToList();
+        if (uncheckedEntries.Count == 0)
         {
             yield break;
         }
 
-        var why = folder.Place switch
+        var reason = folder.Location switch
         {
             null => "The folder is not in a clone of a configured repository, so the check for removed manifests was also skipped",
             { IsGuessed: true } => "No Git remote matches a configured URL, so the repository was inferred from the cluster names",
             _ => "Another repository or configuration entry is the current owner. To transfer a cluster, first remove it from that owner",
         };
-        var clusters = string.Join(", ", doubtful.Select(entry => entry.Cluster));
-        yield return $"Not checked: whether this repository may manage {clusters}. {why}.";
+        var clusters = string.Join(", ", uncheckedEntries.Select(entry => entry.Cluster));
+        yield return $"Not checked: whether this repository may manage {clusters}. {reason}.";
     }
 
     private static bool IsDefined(ClusterReportDto cluster) =>
         cluster.Phase != nameof(ClusterPhase.Orphaned) && cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id;
 
-    private bool IsOwn(FolderLocation? place, SourcedDocument entry) =>
-        place is { IsGuessed: false } && place.FindRepository(entry.Document.Entry.Path)?.Name == FindOwner(entry.Cluster);
+    private bool IsOwned(FolderLocation? location, SourcedDocument entry) =>
+        location is { IsGuessed: false } && location.FindRepository(entry.Document.Entry.Path)?.Name == FindOwner(entry.Cluster);
 
     private string? FindOwner(ClusterKey cluster) =>
-        running.TryGetValue(cluster, out var origin) ? scopes.Find(origin, cluster)?.Name : null;
+        origins.TryGetValue(cluster, out var origin) ? scopes.Find(origin, cluster)?.Name : null;
 }

@@ -11,84 +11,97 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>The manifests in a local folder, as the operator would read them after a commit.</summary>
-/// <param name="Gone">The clusters whose manifests were removed from the folder.</param>
+/// <param name="RemovedClusters">The clusters whose manifests were removed from the folder.</param>
 internal sealed record FolderDocuments(
     ImmutableArray<SourcedDocument> Documents,
     ImmutableArray<Finding> Findings,
-    ImmutableArray<ClusterKey> Gone
+    ImmutableArray<ClusterKey> RemovedClusters
 )
 {
     /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
-    public FolderLocation? Place { get; init; }
+    public FolderLocation? Location { get; init; }
 
     /// <summary>The files that the operator would read.</summary>
     public ImmutableArray<SourceFile> Files { get; init; } = [];
 
-    /// <param name="known">The running operator's cluster reports. Empty if the operator does not respond.</param>
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
     public static FolderDocuments Interpret(
         LocalFolder folder,
         OperatorConfiguration configuration,
-        IReadOnlyCollection<ClusterReportDto> known
+        IReadOnlyCollection<ClusterReportDto> reports
     )
     {
         var kinds = configuration
-            .Repositories.SelectMany(repository => configuration.KindsOf(repository))
+            .Repositories.SelectMany(repository => configuration.GetKinds(repository))
             .Union(configuration.Kinds)
             .ToImmutableArray();
-        var defined = folder.Read(configuration, place: null).Interpret(new(kinds)).Documents;
-        var place = FolderLocation.Find(folder.Path, configuration.Repositories, defined, known);
-        if (place is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
+        var manifests = folder.Read(configuration, location: null).Interpret(new(kinds)).Documents;
+        var location = FolderLocation.Find(folder.Path, configuration.Repositories, manifests, reports);
+        if (location is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
         {
             // Retry without Kustomize. A Kustomize build can rename clusters, so the built names may not match running clusters that were
             // created from plain files.
-            var plain = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain).Read().Interpret(new(kinds)).Documents;
-            place = FolderLocation.Find(folder.Path, configuration.Repositories, plain, known);
+            var plainManifests = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain)
+                .Read()
+                .Interpret(new(kinds))
+                .Documents;
+            location = FolderLocation.Find(folder.Path, configuration.Repositories, plainManifests, reports);
         }
 
-        var (followed, outside) = Divide(folder.Read(configuration, place), place, kinds);
-        var state = followed.Validate(kinds, configuration, place).State;
+        var (trackedFiles, pathWarnings) = SplitByTrackedPath(folder.Read(configuration, location), location, kinds);
+        var state = trackedFiles.Validate(kinds, configuration, location).State;
         var source = new DocumentSource(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
         return new(
-            [.. state.Documents.Select(document => new SourcedDocument(document, SourceOf(document)))],
-            [.. state.Findings, .. outside, .. IgnoredManifests.FindDisabled(followed.Files, configuration.Modules)],
-            place is null ? [] : [.. FindGone(place, state, known)]
+            [.. state.Documents.Select(document => new SourcedDocument(document, GetSource(document)))],
+            [.. state.Findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(trackedFiles.Files, configuration.Modules)],
+            location is null ? [] : [.. FindRemoved(location, state, reports)]
         )
         {
-            Place = place,
-            Files = followed.Files,
+            Location = location,
+            Files = trackedFiles.Files,
         };
 
-        DocumentSource SourceOf(ClusterDocument document) =>
-            place?.FindRepository(document.Entry.Path) is { } repository
+        DocumentSource GetSource(ClusterDocument document) =>
+            location?.FindRepository(document.Entry.Path) is { } repository
                 ? source with
                 {
                     Mode = repository.Mode,
-                    Note = new MaintenanceWindows(repository.Windows, TimeProvider.System).State(document.Key)?.Reason,
+                    Note = new MaintenanceWindows(repository.Windows, TimeProvider.System).FindDenial(document.Key)?.Reason,
                 }
                 : source;
     }
 
     /// <summary>Filters out the files that the operator would not read, and returns a warning for each manifest in those files.</summary>
-    /// <param name="place">The folder's location in the repository. If the location is unknown (null), no file is filtered out.</param>
-    public static (LocalDocuments Followed, ImmutableArray<Finding> Outside) Divide(
-        LocalDocuments read,
-        FolderLocation? place,
+    /// <param name="location">The folder's location in the repository. If the location is unknown (null), no file is filtered out.</param>
+    public static (LocalDocuments Followed, ImmutableArray<Finding> Outside) SplitByTrackedPath(
+        LocalDocuments documents,
+        FolderLocation? location,
         ImmutableArray<DocumentKind> kinds
     )
     {
-        if (place is null || read.Files.All(file => place.IsFollowed(file.EntryPath)))
+        if (location is null || documents.Files.All(file => location.IsTracked(file.EntryPath)))
         {
-            return (read, []);
+            return (documents, []);
         }
 
-        var byPlace = read.Files.ToLookup(file => place.IsFollowed(file.EntryPath));
-        return (read with { Files = [.. byPlace[true]] }, [.. IgnoredManifests.FindOutside([.. byPlace[false]], kinds, place)]);
+        var byTracking = documents.Files.ToLookup(file => location.IsTracked(file.EntryPath));
+        return (
+            documents with
+            {
+                Files = [.. byTracking[true]],
+            },
+            [.. IgnoredManifests.FindOutside([.. byTracking[false]], kinds, location)]
+        );
     }
 
-    private static IEnumerable<ClusterKey> FindGone(FolderLocation place, DesiredState state, IEnumerable<ClusterReportDto> known) =>
-        from cluster in known
-        where cluster.Revision is not null && cluster.Phase != nameof(ClusterPhase.Orphaned) && place.Has(cluster)
+    private static IEnumerable<ClusterKey> FindRemoved(
+        FolderLocation location,
+        DesiredState state,
+        IEnumerable<ClusterReportDto> reports
+    ) =>
+        from cluster in reports
+        where cluster.Revision is not null && cluster.Phase != nameof(ClusterPhase.Orphaned) && location.Contains(cluster)
         let key = ClusterKey.TryParse(cluster.Cluster, out var parsed) ? parsed : (ClusterKey?)null
-        where key is not null && state.IsWithdrawn(key.Value)
+        where key is not null && state.IsRemovedFromGit(key.Value)
         select key.Value;
 }

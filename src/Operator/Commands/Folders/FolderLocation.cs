@@ -18,34 +18,34 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
     public bool IsGuessed { get; private init; }
 
     /// <summary>The repository folders that the operator reads, formatted for messages.</summary>
-    public string Followed => string.Join(" and ", Repositories.Select(repository => $"{repository.Path}/").Distinct());
+    public string TrackedFolders => string.Join(" and ", Repositories.Select(repository => $"{repository.Path}/").Distinct());
 
     /// <summary>
     /// Finds the folder's location in its Git checkout. If the checkout matches no configured repository, uses the location of a running
     /// cluster whose manifest is in the folder.
     /// </summary>
     /// <param name="documents">The manifests in the folder.</param>
-    /// <param name="known">The running operator's cluster reports. Empty if the operator was not queried.</param>
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator was not queried.</param>
     /// <returns>The location, or null if the folder is not in a configured repository.</returns>
     public static FolderLocation? Find(
         string folder,
         IEnumerable<RepositoryConfiguration> configured,
         IEnumerable<ClusterDocument> documents,
-        IReadOnlyCollection<ClusterReportDto> known
+        IReadOnlyCollection<ClusterReportDto> reports
     )
     {
-        var common = documents
+        var match = documents
             .Join(
-                known,
+                reports,
                 document => document.Key.ToString(),
                 cluster => cluster.Cluster,
                 (document, cluster) => (document.Entry.Path, cluster)
             )
             .FirstOrDefault(pair => $"/{pair.cluster.Path}".EndsWith($"/{pair.Path}", StringComparison.Ordinal));
-        var copy = WorkingCopy.Find(folder);
-        var repositories = configured.Where(repository => copy?.IsOf(repository.Url) == true).ToImmutableArray();
+        var checkout = WorkingCopy.Find(folder);
+        var repositories = configured.Where(repository => checkout?.MatchesUrl(repository.Url) == true).ToImmutableArray();
         var isGuessed = repositories.IsEmpty;
-        if (isGuessed && common.cluster is { } cluster)
+        if (isGuessed && match.cluster is { } cluster)
         {
             repositories = [.. configured.Where(repository => cluster.Repository is null || repository.Name == cluster.Repository)];
         }
@@ -55,24 +55,24 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
             return null;
         }
 
-        var path = copy?.PathOf(folder) ?? common.cluster!.Path![..^common.Path.Length].TrimEnd('/');
+        var path = checkout?.GetRelativePath(folder) ?? match.cluster!.Path![..^match.Path.Length].TrimEnd('/');
         return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
     }
 
     /// <summary>Returns whether the operator would read the given file in the folder.</summary>
-    public bool IsFollowed(string file) => FindRepository(file) is not null;
+    public bool IsTracked(string file) => FindRepository(file) is not null;
 
     /// <summary>
     /// Returns the configured repository whose <c>path</c> contains the given file, or null if the file is outside all configured paths.
     /// </summary>
     public RepositoryConfiguration? FindRepository(string file) =>
-        Repositories.FirstOrDefault(repository => repository.Scope.Contains(PathInRepository(file)));
+        Repositories.FirstOrDefault(repository => repository.Scope.Contains(ToRepositoryPath(file)));
 
     /// <summary>Converts a path that is relative to the folder into a path from the repository's root.</summary>
-    public string PathInRepository(string file) => IsFile ? Path : TreePath.Join(Path, file) ?? file;
+    public string ToRepositoryPath(string file) => IsFile ? Path : TreePath.Join(Path, file) ?? file;
 
     /// <summary>Returns whether a live cluster's manifest is expected to be in this folder.</summary>
-    public bool Has(ClusterReportDto cluster) =>
+    public bool Contains(ClusterReportDto cluster) =>
         cluster.Path is { } file
         && (Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal))
         && Repositories.Any(repository =>

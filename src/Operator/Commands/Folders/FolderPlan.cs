@@ -24,25 +24,25 @@ internal sealed class FolderPlan(
     public async Task AddAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
     {
         var isEmpty = true;
-        var operators = await options.FindAsync(parsed, local.ListClusters(), cancellationToken);
-        foreach (var (running, clusters) in operators)
+        var operators = await options.GroupByOperatorAsync(parsed, local.ListClusters(), cancellationToken);
+        foreach (var (shards, clusters) in operators)
         {
-            using var asked = running;
-            var configuration = await options.ReadAsync(parsed, running, cancellationToken);
-            var status = await running.ReadAsync(cancellationToken).NullIfUnansweredAsync();
+            using var connection = shards;
+            var configuration = await options.ReadAsync(parsed, shards, cancellationToken);
+            var status = await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync();
             AdoptRenderModes(configuration, status);
             var folder = FolderDocuments.Interpret(local, configuration, status?.Clusters ?? []);
             folder = ApplyChartOutput(folder);
-            result.Warnings.AddRange(StaleCheckout.FindWarnings(local.Path, folder.Files, folder.Place, status));
-            result.Findings.AddRange(folder.Findings.Where(finding => finding.Subject is not { } cluster || IsOwn(cluster)));
-            folder = folder with { Documents = folder.Documents.RemoveAll(document => !IsOwn(document.Cluster)) };
-            if (!folder.Documents.IsEmpty || !folder.Gone.IsEmpty)
+            result.Warnings.AddRange(StaleCheckout.FindWarnings(local.Path, folder.Files, folder.Location, status));
+            result.Findings.AddRange(folder.Findings.Where(finding => finding.Subject is not { } cluster || IsOwned(cluster)));
+            folder = folder with { Documents = folder.Documents.RemoveAll(document => !IsOwned(document.Cluster)) };
+            if (!folder.Documents.IsEmpty || !folder.RemovedClusters.IsEmpty)
             {
                 isEmpty = false;
                 await AddAsync(folder, configuration, status, cancellationToken);
             }
 
-            bool IsOwn(ClusterKey cluster) => operators.Count == 1 || clusters.Contains(cluster);
+            bool IsOwned(ClusterKey cluster) => operators.Count == 1 || clusters.Contains(cluster);
         }
 
         if (isEmpty && !result.Findings.Exists(finding => finding.Severity == FindingSeverity.Error))
@@ -63,14 +63,14 @@ internal sealed class FolderPlan(
                 ? "Not checked: the chart's changes to monitors, rules and Secrets. The plan uses their current versions in Kubernetes."
                 : "Not checked: the chart's output, because no manifest in the folder follows a chart."
         );
-        var completed = folder.Documents.Select(entry => (entry.Source, State: addChartSpec(entry.Document))).ToList();
+        var chartStates = folder.Documents.Select(entry => (entry.Source, State: addChartSpec(entry.Document))).ToList();
         return folder with
         {
             Documents =
             [
-                .. from entry in completed from document in entry.State.Documents select new SourcedDocument(document, entry.Source),
+                .. from entry in chartStates from document in entry.State.Documents select new SourcedDocument(document, entry.Source),
             ],
-            Findings = folder.Findings.AddRange(completed.SelectMany(entry => entry.State.Findings)),
+            Findings = folder.Findings.AddRange(chartStates.SelectMany(entry => entry.State.Findings)),
         };
     }
 
@@ -82,8 +82,8 @@ internal sealed class FolderPlan(
         CancellationToken cancellationToken
     )
     {
-        folder.Gone.ToList().ForEach(result.AddUnmanaged);
-        if (folder.Place is null && configuration.Repositories.Any(repository => repository.MaintenanceWindows.Count > 0))
+        folder.RemovedClusters.ToList().ForEach(result.AddUnmanaged);
+        if (folder.Location is null && configuration.Repositories.Any(repository => repository.MaintenanceWindows.Count > 0))
         {
             result.NotChecked.Add("Not checked: maintenance windows. The folder is not in a clone of a configured repository.");
         }
@@ -92,18 +92,18 @@ internal sealed class FolderPlan(
         var scopes = new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope));
         configuration.Repositories = [];
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
-        var running = session.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
-        var admission = new FolderAdmission(scopes, running);
-        var ofOthers = admission.FindOfOthers(folder, status?.Clusters ?? []);
-        if (status is null && folder.Place is not null && running.Keys.Except(folder.Documents.Select(entry => entry.Cluster)).Any())
+        var origins = session.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
+        var admission = new FolderAdmission(scopes, origins);
+        var conflicts = admission.FindOwnershipConflicts(folder, status?.Clusters ?? []);
+        if (status is null && folder.Location is not null && origins.Keys.Except(folder.Documents.Select(entry => entry.Cluster)).Any())
         {
             result.NotChecked.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
         }
 
-        folder = folder with { Documents = folder.Documents.RemoveAll(entry => ofOthers.Any(error => error.Subject == entry.Cluster)) };
-        result.Findings.AddRange(ofOthers);
+        folder = folder with { Documents = folder.Documents.RemoveAll(entry => conflicts.Any(error => error.Subject == entry.Cluster)) };
+        result.Findings.AddRange(conflicts);
         result.NotChecked.AddRange(admission.ListNotChecked(folder, configuration.Limits.ClustersChangedAtOnce));
-        var live = new LiveResults(session, result, loss) { Place = folder.Place };
+        var live = new LiveResults(session, result, loss) { Location = folder.Location };
         await live.AddAsync(folder.Documents, status?.Reports ?? [], cancellationToken);
     }
 
@@ -112,7 +112,7 @@ internal sealed class FolderPlan(
     {
         foreach (var repository in configuration.Repositories)
         {
-            repository.Render = (repository.Render, status?.Repositories?.FirstOrDefault(running => running.Name == repository.Name)) switch
+            repository.Render = (repository.Render, status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name)) switch
             {
                 (RenderMode.Auto, { ReadPlain: true }) => RenderMode.Plain,
                 (RenderMode.Auto or RenderMode.Kustomize, { ReadAsKustomizeV1: true or null }) => RenderMode.KustomizeV1,

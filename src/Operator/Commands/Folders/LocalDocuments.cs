@@ -22,40 +22,40 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     /// <summary>
     /// Works like <see cref="Interpret(DocumentReader)"/>, but also checks each file against the restrictions of its configured repository.
     /// </summary>
-    /// <param name="place">
+    /// <param name="location">
     /// The folder's location in the repository. If the location is unknown (null), the method uses the configured repository whose
     /// <c>allow</c> section produces the fewest errors. That guess may be wrong, so the repository's size limits do not apply, unless no
     /// other repository is configured.
     /// </param>
-    public ValidatedFolder Validate(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderLocation? place)
+    public ValidatedFolder Validate(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderLocation? location)
     {
-        if (place is null && configuration.Repositories.Count > 1)
+        if (location is null && configuration.Repositories.Count > 1)
         {
             return configuration
-                .Repositories.Select(one => new ValidatedFolder(
-                    Interpret(new(kinds, policy: configuration.PolicyOf(one))),
-                    [one.Name],
+                .Repositories.Select(candidate => new ValidatedFolder(
+                    Interpret(new(kinds, policy: configuration.GetPolicy(candidate))),
+                    [candidate.Name],
                     true
                 ))
                 .MinBy(guess => guess.State.Findings.Count(finding => finding.Severity == FindingSeverity.Error))!;
         }
 
-        if (place is null)
+        if (location is null)
         {
-            var only = configuration.Repositories.SingleOrDefault();
-            return new(InterpretAs(kinds, configuration, only), only is null ? [] : [only.Name], IsGuessed: false);
+            var repository = configuration.Repositories.SingleOrDefault();
+            return new(InterpretAs(kinds, configuration, repository), repository is null ? [] : [repository.Name], IsGuessed: false);
         }
 
-        var groups = Files.GroupBy(file => place.FindRepository(file.EntryPath)).ToList();
+        var groups = Files.GroupBy(file => location.FindRepository(file.EntryPath)).ToList();
         var states = groups.ConvertAll(group => new LocalDocuments([.. group], []).InterpretAs(kinds, configuration, group.Key));
-        var all = new DesiredState(
+        var combinedState = new DesiredState(
             [.. states.SelectMany(state => state.Documents).OrderBy(document => document.Key)],
             [.. Findings, .. states.SelectMany(state => state.Findings)]
         )
         {
-            Parts = [.. states.SelectMany(state => state.Parts)],
+            Resources = [.. states.SelectMany(state => state.Resources)],
         };
-        return new(all, [.. groups.Select(group => group.Key?.Name).OfType<string>()], IsGuessed: false);
+        return new(combinedState, [.. groups.Select(group => group.Key?.Name).OfType<string>()], IsGuessed: false);
     }
 
     /// <summary>Parses all files and checks them against the <c>allow</c> section and the limits of one repository.</summary>
@@ -72,8 +72,8 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         }
 
         var limits = repository.Limits;
-        var reading = new ReadingLimits { Files = limits.MaxFiles, TotalBytes = limits.MaxTotalBytes };
-        return WithoutLargeFiles(limits).Interpret(new(kinds, reading, configuration.PolicyOf(repository)));
+        var readLimits = new ReadingLimits { Files = limits.MaxFiles, TotalBytes = limits.MaxTotalBytes };
+        return WithoutLargeFiles(limits).Interpret(new(kinds, readLimits, configuration.GetPolicy(repository)));
     }
 
     private LocalDocuments WithoutLargeFiles(RepositoryLimits limits)

@@ -16,75 +16,78 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="mode">The value of <c>--render</c>. Null to use the repository's setting.</param>
 internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> modules, RenderMode? mode = null)
 {
-    private readonly ImmutableArray<DocumentKind> _kinds = Modules.EveryKindOf(modules);
-    private readonly WorkingCopy? _copy = WorkingCopy.Find(path);
+    private readonly ImmutableArray<DocumentKind> _kinds = Modules.ListReadableKinds(modules);
+    private readonly WorkingCopy? _checkout = WorkingCopy.Find(path);
 
     public string Path => path;
 
     /// <summary>The URLs and destinations from the command line, which extend the configured values.</summary>
     public RepositoryIdentity Identity { get; init; } = RepositoryIdentity.Unknown;
 
-    private WorkingFolder Folder => field ??= new(path, _copy?.Root, new(_kinds, TimeProvider.System));
+    private WorkingFolder Folder => field ??= new(path, _checkout?.Root, new(_kinds, TimeProvider.System));
 
     /// <summary>Reads the path as if it were the configured folder of a repository.</summary>
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
-    public LocalDocuments Read() => ReadOwn(RenderMode.Kustomize);
+    public LocalDocuments Read() => ReadStandalone(RenderMode.Kustomize);
 
     /// <summary>Returns the clusters that the path defines, regardless of which operator manages them.</summary>
     public ImmutableArray<ClusterKey> ListClusters() =>
-        [.. Read().Interpret(new(Modules.KindsOf(modules))).Documents.Select(one => one.Key)];
+        [.. Read().Interpret(new(Modules.ListKinds(modules))).Documents.Select(document => document.Key)];
 
     /// <summary>
     /// Reads the path with the settings from the operator's configuration. The path may be a Kustomize base for an overlay in the
     /// repository's configured folder. In that case, the result contains the final manifests that the operator builds from the base.
     /// </summary>
-    /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
+    /// <param name="location">The folder's location, or null if the folder is not in a configured repository.</param>
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
-    public LocalDocuments Read(OperatorConfiguration configuration, FolderLocation? place)
+    public LocalDocuments Read(OperatorConfiguration configuration, FolderLocation? location)
     {
-        var followed =
-            place is { IsGuessed: false } && Directory.Exists(path)
-                ? place.Repositories.Select(ReadFollowed).OfType<FollowedFolder>().ToList()
+        var folders =
+            location is { IsGuessed: false } && Directory.Exists(path)
+                ? location.Repositories.Select(ReadTrackedFolder).OfType<TrackedFolder>().ToList()
                 : [];
-        if (followed.Count == 0)
+        if (folders.Count == 0)
         {
-            var repositories = place?.Repositories ?? [.. configuration.Repositories];
+            var repositories = location?.Repositories ?? [.. configuration.Repositories];
             var modes = repositories.Select(repository => repository.Render).Distinct().ToList();
-            return ReadOwn(modes is [var common] ? common : RenderMode.Kustomize, repositories is [var only] ? only : null);
+            return ReadStandalone(
+                modes is [var commonMode] ? commonMode : RenderMode.Kustomize,
+                repositories is [var onlyRepository] ? onlyRepository : null
+            );
         }
 
         // Also list the files that no configured repository uses. The command warns that the operator ignores these files.
-        var rest = ToDocuments(Render(RenderMode.Plain, RepositoryIdentity.Unknown, followed: null));
+        var plainDocuments = ToDocuments(Render(RenderMode.Plain, RepositoryIdentity.Unknown, trackedPath: null));
         return new(
             [
-                .. followed.SelectMany(one => one.Documents.Files).DistinctBy(file => (file.Path, file.BlobId)),
-                .. rest.Files.Where(file => IsUncovered(file.Path)),
+                .. folders.SelectMany(folder => folder.Documents.Files).DistinctBy(file => (file.Path, file.BlobId)),
+                .. plainDocuments.Files.Where(file => IsUncovered(file.Path)),
             ],
             [
-                .. followed
-                    .SelectMany(one => one.Documents.Findings)
-                    .Concat(rest.Findings.Where(found => IsUncovered(found.Location.Path)))
+                .. folders
+                    .SelectMany(folder => folder.Documents.Findings)
+                    .Concat(plainDocuments.Findings.Where(finding => IsUncovered(finding.Location.Path)))
                     .Distinct(),
             ]
         );
 
-        bool IsUncovered(string file) => !followed.Exists(one => one.Covers(place!.PathInRepository(file), file));
+        bool IsUncovered(string file) => !folders.Exists(folder => folder.Covers(location!.ToRepositoryPath(file), file));
     }
 
-    private LocalDocuments ReadOwn(RenderMode configured, RepositoryConfiguration? repository = null)
+    private LocalDocuments ReadStandalone(RenderMode defaultMode, RepositoryConfiguration? repository = null)
     {
         if (File.Exists(path))
         {
-            return ReadFile(mode ?? configured);
+            return ReadFile(mode ?? defaultMode);
         }
 
-        var remotes = _copy?.ReadRemotes().ToList() ?? [];
+        var remotes = _checkout?.ReadRemotes().ToList() ?? [];
         var identity = new RepositoryIdentity([.. remotes, .. remotes is [] ? [] : repository?.FormerUrls ?? []], Ref: null)
         {
             ArgoDestinations = repository?.ListArgoDestinations() ?? [],
         };
         return Directory.Exists(path)
-            ? ToDocuments(Render(mode ?? configured, identity, followed: null))
+            ? ToDocuments(Render(mode ?? defaultMode, identity, trackedPath: null))
             : throw new FileNotFoundException($"{path}: no such file or directory");
     }
 
@@ -92,12 +95,12 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     /// Reads a single file. If the file is a Kustomize patch, it is skipped with a warning, because a patch can be validated only as part
     /// of a build. A pre-commit hook can pass a patch, because the hook passes every changed file to the command.
     /// </summary>
-    private LocalDocuments ReadFile(RenderMode chosen)
+    private LocalDocuments ReadFile(RenderMode renderMode)
     {
         var filter = new ManifestFilter(_kinds);
         var file = WorkingFolder.ReadFile(path, filter);
-        var isOwn = filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span));
-        if (chosen == RenderMode.Plain || !isOwn || Folder.FindKustomizationOfPatch() is not { } kustomization)
+        var hasKnownKind = filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span));
+        if (renderMode == RenderMode.Plain || !hasKnownKind || Folder.FindKustomizationOfPatch() is not { } kustomization)
         {
             return new([file], []);
         }
@@ -107,10 +110,10 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     }
 
     /// <returns>The rendered folder, or null if the repository entry uses no files from this folder.</returns>
-    private FollowedFolder? ReadFollowed(RepositoryConfiguration repository)
+    private TrackedFolder? ReadTrackedFolder(RepositoryConfiguration repository)
     {
-        var own = _copy!.PathOf(path);
-        var isContained = TreePath.IsWithin(repository.Path, own);
+        var localPath = _checkout!.GetRelativePath(path);
+        var isContained = TreePath.IsWithin(repository.Path, localPath);
         if (!isContained && (mode ?? repository.Render) == RenderMode.Plain)
         {
             return null;
@@ -121,10 +124,12 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             new([repository.Url, .. repository.FormerUrls], repository.Ref) { ArgoDestinations = repository.ListArgoDestinations() },
             repository.Path
         );
-        var read = files as RevisionFiles.Read;
+        var revision = files as RevisionFiles.Read;
         var isAffected = files is RevisionFiles.BuildFailed failed
-            ? failed.Error.Rule == RevisionFiles.LinkRule || IsInside(failed.Error.Location.Path) || TreePath.IsWithin(own, repository.Path)
-            : read?.Inputs.Any(IsInside) == true;
+            ? failed.Error.Rule == RevisionFiles.LinkRule
+                || IsInside(failed.Error.Location.Path)
+                || TreePath.IsWithin(localPath, repository.Path)
+            : revision?.Inputs.Any(IsInside) == true;
         if (files is RevisionFiles.PathMissing || !(isContained || isAffected))
         {
             return null;
@@ -134,7 +139,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         return new(
             repository.Path,
             isContained ? documents : SelectAffected(documents),
-            read?.Inputs ?? [],
+            revision?.Inputs ?? [],
             IsFailed: files is RevisionFiles.BuildFailed
         );
     }
@@ -143,21 +148,21 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     /// Keeps only the Kustomize builds that use a file from this folder. All manifests of such a build are kept, because planning a cluster
     /// requires all of its resources.
     /// </summary>
-    private static LocalDocuments SelectAffected(LocalDocuments all)
+    private static LocalDocuments SelectAffected(LocalDocuments documents)
     {
-        var entries = all
+        var entries = documents
             .Files.Where(file => IsInside(file.Path) || file.Rendering?.Origin.Inputs.Paths.Any(IsInside) == true)
             .Select(file => file.EntryPath)
             .ToHashSet();
         return new(
-            all.Files.RemoveAll(file => !entries.Contains(file.EntryPath)),
-            all.Findings.RemoveAll(finding => finding.Severity == FindingSeverity.Warning && !IsInside(finding.Location.Path))
+            documents.Files.RemoveAll(file => !entries.Contains(file.EntryPath)),
+            documents.Findings.RemoveAll(finding => finding.Severity == FindingSeverity.Warning && !IsInside(finding.Location.Path))
         );
     }
 
     private static bool IsInside(string file) => !file.StartsWith("../", StringComparison.Ordinal);
 
-    private RevisionFiles Render(RenderMode chosen, RepositoryIdentity identity, string? followed)
+    private RevisionFiles Render(RenderMode renderMode, RepositoryIdentity identity, string? trackedPath)
     {
         using var scratch = new ScratchFolder();
         identity = identity with
@@ -165,13 +170,13 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             Urls = identity.Urls.AddRange(Identity.Urls),
             ArgoDestinations = [.. identity.ArgoDestinations, .. Identity.ArgoDestinations],
         };
-        return Folder.Read(scratch.Path, chosen, identity, followed);
+        return Folder.Read(scratch.Path, renderMode, identity, trackedPath);
     }
 
     private static LocalDocuments ToDocuments(RevisionFiles files) =>
         files switch
         {
-            RevisionFiles.Read read => new(read.Files, read.Findings),
+            RevisionFiles.Read revision => new(revision.Files, revision.Findings),
             RevisionFiles.Empty empty => new([], empty.Findings),
             RevisionFiles.BuildFailed failed => new([], [failed.Error]),
             RevisionFiles.Unusable unusable => throw new IOException(unusable.Message),
@@ -180,7 +185,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     /// <param name="Folder">The repository's configured folder, relative to the repository's root.</param>
     /// <param name="IsFailed">True if the Kustomize build failed. The input files of a failed build are unknown.</param>
-    private sealed record FollowedFolder(string Folder, LocalDocuments Documents, ImmutableHashSet<string> Inputs, bool IsFailed)
+    private sealed record TrackedFolder(string Folder, LocalDocuments Documents, ImmutableHashSet<string> Inputs, bool IsFailed)
     {
         public bool Covers(string pathInRepository, string file) =>
             IsFailed || Inputs.Contains(file) || TreePath.IsWithin(pathInRepository, Folder);

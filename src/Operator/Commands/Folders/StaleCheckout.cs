@@ -14,39 +14,39 @@ internal static class StaleCheckout
     private const string Consequence =
         "The plan may show steps that undo newer commits. Pull or rebase first, or use plan --revision to plan the merge.";
 
-    /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
+    /// <param name="location">The folder's location, or null if the folder is not in a configured repository.</param>
     /// <param name="status">The status of the running operator, or null if it does not respond.</param>
     public static IEnumerable<string> FindWarnings(
         string path,
         IEnumerable<SourceFile> files,
-        FolderLocation? place,
+        FolderLocation? location,
         OperatorStatusDto? status
     )
     {
-        if (place is null || WorkingCopy.Find(path) is not { } copy)
+        if (location is null || WorkingCopy.Find(path) is not { } checkout)
         {
             return [];
         }
 
         // Check only the configured repositories that read these files. Other entries with the same URL may track other branches.
-        var names = files.Select(file => place.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
+        var names = files.Select(file => location.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
         return (status?.Repositories ?? [])
             .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommit } && names.Contains(name))
             .DistinctBy(repository => repository.Revision)
-            .Select(repository => Check(copy, repository.Name!, repository.Revision!))
+            .Select(repository => FindWarning(checkout, repository.Name!, repository.Revision!))
             .OfType<string>();
     }
 
-    private static string? Check(WorkingCopy copy, string repository, string commit)
+    private static string? FindWarning(WorkingCopy checkout, string repository, string commit)
     {
-        var followed = $"the operator's current commit ({commit[..ShortCommit]} in repository {repository})";
+        var commitText = $"the operator's current commit ({commit[..ShortCommit]} in repository {repository})";
         try
         {
-            return copy.Contains(commit) ? null : $"this checkout is behind {followed}. {Consequence}";
+            return checkout.Contains(commit) ? null : $"this checkout is behind {commitText}. {Consequence}";
         }
         catch (IOException error)
         {
-            return $"cannot check whether this checkout contains {followed}: {error.Message.TrimEnd('.')}. {Consequence}";
+            return $"cannot check whether this checkout contains {commitText}: {error.Message.TrimEnd('.')}. {Consequence}";
         }
     }
 }

@@ -23,11 +23,11 @@ internal sealed class WorkingCopy(string root)
     }
 
     /// <summary>Returns whether a repository URL matches one of the checkout's remotes or the checkout's own path.</summary>
-    public bool IsOf(string url) =>
-        ReadRemotes().Append(root).Any(remote => RepositoryUrl.IdentityOf(remote) == RepositoryUrl.IdentityOf(url));
+    public bool MatchesUrl(string url) =>
+        ReadRemotes().Append(root).Any(remote => RepositoryUrl.GetIdentity(remote) == RepositoryUrl.GetIdentity(url));
 
     /// <summary>Returns the path of a folder or file relative to the checkout's root. The path of the root itself is empty.</summary>
-    public string PathOf(string path)
+    public string GetRelativePath(string path)
     {
         var relative = Path.GetRelativePath(root, RealPath.Resolve(path));
         return relative == "." ? "" : relative.Replace(Path.DirectorySeparatorChar, '/');
@@ -61,9 +61,9 @@ internal sealed class WorkingCopy(string root)
                 return Path.Combine(git, "config");
             }
 
-            var linked = Path.Combine(root, text[Link.Length..].Trim());
-            var common = Path.Combine(linked, "commondir");
-            return Path.Combine(linked, File.Exists(common) ? File.ReadAllText(common).Trim() : "", "config");
+            var gitDirectory = Path.Combine(root, text[Link.Length..].Trim());
+            var commonFile = Path.Combine(gitDirectory, "commondir");
+            return Path.Combine(gitDirectory, File.Exists(commonFile) ? File.ReadAllText(commonFile).Trim() : "", "config");
         }
     }
 }

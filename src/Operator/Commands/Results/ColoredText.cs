@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// <summary>Adds colors to the parts of a command's output that indicate a status.</summary>
 internal static class ColoredText
 {
-    public static TextColor ColorOf(ClusterReport report) =>
+    public static TextColor GetColor(ClusterReport report) =>
         report.Phase switch
         {
             _ when (report.Outage ?? report.Degradation) is not null => TextColor.Red,
@@ -16,7 +16,7 @@ internal static class ColoredText
             _ => TextColor.Yellow,
         };
 
-    public static TextColor ColorOf(Verdict verdict) =>
+    public static TextColor GetColor(Verdict verdict) =>
         verdict switch
         {
             Verdict.Done => TextColor.Green,
@@ -24,14 +24,14 @@ internal static class ColoredText
             _ => TextColor.Yellow,
         };
 
-    public static string FormatPhase(ClusterReport report, TerminalColors colors) => colors.Write(report.PhaseText, ColorOf(report));
+    public static string FormatPhase(ClusterReport report, TerminalColors colors) => colors.Colorize(report.PhaseText, GetColor(report));
 
     /// <summary>Colors the word "error" or "warning" that follows the file location in a validation message.</summary>
     public static string Format(Finding finding, TerminalColors colors)
     {
         var line = finding.ToString();
         var (word, color) = finding.Severity == FindingSeverity.Error ? ("error", TextColor.Red) : ("warning", TextColor.Yellow);
-        var at = LogLine.Sanitize($"{finding.Location}: ").Length;
-        return line[..at] + colors.Write(word, color) + line[(at + word.Length)..];
+        var offset = LogLine.Sanitize($"{finding.Location}: ").Length;
+        return line[..offset] + colors.Colorize(word, color) + line[(offset + word.Length)..];
     }
 }

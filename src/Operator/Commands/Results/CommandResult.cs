@@ -46,29 +46,29 @@ internal sealed class CommandResult
 
     public Verdict Verdict =>
         Verdicts.Combine([
-            Review is null ? Verdict.Done : Verdicts.Of(Review),
+            Review is null ? Verdict.Done : Verdicts.From(Review),
             .. Clusters.Select(cluster => cluster.Verdict),
-            .. Findings.Select(Verdicts.Of),
+            .. Findings.Select(Verdicts.From),
             .. Problems.Select(problem => problem.Verdict),
         ]);
 
     public IEnumerable<string> ListProblems(Verdict verdict) =>
         Problems.Where(problem => problem.Verdict == verdict).Select(problem => problem.Text).Distinct();
 
-    /// <param name="reviewed">The verdict of a review, which ignores errors that the proposed change did not cause.</param>
-    public void Add(ClusterKey cluster, CommandResponse answer, Verdict? reviewed = null)
+    /// <param name="reviewVerdict">The verdict of a review, which ignores errors that the proposed change did not cause.</param>
+    public void Add(ClusterKey cluster, CommandResponse response, Verdict? reviewVerdict = null)
     {
-        var text = IsVerbose ? answer.VerboseText ?? answer.Text : answer.Text;
-        var verdict = reviewed ?? Verdicts.Of(answer.ExactVerdict ?? answer.Verdict, answer.NeedsCommit);
-        Clusters.Add(new(verdict, text, answer.Markdown, answer.Json, HasNoSteps: answer.Verdict == PlanVerdict.NothingToDo));
+        var text = IsVerbose ? response.VerboseText ?? response.Text : response.Text;
+        var verdict = reviewVerdict ?? Verdicts.From(response.ExactVerdict ?? response.Verdict, response.NeedsCommit);
+        Clusters.Add(new(verdict, text, response.Markdown, response.Json, HasNoSteps: response.Verdict == PlanVerdict.NothingToDo));
         if (verdict == Verdict.Unknown)
         {
             Problems.Add(new(verdict, $"{cluster}: cannot compute the plan"));
         }
     }
 
-    public void Add(PlanView plan, Verdict? reviewed = null) =>
-        Add(plan.Forecast.Cluster, CommandResponse.FromPlan(plan, IsVerbose), reviewed);
+    public void Add(PlanView plan, Verdict? reviewVerdict = null) =>
+        Add(plan.Forecast.Cluster, CommandResponse.FromPlan(plan, IsVerbose), reviewVerdict);
 
     /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
     public void AddUnmanaged(ClusterKey cluster)
@@ -88,8 +88,8 @@ internal sealed class CommandResult
         Alerts = review.Alerts;
         Findings.AddRange(review.Findings);
         NotChecked.AddRange(review.NotChecked.Select(check => $"Not checked: {check}."));
-        Problems.AddRange(review.LeftOut.Select(Problem.Skipped));
-        if (review.Blocker is { By: var blocker })
+        Problems.AddRange(review.Skipped.Select(Problem.FromSkipped));
+        if (review.Blocker is { Cause: var blocker })
         {
             Problems.Add(new(Verdict.Blocked, $"{blocker.Reason}. {blocker.Remediation}"));
         }
@@ -129,8 +129,8 @@ internal sealed class CommandResult
             Fields = cluster.Fields.Select(change => new
             {
                 change.Path,
-                change.Was,
-                change.Becomes,
+                Was = change.OldValue,
+                Becomes = change.NewValue,
             }),
         };
         var text = string.Join(
@@ -143,8 +143,8 @@ internal sealed class CommandResult
     private static string Describe(FieldChange change) =>
         change switch
         {
-            { Was: null } => $"{change.Path}: {change.Becomes}",
-            { Becomes: null } => $"{change.Path} removed (was {change.Was})",
-            _ => $"{change.Path} {change.Was} -> {change.Becomes}",
+            { OldValue: null } => $"{change.Path}: {change.NewValue}",
+            { NewValue: null } => $"{change.Path} removed (was {change.OldValue})",
+            _ => $"{change.Path} {change.OldValue} -> {change.NewValue}",
         };
 }

@@ -11,11 +11,11 @@ internal sealed record Problem(Verdict Verdict, string Text)
 {
     public static Problem NothingDefined { get; } = new(Verdict.Unknown, "The configured repositories contain no cluster manifests");
 
-    public static Problem Skipped(SkippedResource resource) => new(Verdict.Blocked, resource.Message);
+    public static Problem FromSkipped(SkippedResource resource) => new(Verdict.Blocked, resource.Message);
 
     /// <summary>Describes a cluster that does not match Git, and decides whether the cluster needs a new commit or only time.</summary>
     /// <param name="activity">The remaining work, which is shown if the cluster has no blocker.</param>
-    public static Problem Unapplied(ClusterKey cluster, Blocker? blocker, bool isRefused, string activity)
+    public static Problem DescribeUnapplied(ClusterKey cluster, Blocker? blocker, bool isRefused, string activity)
     {
         var detail = blocker is null ? $": {activity}" : $" [{blocker.Rule}]: {blocker.Reason}. {blocker.Remediation}";
         return isRefused || Verdicts.NeedsCommit(blocker)
@@ -24,11 +24,11 @@ internal sealed record Problem(Verdict Verdict, string Text)
     }
 
     /// <summary>Describes an incomplete rollout. The result is empty if every cluster has started to apply the newest commit.</summary>
-    public static IEnumerable<Problem> OfRollout(string? repository, RolloutReportDto? rollout)
+    public static IEnumerable<Problem> FromRollout(string? repository, RolloutReportDto? rollout)
     {
-        if (rollout?.Waves?.Sum(wave => wave.Clusters - wave.Begun) is > 0 and var left)
+        if (rollout?.Waves?.Sum(wave => wave.Clusters - wave.Begun) is > 0 and var pendingCount)
         {
-            var clusters = left == 1 ? "1 cluster has" : $"{left} clusters have";
+            var clusters = pendingCount == 1 ? "1 cluster has" : $"{pendingCount} clusters have";
             var progress = rollout.Stopped is { } reason ? $"{rollout.Summary}. {reason}" : rollout.Summary;
             yield return new(
                 Verdict.Waiting,

@@ -20,10 +20,10 @@ internal static class ResultJson
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public static string Write(IEnumerable<Finding> findings, params IEnumerable<(string Name, JsonNode? Value)> parts)
+    public static string Write(IEnumerable<Finding> findings, params IEnumerable<(string Name, JsonNode? Value)> fields)
     {
         var result = new JsonObject { ["version"] = Version, ["findings"] = new JsonArray([.. findings.Select(Serialize)]) };
-        foreach (var (name, value) in parts)
+        foreach (var (name, value) in fields)
         {
             result[name] = value;
         }
@@ -31,7 +31,7 @@ internal static class ResultJson
         return result.ToJsonString(Options);
     }
 
-    public static JsonArray Texts(IEnumerable<string> texts) => new([.. texts.Select(text => JsonValue.Create(text))]);
+    public static JsonArray ToArray(IEnumerable<string> texts) => new([.. texts.Select(text => JsonValue.Create(text))]);
 
     private static JsonObject Serialize(Finding finding) =>
         new()

@@ -29,7 +29,9 @@ internal static class ResultPrinter
         if (format is "json" or "json-list")
         {
             terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.NotChecked).Distinct());
-            terminal.PrintJson(format == "json" ? WriteJson(result) : $"[{string.Join(",\n", result.Clusters.Select(one => one.Json))}]");
+            terminal.PrintJson(
+                format == "json" ? WriteJson(result) : $"[{string.Join(",\n", result.Clusters.Select(cluster => cluster.Json))}]"
+            );
             return result.Verdict;
         }
 
@@ -39,10 +41,10 @@ internal static class ResultPrinter
         string?[] paragraphs =
         [
             .. result.Warnings.Distinct().Select(warning => isMarkdown ? $"> **Warning:** {warning}" : $"Warning: {warning}"),
-            .. result.Clusters.Select(cluster => isMarkdown ? cluster.Markdown : Color(cluster, result.IsDiff, terminal.Colors)),
+            .. result.Clusters.Select(cluster => isMarkdown ? cluster.Markdown : ColorVerdictLine(cluster, result.IsDiff, terminal.Colors)),
             result.Alerts.IsEmpty ? null : WriteAlerts(result.Alerts, isMarkdown),
             .. result.NotChecked.Distinct(),
-            Conclude(result),
+            DescribeConclusion(result),
         ];
         terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
         return result.Verdict;
@@ -54,51 +56,55 @@ internal static class ResultPrinter
     private static string WriteJson(CommandResult result)
     {
         (string, JsonNode?)[] alerts = result.Alerts.IsEmpty ? [] : [("alertPreview", PreviewJson.Write(result.Alerts))];
-        (string, JsonNode?)[] verdict = result.Review is { } review ? [("verdict", ReviewMessages.Verdict(review))] : [];
+        (string, JsonNode?)[] verdict = result.Review is { } review ? [("verdict", ReviewMessages.DescribeVerdict(review))] : [];
         return ResultJson.Write(
             result.Findings.Distinct(),
             [
                 .. verdict,
-                ("warnings", ResultJson.Texts(result.Warnings.Distinct())),
+                ("warnings", ResultJson.ToArray(result.Warnings.Distinct())),
                 ("clusters", new JsonArray([.. result.Clusters.Select(cluster => JsonNode.Parse(cluster.Json))])),
-                ("commits", ResultJson.Texts(result.Commits.Distinct())),
-                ("notCompared", ResultJson.Texts(result.ListProblems(Verdict.Unknown))),
-                ("notChecked", ResultJson.Texts(result.NotChecked.Distinct())),
-                ("waiting", ResultJson.Texts(result.ListProblems(Verdict.Waiting))),
-                ("leftOut", ResultJson.Texts(result.ListProblems(Verdict.Blocked))),
+                ("commits", ResultJson.ToArray(result.Commits.Distinct())),
+                ("notCompared", ResultJson.ToArray(result.ListProblems(Verdict.Unknown))),
+                ("notChecked", ResultJson.ToArray(result.NotChecked.Distinct())),
+                ("waiting", ResultJson.ToArray(result.ListProblems(Verdict.Waiting))),
+                ("leftOut", ResultJson.ToArray(result.ListProblems(Verdict.Blocked))),
                 .. alerts,
             ]
         );
     }
 
     /// <summary>Colors the line that states the verdict, which is the first line of a drift report and the last line of a plan.</summary>
-    private static string Color(ClusterResult cluster, bool isDiff, TerminalColors colors)
+    private static string ColorVerdictLine(ClusterResult cluster, bool isDiff, TerminalColors colors)
     {
         var lines = cluster.Text.TrimEnd('\n').Split('\n');
-        var at = isDiff ? 0 : lines.Length - 1;
-        lines[at] = colors.Write(lines[at], ColoredText.ColorOf(cluster.Verdict));
+        var index = isDiff ? 0 : lines.Length - 1;
+        lines[index] = colors.Colorize(lines[index], ColoredText.GetColor(cluster.Verdict));
         return string.Join('\n', lines);
     }
 
     /// <summary>Returns the verdict of a review or a summary of the problems, or null if there is nothing to add.</summary>
-    private static string? Conclude(CommandResult result)
+    private static string? DescribeConclusion(CommandResult result)
     {
         if (result.Review is { } review)
         {
-            return string.Join('\n', review.Waves.Append($"{ReviewMessages.Verdict(review).ReplaceLineEndings(" ")}."));
+            return string.Join('\n', review.Waves.Append($"{ReviewMessages.DescribeVerdict(review).ReplaceLineEndings(" ")}."));
         }
 
         // If one cluster needs no changes, a reader could overlook that another cluster is blocked.
-        var blocked = result.Clusters.Exists(one => one.HasNoSteps) ? result.Clusters.Count(one => one.Verdict == Verdict.Blocked) : 0;
+        var blockedCount = result.Clusters.Exists(cluster => cluster.HasNoSteps)
+            ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked)
+            : 0;
         (int Count, string Noun, string Words)[] kinds =
         [
-            (result.Findings.Distinct().Count(finding => Verdicts.Of(finding) == Verdict.Blocked), "error", "in the manifests"),
-            (blocked, "cluster", "waiting for a new commit"),
+            (result.Findings.Distinct().Count(finding => Verdicts.From(finding) == Verdict.Blocked), "error", "in the manifests"),
+            (blockedCount, "cluster", "waiting for a new commit"),
             (result.ListProblems(Verdict.Blocked).Count(), "manifest", "rejected or skipped"),
             (result.ListProblems(Verdict.Waiting).Count(), "item", "not yet in sync with Git"),
             (result.ListProblems(Verdict.Unknown).Count(), "item", "not checked"),
         ];
-        var found = kinds.Where(kind => kind.Count > 0).Select(kind => $"{ReviewMessages.Count(kind.Count, kind.Noun)} {kind.Words}");
-        return string.Join(", ", found) is { Length: > 0 } summary ? $"Problems found: {summary}." : null;
+        var counts = kinds
+            .Where(kind => kind.Count > 0)
+            .Select(kind => $"{ReviewMessages.FormatCount(kind.Count, kind.Noun)} {kind.Words}");
+        return string.Join(", ", counts) is { Length: > 0 } summary ? $"Problems found: {summary}." : null;
     }
 }

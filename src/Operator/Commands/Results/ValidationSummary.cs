@@ -17,7 +17,7 @@ internal sealed class ValidationSummary(
     ImmutableArray<DocumentKind> kinds
 )
 {
-    private readonly ImmutableArray<ClusterKey> _valid = [.. state.Documents.Concat(state.Parts).Select(document => document.Key)];
+    private readonly ImmutableArray<ClusterKey> _valid = [.. state.Documents.Concat(state.Resources).Select(document => document.Key)];
     private readonly ImmutableArray<Finding> _errors = [.. findings.Where(finding => finding.Severity == FindingSeverity.Error)];
     private readonly int _files = files.Select(file => file.Path).Distinct().Count();
 
@@ -28,14 +28,14 @@ internal sealed class ValidationSummary(
     {
         var valid = CountByNoun(_valid)
             .Where(entry => entry.Count > 0 || entry.Noun == DocumentKind.ClusterNoun)
-            .Select(entry => ReviewMessages.Count(entry.Count, entry.Noun))
+            .Select(entry => ReviewMessages.FormatCount(entry.Count, entry.Noun))
             .ToArray();
         var invalid = CountByNoun(_errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_valid))
             .Where(entry => entry.Count > 0)
-            .Select(entry => ReviewMessages.Count(entry.Count, $"invalid {entry.Noun}"))
+            .Select(entry => ReviewMessages.FormatCount(entry.Count, $"invalid {entry.Noun}"))
             .ToArray();
-        return $"{Join(valid)} in {ReviewMessages.Count(_files, "file")}: "
-            + $"{ReviewMessages.Count(_errors.Length, "error")}, {ReviewMessages.Count(Warnings, "warning")}"
+        return $"{Join(valid)} in {ReviewMessages.FormatCount(_files, "file")}: "
+            + $"{ReviewMessages.FormatCount(_errors.Length, "error")}, {ReviewMessages.FormatCount(Warnings, "warning")}"
             + (invalid.Length == 0 ? "" : $" (not counted: {Join(invalid)})");
     }
 
@@ -44,7 +44,7 @@ internal sealed class ValidationSummary(
             .Split(findings)
             .Where(RenderRules.IsOmission)
             .CountBy(finding => finding.Rule == RenderRules.ManifestOmitted.Id ? "omitted file" : "skipped source")
-            .Select(group => $"Not checked: {ReviewMessages.Count(group.Value, group.Key)}.");
+            .Select(group => $"Not checked: {ReviewMessages.FormatCount(group.Value, group.Key)}.");
 
     /// <summary>Returns null if manifests were checked, or if the only findings concern the files of other tools.</summary>
     public string? ExplainNoManifests()
@@ -58,10 +58,10 @@ internal sealed class ValidationSummary(
             findings
                 .Where(RenderRules.IsOmission)
                 .MaxBy(finding => (finding.Rule != RenderRules.ManifestOmitted.Id, finding.Members.Count)) is
-            { } mostFrequent
+            { } mainOmission
         )
         {
-            return $"no manifest was checked. Main reason: {mostFrequent.Message}";
+            return $"no manifest was checked. Main reason: {mainOmission.Message}";
         }
 
         return findings.IsEmpty ? "the folder contains no supported manifests. Check the path" : null;

@@ -12,18 +12,18 @@ namespace GitOpsOperator.Operator.Commands;
 internal static class Verdicts
 {
     /// <summary>Blockers that only a new commit can resolve. Blockers that need an approval are checked separately.</summary>
-    private static readonly BlockerRule[] EndedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
+    private static readonly BlockerRule[] ResolvedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
 
     /// <summary>Returns the verdict that takes precedence, or <see cref="Verdict.Done"/> if there is none.</summary>
     public static Verdict Combine(params IEnumerable<Verdict> verdicts) => verdicts.DefaultIfEmpty().Max();
 
-    public static Verdict Of(Finding finding) => finding.Severity == FindingSeverity.Error ? Verdict.Blocked : Verdict.Done;
+    public static Verdict From(Finding finding) => finding.Severity == FindingSeverity.Error ? Verdict.Blocked : Verdict.Done;
 
     /// <summary>Returns the verdict that produces the review's exit code. Each exit code belongs to exactly one verdict.</summary>
-    public static Verdict Of(Review review) => Enum.GetValues<Verdict>().Single(verdict => ExitCodes.From(verdict) == review.ExitCode);
+    public static Verdict From(Review review) => Enum.GetValues<Verdict>().Single(verdict => ExitCodes.From(verdict) == review.ExitCode);
 
     /// <param name="needsCommit">True if an approval is missing or the cluster skips a selected resource.</param>
-    public static Verdict Of(PlanVerdict plan, bool needsCommit) =>
+    public static Verdict From(PlanVerdict plan, bool needsCommit) =>
         plan switch
         {
             // A newer operator can return a value that this CLI does not know.
@@ -39,12 +39,12 @@ internal static class Verdicts
     /// Returns the verdict of a command that has stopped waiting for a cluster. If the operator is not allowed to change the cluster, the
     /// cluster might not match Git and therefore counts as blocked.
     /// </summary>
-    public static Verdict AfterWaiting(ClusterReport report) =>
+    public static Verdict FromFinalReport(ClusterReport report) =>
         report switch
         {
             _ when FindRejection(report) is not null => Verdict.Blocked,
             { Phase: ClusterPhase.Progressing } => Verdict.Waiting,
-            { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: true } => Verdict.Done,
+            { Phase: ClusterPhase.Converged, Skipped.IsEmpty: true } => Verdict.Done,
             _ => Verdict.Blocked,
         };
 
@@ -54,5 +54,5 @@ internal static class Verdicts
 
     /// <summary>Returns true if waiting cannot clear a blocker, because the blocker requires a new commit.</summary>
     public static bool NeedsCommit(Blocker? blocker) =>
-        blocker is not null && (blocker.NeedsApproval() || EndedByCommit.Contains(blocker.Kind));
+        blocker is not null && (blocker.NeedsApproval() || ResolvedByCommit.Contains(blocker.Kind));
 }

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>
 /// The argument that selects a cluster, such as <c>etcd/orders</c>, <c>etcd/shop/orders</c> or <c>etcd/orders -n shop</c>.
 /// </summary>
-/// <param name="otherwise">The help text that describes the default. Null makes the argument required.</param>
-internal sealed class ClusterArgument(Command command, string? otherwise = null)
+/// <param name="defaultHelp">The help text that describes the default. Null makes the argument required.</param>
+internal sealed class ClusterArgument(Command command, string? defaultHelp = null)
 {
     /// <summary>The name of the argument. Shell completion suggests cluster names for any argument with this name.</summary>
     public const string Name = "cluster";
@@ -18,8 +18,8 @@ internal sealed class ClusterArgument(Command command, string? otherwise = null)
 
     private readonly Argument<string?> _cluster = command.AddArgument<string?>(
         Name,
-        otherwise is null ? Syntax : $"{Syntax}. {otherwise}",
-        isOptional: otherwise is not null
+        defaultHelp is null ? Syntax : $"{Syntax}. {defaultHelp}",
+        isOptional: defaultHelp is not null
     );
 
     private readonly Option<string?> _namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
@@ -33,25 +33,26 @@ internal sealed class ClusterArgument(Command command, string? otherwise = null)
 /// <param name="Namespace">The selected namespace, or null for all namespaces.</param>
 internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
 {
-    public bool Has(ClusterKey cluster) => Cluster is { } one ? cluster == one : Namespace is null || cluster.Namespace == Namespace;
+    public bool Contains(ClusterKey cluster) =>
+        Cluster is { } selectedKey ? cluster == selectedKey : Namespace is null || cluster.Namespace == Namespace;
 
     /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
-    public static ClusterSelection Parse(string? named, string? @namespace)
+    public static ClusterSelection Parse(string? name, string? @namespace)
     {
-        if (named is null)
+        if (name is null)
         {
             return new(null, @namespace);
         }
 
-        if (ClusterKey.TryParse(named, out var key, @namespace))
+        if (ClusterKey.TryParse(name, out var key, @namespace))
         {
             return new(key, @namespace);
         }
 
         throw new CommandException(
-            ClusterKey.TryParse(named, out var other)
-                ? $"Conflicting namespaces: '{named}' is in namespace {other.Namespace}, but --namespace is {@namespace}"
-                : $"Invalid cluster name '{named}'. Use KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders or etcd/shop/orders"
+            ClusterKey.TryParse(name, out var other)
+                ? $"Conflicting namespaces: '{name}' is in namespace {other.Namespace}, but --namespace is {@namespace}"
+                : $"Invalid cluster name '{name}'. Use KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders or etcd/shop/orders"
         );
     }
 
@@ -59,30 +60,30 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
     /// <exception cref="CommandException">The operator does not know the named cluster.</exception>
     public IEnumerable<ClusterReportDto> Select(OperatorStatusDto status)
     {
-        var known = status.Clusters ?? [];
-        if (Cluster is not { } one)
+        var reports = status.Clusters ?? [];
+        if (Cluster is not { } selectedKey)
         {
-            return known.Where(cluster => ClusterKey.TryParse(cluster.Cluster, out var key) && Has(key));
+            return reports.Where(cluster => ClusterKey.TryParse(cluster.Cluster, out var key) && Contains(key));
         }
 
-        if (known.FirstOrDefault(cluster => cluster.Cluster == one.ToString()) is { } found)
+        if (reports.FirstOrDefault(cluster => cluster.Cluster == selectedKey.ToString()) is { } report)
         {
-            return [found];
+            return [report];
         }
 
-        var others =
-            known.Count == 0
+        var hint =
+            reports.Count == 0
                 ? "The operator reports no clusters"
-                : $"Known clusters: {string.Join(", ", known.Take(5).Select(cluster => cluster.Cluster))}"
-                    + (known.Count > 5 ? $" and {known.Count - 5} more" : "");
-        var unread = string.Concat(
+                : $"Known clusters: {string.Join(", ", reports.Take(5).Select(cluster => cluster.Cluster))}"
+                    + (reports.Count > 5 ? $" and {reports.Count - 5} more" : "");
+        var syncProblems = string.Concat(
             (status.Repositories ?? [])
                 .Where(repository => repository.Error is not null || repository.Polled is null)
-                .Select(repository => $". Repository {repository.Name} {Unread(repository)}")
+                .Select(repository => $". Repository {repository.Name} {DescribeSyncProblem(repository)}")
         );
-        throw new CommandException($"Unknown cluster {one}. {others}{unread}");
+        throw new CommandException($"Unknown cluster {selectedKey}. {hint}{syncProblems}");
 
-        static string Unread(RepositoryStatusDto repository) =>
+        static string DescribeSyncProblem(RepositoryStatusDto repository) =>
             repository.Error is { } error ? $"cannot be synced: {error}" : "has not been read yet";
     }
 }

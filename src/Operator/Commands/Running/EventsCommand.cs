@@ -20,35 +20,40 @@ internal static class EventsCommand
             The operator keeps this history even after the Kubernetes Events have expired. Events from before the
             operator's last start are read from the status branch, so they are unavailable if writeBack is false.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the events were printed")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the events were printed")
         );
         var output = command.AddOutput();
         var timeout = command.AddQueryTimeout();
         command.AddColor();
         var cluster = new ClusterArgument(command, "Defaults to all clusters");
-        var options = new OperatorOptions(command);
+        var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed, timeout: parsed.GetValue(timeout));
-                var status = await running.ReadAsync(cancellationToken);
-                var events = cluster.Read(parsed).Select(status).SelectMany(ListEvents).OrderBy(one => DriftTime.Read(one.Time)).ToList();
+                using var shards = options.CreateClient(parsed, timeout: parsed.GetValue(timeout));
+                var status = await shards.ReadStatusAsync(cancellationToken);
+                var events = cluster
+                    .Read(parsed)
+                    .Select(status)
+                    .SelectMany(ListEvents)
+                    .OrderBy(entry => DriftTime.Parse(entry.Time))
+                    .ToList();
                 if (parsed.GetValue(output) == "json")
                 {
                     var result = new { Version = OperatorStatusDto.CurrentVersion, Events = events };
-                    terminal.PrintJson(JsonSerializer.Serialize(result, StatusCommand.Indented));
+                    terminal.PrintJson(JsonSerializer.Serialize(result, StatusCommand.IndentedJson));
                 }
                 else
                 {
                     TextCell[] header = ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"];
-                    var rows = events.Select(one => one.ToRow(status.At));
+                    var rows = events.Select(entry => entry.ToRow(status.Timestamp));
                     terminal.PrintText(events.Count == 0 ? "No events." : TextTable.Format([header, .. rows], terminal.Colors));
                 }
 
-                if (DriftTime.Read(status.Operator?.Started) is { } started)
+                if (DriftTime.Parse(status.Operator?.Started) is { } startedAt)
                 {
                     terminal.Warn(
-                        $"The operator started {AgeText.Format(status.At - started)} ago. Earlier events are shown only if they were "
+                        $"The operator started {AgeText.Format(status.Timestamp - startedAt)} ago. Earlier events are shown only if they were "
                             + "written to the status branch in Git"
                     );
                 }
@@ -67,7 +72,7 @@ internal static class EventsCommand
         public TextCell[] ToRow(DateTimeOffset now)
         {
             var type = new TextCell(Type ?? "", Type == "Warning" ? TextColor.Yellow : TextColor.None);
-            return [AgeText.Since(DriftTime.Read(Time), now), type, Reason ?? "", Cluster, Message ?? ""];
+            return [AgeText.FormatSince(DriftTime.Parse(Time), now), type, Reason ?? "", Cluster, Message ?? ""];
         }
     }
 }

@@ -14,29 +14,29 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>
 /// Prints the status that the operator last wrote to its custom resources. Commands use this status if the operator does not respond.
 /// </summary>
-internal sealed class LastStatus(OperatorClient running, ClusterSelection selection)
+internal sealed class LastStatus(OperatorClient client, ClusterSelection selection)
 {
     /// <summary>Prints a line for each selected cluster that has a custom resource, with the age of its status.</summary>
     public async Task PrintAsync(Terminal terminal, CancellationToken cancellationToken)
     {
         var time = TimeProvider.System;
-        using var limit = new CancellationTokenSource(running.AnswerTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var deadline = new CancellationTokenSource(client.ResponseTimeout, time);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         var rows = new List<Row>();
         var kinds = Modules.AllKinds.Select(kind => kind.Projected).OfType<ProjectedKind>();
-        foreach (var kind in kinds.Where(kind => selection.Cluster is not { } one || one.Domain == kind.Domain))
+        foreach (var kind in kinds.Where(kind => selection.Cluster is not { } key || key.Domain == kind.Domain))
         {
             try
             {
                 rows.AddRange(
-                    from item in await ListAsync(kind, either.Token)
+                    from item in await ListAsync(kind, cancellation.Token)
                     let cluster = new ClusterKey(kind.Domain, item.Namespace(), item.Name())
-                    where selection.Has(cluster) && item.Status is not null
+                    where selection.Contains(cluster) && item.Status is not null
                     orderby cluster
-                    select Read(cluster, item, time.GetUtcNow())
+                    select ReadRow(cluster, item, time.GetUtcNow())
                 );
             }
-            catch (Exception e) when (!cancellationToken.IsCancellationRequested && DescribeFailure(e) is { } failure)
+            catch (Exception exception) when (!cancellationToken.IsCancellationRequested && DescribeFailure(exception) is { } failure)
             {
                 terminal.Warn($"Cannot read the last known status from {kind.Plural}: {failure}");
             }
@@ -65,45 +65,45 @@ internal sealed class LastStatus(OperatorClient running, ClusterSelection select
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
     private async Task<IList<CustomObject>> ListAsync(ProjectedKind kind, CancellationToken cancellationToken)
     {
-        var objects = running.Client.CustomObjects;
-        var owned = $"{ObjectLabels.Owner}={new OwnerId(running.Id).Label}";
+        var objects = client.Client.CustomObjects;
+        var selector = $"{ObjectLabels.Owner}={new OwnerId(client.Id).Label}";
         var (group, version, plural) = (ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
-        var listing = (selection.Cluster?.Namespace ?? selection.Namespace) is { } space
+        var listing = (selection.Cluster?.Namespace ?? selection.Namespace) is { } namespaceName
             ? objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
                 group,
                 version,
-                space,
+                namespaceName,
                 plural,
-                labelSelector: owned,
+                labelSelector: selector,
                 cancellationToken: cancellationToken
             )
             : objects.ListClusterCustomObjectAsync<CustomObjectList>(
                 group,
                 version,
                 plural,
-                labelSelector: owned,
+                labelSelector: selector,
                 cancellationToken: cancellationToken
             );
-        return (await listing.NullIfAsync(HttpStatusCode.NotFound))?.Items ?? [];
+        return (await listing.IgnoreStatusAsync(HttpStatusCode.NotFound))?.Items ?? [];
     }
 
     /// <summary>Describes a failed request to the API server. Returns null for unrelated exceptions.</summary>
     private static string? DescribeFailure(Exception error) =>
         error switch
         {
-            HttpOperationException refused => $"the API server returned {(int)refused.Response.StatusCode} {refused.Response.ReasonPhrase}",
+            HttpOperationException failure => $"the API server returned {(int)failure.Response.StatusCode} {failure.Response.ReasonPhrase}",
             OperationCanceledException => "the request to the API server timed out",
             HttpRequestException or IOException => error.Message,
             _ => null,
         };
 
-    private static Row Read(ClusterKey cluster, CustomObject item, DateTimeOffset now)
+    private static Row ReadRow(ClusterKey cluster, CustomObject item, DateTimeOffset now)
     {
         var status = item.Status!;
-        var written = item.Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Max(entry => entry.Time);
-        var doing = status["blocked"] is JsonObject blocked ? $"{blocked["rule"]}: {blocked["reason"]}" : $"{status["currentStep"]}";
-        var age = written is { } then ? $"{AgeText.Format(now.UtcDateTime - then)} ago" : "unknown";
-        return new(cluster, $"{status["phase"]}", age, $"{status["summary"]}", doing);
+        var updatedAt = item.Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Max(entry => entry.Time);
+        var activity = status["blocked"] is JsonObject blocked ? $"{blocked["rule"]}: {blocked["reason"]}" : $"{status["currentStep"]}";
+        var age = updatedAt is { } time ? $"{AgeText.Format(now.UtcDateTime - time)} ago" : "unknown";
+        return new(cluster, $"{status["phase"]}", age, $"{status["summary"]}", activity);
     }
 
     private sealed record Row(ClusterKey Cluster, string Phase, string Age, string Summary, string Activity);

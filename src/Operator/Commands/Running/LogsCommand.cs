@@ -21,7 +21,7 @@ internal static class LogsCommand
 
             Like kubectl logs, this command reads from the API server, so it works even if the operator is unresponsive.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the logs were printed")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the logs were printed")
         );
         var cluster = command.AddArgument<string?>(
             ClusterArgument.Name,
@@ -35,17 +35,21 @@ internal static class LogsCommand
         var tail = command.AddOption<int?>("--tail", "Number of recent lines to print per pod. Defaults to all lines");
         tail.Require(lines => lines >= 0, _ => "the number of lines must be 0 or greater");
         var container = command.AddOption<string?>("--container", "Container name. Defaults to the main container", "-c");
-        var options = new OperatorOptions(command);
+        var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed);
-                var pods = parsed.GetValue(cluster) is { } named
-                    ? await PodsOfAsync(running.Named.Client, Readings(named, parsed.GetValue(@namespace)), cancellationToken)
-                    : await PodsOfOperatorAsync(running, cancellationToken);
+                using var shards = options.CreateClient(parsed);
+                var pods = parsed.GetValue(cluster) is { } name
+                    ? await ListClusterPodsAsync(
+                        shards.SharedClient.Client,
+                        ParseTargets(name, parsed.GetValue(@namespace)),
+                        cancellationToken
+                    )
+                    : await ListOperatorPodsAsync(shards, cancellationToken);
                 var (follows, isPrevious) = (parsed.GetValue(follow), parsed.GetValue(previous));
                 var logs = new PodLogs(
-                    running.Named.Client,
+                    shards.SharedClient.Client,
                     terminal,
                     follows,
                     isPrevious,
@@ -60,23 +64,23 @@ internal static class LogsCommand
 
     /// <summary>Returns the pods of all replicas of all shards of an operator.</summary>
     /// <exception cref="CommandException">The operator does not run in a pod, or the user lacks permission to list pods.</exception>
-    private static async Task<IReadOnlyList<V1Pod>> PodsOfOperatorAsync(OperatorShards running, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<V1Pod>> ListOperatorPodsAsync(OperatorShards shards, CancellationToken cancellationToken)
     {
         var pods = new List<V1Pod>();
-        foreach (var shard in await running.FindAllAsync(cancellationToken))
+        foreach (var shard in await shards.ListShardsAsync(cancellationToken))
         {
             var (lease, holder) = await shard.Lease.ReadLeaseAndHolderAsync(cancellationToken);
             var @namespace = LeaseCalls.GetPodNamespace(lease);
             var listing = shard.Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken);
-            var all = await listing.ExplainRefusalAsync($"list the pods for operator {shard.Name}");
-            var active =
-                all.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder))
+            var allPods = await listing.ExplainRefusalAsync($"list the pods for operator {shard.Name}");
+            var leader =
+                allPods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.GetPodName(holder))
                 ?? throw new CommandException(
                     $"Cannot find a pod for operator {shard.Name} ({holder}) in namespace {@namespace}. "
                         + "If the operator runs outside Kubernetes, check the logs on its host"
                 );
-            var controller = active.GetController()?.Uid;
-            pods.AddRange(all.Items.Where(pod => pod == active || (controller is not null && pod.GetController()?.Uid == controller)));
+            var controller = leader.GetController()?.Uid;
+            pods.AddRange(allPods.Items.Where(pod => pod == leader || (controller is not null && pod.GetController()?.Uid == controller)));
         }
 
         return pods;
@@ -87,51 +91,51 @@ internal static class LogsCommand
     /// <c>orders</c> in the namespace <c>shop</c>. It can also mean the member <c>orders</c> of the cluster <c>shop</c>.
     /// </summary>
     /// <exception cref="CommandException">The name is not a valid cluster or member name.</exception>
-    internal static IReadOnlyList<(ClusterKey Cluster, string? Member)> Readings(string named, string? @namespace) =>
-        named.Split('/') switch
+    internal static IReadOnlyList<(ClusterKey Cluster, string? Member)> ParseTargets(string name, string? @namespace) =>
+        name.Split('/') switch
         {
             [var kind, var cluster] => [(new(kind, @namespace ?? "default", cluster), null)],
             [var kind, var cluster, var member] when @namespace is not null => [(new(kind, @namespace, cluster), member)],
             [var kind, var first, var second] => [(new(kind, first, second), null), (new(kind, "default", first), second)],
-            [var kind, var space, var cluster, var member] when @namespace is null || @namespace == space =>
+            [var kind, var namespaceName, var cluster, var member] when @namespace is null || @namespace == namespaceName =>
             [
-                (new(kind, space, cluster), member),
+                (new(kind, namespaceName, cluster), member),
             ],
             _ => throw new CommandException(
-                $"Invalid cluster or member name '{named}'. Use a name such as etcd/orders or etcd/orders/orders-0"
+                $"Invalid cluster or member name '{name}'. Use a name such as etcd/orders or etcd/orders/orders-0"
             ),
         };
 
-    private static async Task<IReadOnlyList<V1Pod>> PodsOfAsync(
+    private static async Task<IReadOnlyList<V1Pod>> ListClusterPodsAsync(
         Kubernetes client,
-        IReadOnlyList<(ClusterKey Cluster, string? Member)> readings,
+        IReadOnlyList<(ClusterKey Cluster, string? Member)> targets,
         CancellationToken cancellationToken
     )
     {
-        var seen = new List<string>();
-        foreach (var (cluster, member) in readings)
+        var errors = new List<string>();
+        foreach (var (cluster, member) in targets)
         {
             var selector = $"{ObjectLabels.Instance}={cluster.Name}";
-            var named = await client
+            var response = await client
                 .CoreV1.ListNamespacedPodAsync(cluster.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
                 .ExplainRefusalAsync($"list the pods for {cluster}");
-            var all = named
-                .Items.Where(pod => ObjectOwners.IsOf(pod, cluster.Domain))
+            var allPods = response
+                .Items.Where(pod => ObjectOwners.BelongsToDomain(pod, cluster.Domain))
                 .OrderBy(pod => pod.Name(), StringComparer.Ordinal)
                 .ToList();
-            var pods = all.Where(pod => member is null || pod.Metadata.Name == member || pod.GetLabel(ObjectLabels.Member) == member);
-            if (pods.ToList() is { Count: > 0 } found)
+            var pods = allPods.Where(pod => member is null || pod.Metadata.Name == member || pod.GetLabel(ObjectLabels.Member) == member);
+            if (pods.ToList() is { Count: > 0 } matches)
             {
-                return found;
+                return matches;
             }
 
-            seen.Add(
-                all.Count == 0
+            errors.Add(
+                allPods.Count == 0
                     ? $"{cluster} has no pods"
-                    : $"{cluster} has no pod for member '{member}'. Found pods: {string.Join(", ", all.Select(pod => pod.Metadata.Name))}"
+                    : $"{cluster} has no pod for member '{member}'. Found pods: {string.Join(", ", allPods.Select(pod => pod.Metadata.Name))}"
             );
         }
 
-        throw new CommandException(string.Join(". ", seen));
+        throw new CommandException(string.Join(". ", errors));
     }
 }

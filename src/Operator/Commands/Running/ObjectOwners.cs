@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// </summary>
 internal static partial class ObjectOwners
 {
-    private const string Owned = $"{ObjectLabels.Owner},{ObjectLabels.Cluster}";
+    private const string Selector = $"{ObjectLabels.Owner},{ObjectLabels.Cluster}";
 
     /// <param name="namespace">The namespace of the operators.</param>
     /// <returns>
@@ -28,34 +28,40 @@ internal static partial class ObjectOwners
     )
     {
         // A forbidden list counts as empty. Missing permissions are reported later, when the clusters are observed.
-        var found = new Dictionary<ClusterKey, string>();
+        var owners = new Dictionary<ClusterKey, string>();
         var ids = await FindIdsAsync(client, @namespace, cancellationToken);
-        foreach (var space in clusters.Where(_ => ids.Count > 0).GroupBy(cluster => cluster.Namespace))
+        foreach (var group in clusters.Where(_ => ids.Count > 0).GroupBy(cluster => cluster.Namespace))
         {
-            var sets = client.AppsV1.ListNamespacedStatefulSetAsync(space.Key, labelSelector: Owned, cancellationToken: cancellationToken);
-            Add(space, (await sets.NullIfAsync(HttpStatusCode.Forbidden))?.Items);
-            if (!space.All(found.ContainsKey))
+            var sets = client.AppsV1.ListNamespacedStatefulSetAsync(
+                group.Key,
+                labelSelector: Selector,
+                cancellationToken: cancellationToken
+            );
+            AddOwners(group, (await sets.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items);
+            if (!group.All(owners.ContainsKey))
             {
                 // A PrometheusAgent that runs on every node has a DaemonSet instead of a StatefulSet.
                 var agents = client.AppsV1.ListNamespacedDaemonSetAsync(
-                    space.Key,
-                    labelSelector: Owned,
+                    group.Key,
+                    labelSelector: Selector,
                     cancellationToken: cancellationToken
                 );
-                Add(space, (await agents.NullIfAsync(HttpStatusCode.Forbidden))?.Items);
+                AddOwners(group, (await agents.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items);
             }
         }
 
-        return found;
+        return owners;
 
-        void Add(IEnumerable<ClusterKey> wanted, IEnumerable<IMetadata<V1ObjectMeta>>? sets)
+        void AddOwners(IEnumerable<ClusterKey> keys, IEnumerable<IMetadata<V1ObjectMeta>>? sets)
         {
-            foreach (var cluster in wanted)
+            foreach (var cluster in keys)
             {
-                var own = sets?.FirstOrDefault(set => set.GetLabel(ObjectLabels.Cluster) == cluster.Name && IsOf(set, cluster.Domain));
-                if (own is not null && ids.TryGetValue(own.GetLabel(ObjectLabels.Owner), out var id))
+                var workload = sets?.FirstOrDefault(set =>
+                    set.GetLabel(ObjectLabels.Cluster) == cluster.Name && BelongsToDomain(set, cluster.Domain)
+                );
+                if (workload is not null && ids.TryGetValue(workload.GetLabel(ObjectLabels.Owner), out var id))
                 {
-                    found.TryAdd(cluster, id);
+                    owners.TryAdd(cluster, id);
                 }
             }
         }
@@ -65,7 +71,7 @@ internal static partial class ObjectOwners
     /// Returns true if an object belongs to the given workload type. Hyphens in the application label are ignored because a PrometheusAgent
     /// is labeled <c>prometheus-agent</c>.
     /// </summary>
-    public static bool IsOf(IMetadata<V1ObjectMeta> item, string domain) =>
+    public static bool BelongsToDomain(IMetadata<V1ObjectMeta> item, string domain) =>
         item.GetLabel(ObjectLabels.Application)?.Replace("-", "", StringComparison.Ordinal) == domain;
 
     /// <returns>The operator IDs, keyed by the value of their owner label.</returns>
@@ -76,7 +82,7 @@ internal static partial class ObjectOwners
     )
     {
         var maps = client.CoreV1.ListNamespacedConfigMapAsync(@namespace, cancellationToken: cancellationToken);
-        return ((await maps.NullIfAsync(HttpStatusCode.Forbidden))?.Items ?? [])
+        return ((await maps.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [])
             .Select(map => Revisions().Match(map.Metadata.Name))
             .Where(match => match.Success)
             .Select(match => match.Groups["id"].Value)

@@ -19,9 +19,10 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// active replica. It then connects to that replica directly or through the API server.
 /// </summary>
 /// <remarks>If the operator does not respond, each query throws a <c>CommandException</c> with its last known state.</remarks>
-/// <param name="named">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
+/// <param name="operatorName">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
-internal sealed partial class OperatorClient(string named, Uri? server, string kubeconfig, string? context, TimeProvider time) : IDisposable
+internal sealed partial class OperatorClient(string operatorName, Uri? server, string kubeconfig, string? context, TimeProvider time)
+    : IDisposable
 {
     /// <summary>The polling interval while a command waits.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -33,10 +34,10 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// The namespace and name of the operator's Lease, or null if they must be derived from the operator's name. The value comes from a
     /// configuration file or is derived from the Lease that all shards share.
     /// </summary>
-    public (string Namespace, string Name)? LeaseAt { get; init; }
+    public (string Namespace, string Name)? LeaseKey { get; init; }
 
     /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
-    public string Name => named;
+    public string Name => operatorName;
 
     /// <summary>
     /// True if the operator is discovered through its Lease. False if the user specified the operator's URL. With a URL, the operator may
@@ -45,56 +46,64 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     public bool IsFoundByLease => server is null;
 
     /// <summary>The timeout for each request to the operator or the API server.</summary>
-    public TimeSpan AnswerTimeout { get; init; } = KubernetesAccess.Timeout;
+    public TimeSpan ResponseTimeout { get; init; } = KubernetesAccess.Timeout;
 
     /// <summary>
     /// The operator ID, which is used to label the Kubernetes objects that the operator manages. All shards of an operator have the same
     /// ID.
     /// </summary>
     /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
-    public string Id => ShardEnding().Replace(Parts.Id, "");
+    public string Id => ShardSuffix().Replace(ParsedName.Id, "");
 
     /// <summary>
     /// The Lease that the operator's replicas share. If the Lease has a custom name, users can specify that name instead of the operator
     /// ID.
     /// </summary>
     public OperatorLease Lease =>
-        field ??= LeaseAt is var (@namespace, name)
+        field ??= LeaseKey is var (@namespace, name)
             ? new(this, @namespace, [name], time)
-            : new(this, Parts.Namespace, [$"gitops-operator-{Parts.Id}", Parts.Id], time);
+            : new(this, ParsedName.Namespace, [$"gitops-operator-{ParsedName.Id}", ParsedName.Id], time);
 
-    private (string Namespace, string Id) Parts =>
-        named.Split('/') is [{ Length: > 0 } @namespace, { Length: > 0 } id]
+    private (string Namespace, string Id) ParsedName =>
+        operatorName.Split('/') is [{ Length: > 0 } @namespace, { Length: > 0 } id]
             ? (@namespace, id)
-            : throw new CommandException($"--operator: invalid value '{named}'. Use NAMESPACE/ID, such as gitops-operator-system/default");
+            : throw new CommandException(
+                $"--operator: invalid value '{operatorName}'. Use NAMESPACE/ID, such as gitops-operator-system/default"
+            );
 
     /// <summary>Creates a client for the operator that runs with the given configuration.</summary>
     public static OperatorClient FromConfiguration(OperatorConfiguration configuration)
     {
         var election = configuration.LeaderElection;
-        var @namespace = election.Namespace.Length > 0 ? election.Namespace : OperatorOptions.Namespace;
+        var @namespace = election.Namespace.Length > 0 ? election.Namespace : OperatorConnectionOptions.Namespace;
         var hasLease = election.Enabled == true || LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig);
-        var local =
+        var localUrl =
             !hasLease && configuration.Http.Endpoint is { Port: > 0 } endpoint && IPAddress.IsLoopback(endpoint.Address)
                 ? new UriBuilder(Uri.UriSchemeHttp, endpoint.Address.ToString(), endpoint.Port).Uri
                 : null;
-        return new($"{@namespace}/{configuration.OperatorId}", local, configuration.Kubeconfig, configuration.Context, TimeProvider.System)
+        return new(
+            $"{@namespace}/{configuration.OperatorId}",
+            localUrl,
+            configuration.Kubeconfig,
+            configuration.Context,
+            TimeProvider.System
+        )
         {
-            LeaseAt = election.Name.Length > 0 ? (@namespace, election.Name) : null,
+            LeaseKey = election.Name.Length > 0 ? (@namespace, election.Name) : null,
         };
     }
 
     /// <summary>The API client for the Kubernetes cluster in which the operator runs.</summary>
-    public Kubernetes Client => _client ??= new(KubernetesAccess.Configuration(kubeconfig, context));
+    public Kubernetes Client => _client ??= new(KubernetesAccess.LoadConfiguration(kubeconfig, context));
 
     private OperatorConnection Connection =>
-        _connection ??= new(this, server, () => KubernetesAccess.PodsOf(Client, kubeconfig, context, time), time);
+        _connection ??= new(this, server, () => KubernetesAccess.CreatePodConnections(Client, kubeconfig, context, time), time);
 
     /// <summary>
     /// Returns the ConfigMap through which the operator receives requests. The ConfigMap's name is taken from the operator's status. If the
     /// status is unavailable, the ConfigMap is assumed to have the same name as the Lease.
     /// </summary>
-    public OperatorConfigMap ConfigMapOf(OperatorStatusDto? status) =>
+    public OperatorConfigMap GetConfigMap(OperatorStatusDto? status) =>
         status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
             ? new(Client, @namespace, name)
             : new(Client, Lease.Namespace, Lease.Name);
@@ -105,7 +114,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// <param name="revision">
     /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
     /// </param>
-    /// <param name="whenUnanswered">A callback that runs each time the operator does not respond.</param>
+    /// <param name="onUnresponsive">A callback that runs each time the operator does not respond.</param>
     /// <returns>Whether the condition was met before the timeout, and the last status.</returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
     public async Task<(bool IsMet, OperatorStatusDto Status)> WaitAsync(
@@ -113,38 +122,38 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
         TimeSpan timeout,
         CancellationToken cancellationToken,
         string? revision = null,
-        Action? whenUnanswered = null
+        Action? onUnresponsive = null
     )
     {
-        OperatorStatusDto? last = null;
-        return (await RepeatAsync(IsMetAsync, timeout, whenUnanswered, cancellationToken), last!);
+        OperatorStatusDto? lastStatus = null;
+        return (await RetryUntilAsync(IsMetAsync, timeout, onUnresponsive, cancellationToken), lastStatus!);
 
-        async Task<bool> IsMetAsync() => condition(last = await ReadAsync(cancellationToken, revision));
+        async Task<bool> IsMetAsync() => condition(lastStatus = await ReadAsync(cancellationToken, revision));
     }
 
-    /// <param name="ask">Sends one request and returns true if the wait is over.</param>
-    private async Task<bool> RepeatAsync(
-        Func<Task<bool>> ask,
+    /// <param name="poll">Sends one request and returns true if the wait is over.</param>
+    private async Task<bool> RetryUntilAsync(
+        Func<Task<bool>> poll,
         TimeSpan timeout,
-        Action? whenUnanswered,
+        Action? onUnresponsive,
         CancellationToken cancellationToken
     )
     {
-        var began = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         using var timer = new PeriodicTimer(Interval, time);
         while (true)
         {
             try
             {
-                var isMet = await ask();
-                if (isMet || time.GetElapsedTime(began) >= timeout)
+                var isMet = await poll();
+                if (isMet || time.GetElapsedTime(startedAt) >= timeout)
                 {
                     return isMet;
                 }
             }
-            catch (OperatorUnresponsiveException) when (time.GetElapsedTime(began) < timeout)
+            catch (OperatorUnresponsiveException) when (time.GetElapsedTime(startedAt) < timeout)
             {
-                whenUnanswered?.Invoke();
+                onUnresponsive?.Invoke();
             }
 
             await timer.WaitForNextTickAsync(cancellationToken);
@@ -159,7 +168,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
         var path = revision is null
             ? ReportRoutes.Status
             : $"{ReportRoutes.Status}?{ReportRoutes.Revision}={Uri.EscapeDataString(revision)}";
-        var answer =
+        var response =
             await QueryAsync(path, cancellationToken)
             ?? throw new CommandException(
                 $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
@@ -167,12 +176,12 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
             );
         try
         {
-            return JsonSerializer.Deserialize<OperatorStatusDto>(answer, OperatorStatusDto.Json)
+            return JsonSerializer.Deserialize<OperatorStatusDto>(response, OperatorStatusDto.Json)
                 ?? throw new JsonException("the response is empty");
         }
-        catch (JsonException e)
+        catch (JsonException exception)
         {
-            throw new CommandException($"The server at {Connection.Address} did not return a valid operator status: {e.Message}");
+            throw new CommandException($"The server at {Connection.Address} did not return a valid operator status: {exception.Message}");
         }
     }
 
@@ -180,7 +189,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
     /// </summary>
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        QueryAsync(CommandRoutes.PathOf(cluster, CommandRoutes.Explanation), cancellationToken);
+        QueryAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation), cancellationToken);
 
     /// <summary>
     /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
@@ -191,15 +200,10 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// Returns the <c>plan</c> or <c>diff</c> output for a cluster. Returns null if the operator has not observed the cluster or is too old
     /// to support the query.
     /// </summary>
-    /// <param name="question"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
-    public async Task<CommandResponse?> QueryAsync(
-        ClusterKey cluster,
-        string question,
-        bool isVerbose,
-        CancellationToken cancellationToken
-    ) =>
-        await QueryAsync(CommandRoutes.PathOf(cluster, question) + (isVerbose ? "?verbose=true" : ""), cancellationToken) is { } answer
-            ? JsonSerializer.Deserialize<CommandResponse>(answer, OperatorStatusDto.Json)
+    /// <param name="query"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
+    public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string query, bool isVerbose, CancellationToken cancellationToken) =>
+        await QueryAsync(CommandRoutes.GetPath(cluster, query) + (isVerbose ? "?verbose=true" : ""), cancellationToken) is { } response
+            ? JsonSerializer.Deserialize<CommandResponse>(response, OperatorStatusDto.Json)
             : null;
 
     /// <summary>Returns a client for each shard. For an unsharded operator, returns only this client.</summary>
@@ -208,22 +212,27 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     {
         if (server is not null)
         {
-            return [(Shard.Whole, this)];
+            return [(Shard.Unsharded, this)];
         }
 
-        await ApiServerProbe.QueryAsync(Client, AnswerTimeout, time, cancellationToken);
+        await ApiServerProbe.GetVersionAsync(Client, ResponseTimeout, time, cancellationToken);
         var lease = await Lease.ReadAsync(cancellationToken);
-        return [.. Shard.HoldingLease(lease.Spec?.HolderIdentity).Select(shard => (shard, shard.IsWhole ? this : FindShard(shard)))];
+        return
+        [
+            .. Shard
+                .ListFromHolder(lease.Spec?.HolderIdentity)
+                .Select(shard => (shard, shard.IsUnsharded ? this : CreateShardClient(shard))),
+        ];
     }
 
     /// <summary>
     /// Creates a client for one shard. The name of the shard's Lease is derived from the name of the Lease that all shards share.
     /// </summary>
-    private OperatorClient FindShard(Shard shard) =>
-        new(shard.InstanceOf(named), null, kubeconfig, context, time)
+    private OperatorClient CreateShardClient(Shard shard) =>
+        new(shard.GetInstanceName(operatorName), null, kubeconfig, context, time)
         {
-            AnswerTimeout = AnswerTimeout,
-            LeaseAt = (Lease.Namespace, shard.InstanceOf(Lease.Name)),
+            ResponseTimeout = ResponseTimeout,
+            LeaseKey = (Lease.Namespace, shard.GetInstanceName(Lease.Name)),
         };
 
     /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
@@ -232,25 +241,25 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
         await RequestPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
 
     /// <summary>Requests an immediate poll of all repositories and waits for the poll to finish, even if the Git server is slow.</summary>
-    /// <param name="whenUnfinished">A callback that runs each time the operator reports that the poll is still in progress.</param>
+    /// <param name="onPending">A callback that runs each time the operator reports that the poll is still in progress.</param>
     /// <returns>
     /// False if the poll did not finish before the timeout. If the operator is too old to support the request, returns true without
     /// waiting.
     /// </returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
-    public Task<bool> WaitForPollAsync(TimeSpan timeout, Action whenUnfinished, CancellationToken cancellationToken)
+    public Task<bool> WaitForPollAsync(TimeSpan timeout, Action onPending, CancellationToken cancellationToken)
     {
-        var began = time.GetTimestamp();
-        return RepeatAsync(IsPolledAsync, timeout, whenUnfinished, cancellationToken);
+        var startedAt = time.GetTimestamp();
+        return RetryUntilAsync(TryPollAsync, timeout, onPending, cancellationToken);
 
-        async Task<bool> IsPolledAsync()
+        async Task<bool> TryPollAsync()
         {
-            if (await RequestPollAsync(time.GetElapsedTime(began), cancellationToken) != HttpStatusCode.Accepted)
+            if (await RequestPollAsync(time.GetElapsedTime(startedAt), cancellationToken) != HttpStatusCode.Accepted)
             {
                 return true;
             }
 
-            whenUnfinished();
+            onPending();
             return false;
         }
     }
@@ -258,7 +267,10 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// <param name="waited">The time that has elapsed since the command first requested the poll.</param>
     private async Task<HttpStatusCode> RequestPollAsync(TimeSpan waited, CancellationToken cancellationToken)
     {
-        var path = string.Create(CultureInfo.InvariantCulture, $"{PollRoutes.Poll}?{PollRoutes.Waited}={(long)waited.TotalMilliseconds}");
+        var path = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{PollRoutes.Poll}?{PollRoutes.WaitedParameter}={(long)waited.TotalMilliseconds}"
+        );
         return (await Connection.SendAsync(HttpMethod.Post, path, cancellationToken)).Code;
     }
 
@@ -273,5 +285,5 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     }
 
     [GeneratedRegex(@"-shard-\d+$")]
-    private static partial Regex ShardEnding();
+    private static partial Regex ShardSuffix();
 }

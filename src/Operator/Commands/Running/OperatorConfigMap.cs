@@ -15,20 +15,27 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
 
     /// <summary>Sets an annotation. A null value removes the annotation. This method needs no permission to read the ConfigMap.</summary>
     public Task AnnotateAsync(string annotation, string? value, CancellationToken cancellationToken) =>
-        WriteAsync(annotation, _ => value, readsFirst: false, cancellationToken);
+        WriteAnnotationAsync(annotation, _ => value, readsFirst: false, cancellationToken);
 
     /// <summary>Updates an annotation with optimistic concurrency, so that concurrent updates by other commands are not lost.</summary>
     /// <param name="change">Computes the new value from the current value. The current value is null if the annotation is absent.</param>
-    public Task ChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken) =>
-        WriteAsync(annotation, change, readsFirst: true, cancellationToken);
+    public Task UpdateAnnotationAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken) =>
+        WriteAnnotationAsync(annotation, change, readsFirst: true, cancellationToken);
 
-    private async Task WriteAsync(string annotation, Func<string?, string?> change, bool readsFirst, CancellationToken cancellationToken)
+    private async Task WriteAnnotationAsync(
+        string annotation,
+        Func<string?, string?> change,
+        bool readsFirst,
+        CancellationToken cancellationToken
+    )
     {
         // A conflict means that another client modified or created the ConfigMap in the meantime.
-        V1ConfigMap? written = null;
-        while (written is null)
+        V1ConfigMap? savedMap = null;
+        while (savedMap is null)
         {
-            written = await PatchOrCreateAsync().NullIfAsync(HttpStatusCode.Conflict).ExplainRefusalAsync($"annotate the ConfigMap {this}");
+            savedMap = await PatchOrCreateAsync()
+                .IgnoreStatusAsync(HttpStatusCode.Conflict)
+                .ExplainRefusalAsync($"annotate the ConfigMap {this}");
         }
 
         async Task<V1ConfigMap> PatchOrCreateAsync()
@@ -44,7 +51,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
                 var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
                 return await maps.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
             }
-            catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
+            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
             {
                 var map = new V1ConfigMap { Metadata = new() { Name = name } };
                 var value = change(null);

@@ -29,35 +29,38 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
     public async Task<(HttpStatusCode Code, string Body)> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(owner.AnswerTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(owner.ResponseTimeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            Address ??= server ?? await FindAsync(either.Token);
+            Address ??= server ?? await DiscoverAddressAsync(linkedSource.Token);
             _http ??= CreateClient(new());
             using var request = new HttpRequestMessage(method, new Uri(Address, path));
             request.Headers.Authorization = Token is { } token ? new("Bearer", token) : null;
-            using var answer = await _http.SendAsync(request, either.Token);
-            if (answer.StatusCode == HttpStatusCode.Unauthorized)
+            using var response = await _http.SendAsync(request, linkedSource.Token);
+            if (response.StatusCode == HttpStatusCode.Unauthorized)
             {
                 throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token");
             }
 
             // An older operator lacks some routes, and rejects a request to poll in several ways. The caller handles these responses.
-            var isExpected = method == HttpMethod.Post || answer.StatusCode == HttpStatusCode.NotFound;
+            var isExpected = method == HttpMethod.Post || response.StatusCode == HttpStatusCode.NotFound;
             return (
-                answer.StatusCode,
-                await (isExpected ? answer : answer.EnsureSuccessStatusCode()).Content.ReadAsStringAsync(either.Token)
+                response.StatusCode,
+                await (isExpected ? response : response.EnsureSuccessStatusCode()).Content.ReadAsStringAsync(linkedSource.Token)
             );
         }
-        catch (Exception e)
-            when (!cancellationToken.IsCancellationRequested && e is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception exception)
+            when (!cancellationToken.IsCancellationRequested
+                && exception is HttpRequestException or IOException or OperationCanceledException
+            )
         {
-            var why = e is OperationCanceledException ? $"timed out after {owner.AnswerTimeout.TotalSeconds:0} s" : e.Message;
-            var at = Address is null ? "" : $" at {Address}";
+            var reason =
+                exception is OperationCanceledException ? $"timed out after {owner.ResponseTimeout.TotalSeconds:0} s" : exception.Message;
+            var addressSuffix = Address is null ? "" : $" at {Address}";
             var renewal = server is null ? owner.Lease.LastRenewal : "";
-            Forget();
-            throw new OperatorUnresponsiveException($"The operator{at} does not respond: {why}{renewal}");
+            Disconnect();
+            throw new OperatorUnresponsiveException($"The operator{addressSuffix} does not respond: {reason}{renewal}");
         }
     }
 
@@ -65,37 +68,37 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
     /// Returns the pod name from a Lease's holder identity. The identity consists of the pod name and a suffix that is unique to the
     /// process.
     /// </summary>
-    public static string PodOf(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];
+    public static string GetPodName(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];
 
-    public void Dispose() => Forget();
+    public void Dispose() => Disconnect();
 
     /// <summary>Discards the connection, because a different replica may be active by the next request.</summary>
-    private void Forget()
+    private void Disconnect()
     {
         _http?.Dispose();
         _http = null;
         Address = null;
     }
 
-    private async Task<Uri> FindAsync(CancellationToken cancellationToken)
+    private async Task<Uri> DiscoverAddressAsync(CancellationToken cancellationToken)
     {
-        var (held, holder) = await owner.Lease.ReadLeaseAndHolderAsync(cancellationToken);
-        if (held.GetAnnotation(LeaseCalls.PageAnnotation) is not { } page)
+        var (lease, holder) = await owner.Lease.ReadLeaseAndHolderAsync(cancellationToken);
+        if (lease.GetAnnotation(LeaseCalls.PageAnnotation) is not { } pageUrl)
         {
             throw new CommandException(
                 $"Cannot query operator {owner.Name} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
             );
         }
 
-        var found = new Uri(page);
-        if (!found.IsLoopback)
+        var address = new Uri(pageUrl);
+        if (!address.IsLoopback)
         {
             var connections = connect();
-            connections.Add(found.Host, new(LeaseCalls.GetPodNamespace(held), PodOf(holder)));
+            connections.AddHost(address.Host, new(LeaseCalls.GetPodNamespace(lease), GetPodName(holder)));
             _http = CreateClient(new() { ConnectCallback = connections.ConnectAsync });
         }
 
-        return found;
+        return address;
     }
 
     private static HttpClient CreateClient(SocketsHttpHandler handler)

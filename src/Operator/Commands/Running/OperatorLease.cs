@@ -15,11 +15,11 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <param name="names">The possible names of the Lease, most likely first.</param>
 internal sealed class OperatorLease(OperatorClient owner, string @namespace, ImmutableArray<string> names, TimeProvider time)
 {
-    private string? _found;
+    private string? _resolvedName;
 
     public string Namespace => @namespace;
 
-    public string Name => _found ?? names[0];
+    public string Name => _resolvedName ?? names[0];
 
     /// <summary>A suffix for error messages that describes the Lease's last renewal. It is empty until the Lease has been read.</summary>
     public string LastRenewal { get; private set; } = "";
@@ -28,25 +28,25 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
     /// <exception cref="CommandException">The user lacks permission to read the Lease.</exception>
     public async Task<V1Lease> ReadAsync(CancellationToken cancellationToken)
     {
-        foreach (var name in _found is { } known ? [known] : names)
+        foreach (var name in _resolvedName is { } resolvedName ? [resolvedName] : names)
         {
-            var reading = owner.Client.CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
-            var what = $"read the operator's Lease {@namespace}/{name}";
-            if (await reading.NullIfAsync(HttpStatusCode.NotFound).ExplainRefusalAsync(what) is { } lease)
+            var request = owner.Client.CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
+            var operation = $"read the operator's Lease {@namespace}/{name}";
+            if (await request.IgnoreStatusAsync(HttpStatusCode.NotFound).ExplainRefusalAsync(operation) is { } lease)
             {
-                (_found, LastRenewal) = (name, DescribeRenewal(lease.Spec));
+                (_resolvedName, LastRenewal) = (name, DescribeRenewal(lease.Spec));
                 return lease;
             }
         }
 
         // The list of other operators is only a hint, so the message omits it if the user is not allowed to list Leases.
-        var listing = owner.Client.CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
-        var found = ((await listing.NullIfAsync(HttpStatusCode.Forbidden))?.Items ?? [])
+        var listTask = owner.Client.CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
+        var leaseNames = ((await listTask.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [])
             .Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
             .Select(lease => $"{@namespace}/{lease.Metadata.Name}");
-        var others = string.Join(", ", found) is { Length: > 0 } list ? $". Other operators found: {list}" : "";
+        var hint = string.Join(", ", leaseNames) is { Length: > 0 } list ? $". Other operators found: {list}" : "";
         throw new NoOperatorException(
-            $"Cannot find operator {owner.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{others}. "
+            $"Cannot find operator {owner.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{hint}. "
                 + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes"
         );
     }
@@ -66,12 +66,12 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
 
     private string DescribeRenewal(V1LeaseSpec? lease)
     {
-        if (lease?.RenewTime is not { } renewed)
+        if (lease?.RenewTime is not { } renewTime)
         {
             return "";
         }
 
-        var age = AgeText.Format(time.GetUtcNow() - renewed);
+        var age = AgeText.Format(time.GetUtcNow() - renewTime);
         return string.IsNullOrEmpty(lease.HolderIdentity)
             ? $". The Lease was released {age} ago"
             : $". The Lease was last renewed {age} ago by {lease.HolderIdentity}";

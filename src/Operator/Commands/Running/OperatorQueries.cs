@@ -22,42 +22,42 @@ internal static class OperatorQueries
     /// takes too long, the results state the time of the last completed poll.
     /// </summary>
     /// <exception cref="CommandException">The operator does not respond or does not support the query.</exception>
-    public static async Task AddAsync(OperatorShards running, CommandResult result, CancellationToken cancellationToken)
+    public static async Task AddResultsAsync(OperatorShards shards, CommandResult result, CancellationToken cancellationToken)
     {
-        var question = result.IsDiff ? CommandRoutes.Drift : CommandRoutes.Plan;
-        var answers = new SortedDictionary<ClusterKey, CommandResponse>();
-        foreach (var shard in await FindAsync(running, cancellationToken))
+        var query = result.IsDiff ? CommandRoutes.Drift : CommandRoutes.Plan;
+        var responses = new SortedDictionary<ClusterKey, CommandResponse>();
+        foreach (var shard in await FindShardsAsync(shards, cancellationToken))
         {
             if (await shard.ReadSettingsAsync(cancellationToken) is null)
             {
                 throw new CommandException(
-                    $"The operator {shard.Name} is older than this CLI and does not support the {question} query. {DirectQueryHint}"
+                    $"The operator {shard.Name} is older than this CLI and does not support the {query} query. {DirectQueryHint}"
                 );
             }
 
             var isFresh = await shard.PollAsync(cancellationToken);
             var (_, status) = await shard.WaitAsync(HasObservedAll, ObservationTimeout, cancellationToken);
-            status.Repositories?.ForEach(repository => AddRepository(result, repository, status.At, isFresh));
+            status.Repositories?.ForEach(repository => AddRepository(result, repository, status.Timestamp, isFresh));
             foreach (var cluster in status.Clusters ?? [])
             {
-                if (cluster.Read() is not { } report)
+                if (cluster.ToReport() is not { } report)
                 {
                     result.Problems.Add(new(Verdict.Unknown, $"{cluster.Cluster}: this CLI cannot read the status of this cluster"));
                     continue;
                 }
 
-                var answer = await shard.QueryAsync(report.Cluster, question, result.IsVerbose, cancellationToken);
-                if (answer is not null)
+                var response = await shard.QueryAsync(report.Cluster, query, result.IsVerbose, cancellationToken);
+                if (response is not null)
                 {
-                    answers[report.Cluster] = answer;
+                    responses[report.Cluster] = response;
                 }
 
-                result.Problems.AddRange(FindProblems(report, cluster.Pending == true, hasAnswer: answer is not null, result.IsDiff));
+                result.Problems.AddRange(FindProblems(report, cluster.Pending == true, hasResponse: response is not null, result.IsDiff));
             }
         }
 
-        answers.ToList().ForEach(answer => result.Add(answer.Key, answer.Value));
-        if (answers.Count + result.Problems.Count + result.Findings.Count == 0)
+        responses.ToList().ForEach(response => result.Add(response.Key, response.Value));
+        if (responses.Count + result.Problems.Count + result.Findings.Count == 0)
         {
             result.Problems.Add(Problem.NothingDefined);
         }
@@ -65,16 +65,16 @@ internal static class OperatorQueries
         static bool HasObservedAll(OperatorStatusDto status) => (status.Clusters ?? []).TrueForAll(cluster => cluster.Pending != true);
     }
 
-    private static async Task<IReadOnlyList<OperatorClient>> FindAsync(OperatorShards running, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<OperatorClient>> FindShardsAsync(OperatorShards shards, CancellationToken cancellationToken)
     {
         try
         {
-            await running.ReadAsync(cancellationToken);
-            return await running.FindAllAsync(cancellationToken);
+            await shards.ReadStatusAsync(cancellationToken);
+            return await shards.ListShardsAsync(cancellationToken);
         }
-        catch (CommandException unanswered)
+        catch (CommandException exception)
         {
-            throw new CommandException($"{unanswered.Message.TrimEnd('.')}. {DirectQueryHint}");
+            throw new CommandException($"{exception.Message.TrimEnd('.')}. {DirectQueryHint}");
         }
     }
 
@@ -84,44 +84,44 @@ internal static class OperatorQueries
         result.Findings.AddRange((repository.Findings ?? []).Select(FindingLine.Parse));
         if (repository.Revision is { } revision)
         {
-            var age = DriftTime.Read(repository.Polled) is { } polled ? $", last polled {AgeText.Format(now - polled)} ago" : "";
+            var age = DriftTime.Parse(repository.Polled) is { } polledAt ? $", last polled {AgeText.Format(now - polledAt)} ago" : "";
             var freshness = isFresh && repository.Error is null ? ", the newest commit" : $"{age}. Newer commits are not included";
-            result.Commits.Add($"repository {repository.Name}: at {PlanText.ShortCommit(revision)}{freshness}");
+            result.Commits.Add($"repository {repository.Name}: at {PlanText.ShortenCommit(revision)}{freshness}");
         }
 
         if (repository.Error is not null || repository.Polled is null)
         {
-            var why = repository.Error ?? "the operator has not read the repository yet";
-            result.Problems.Add(new(Verdict.Unknown, $"repository {repository.Name}: {why}"));
+            var reason = repository.Error ?? "the operator has not read the repository yet";
+            result.Problems.Add(new(Verdict.Unknown, $"repository {repository.Name}: {reason}"));
         }
 
-        result.Problems.AddRange(Problem.OfRollout(repository.Name, repository.Rollout));
+        result.Problems.AddRange(Problem.FromRollout(repository.Name, repository.Rollout));
     }
 
     /// <summary>Returns the problems that are missing from the operator's answer for a cluster.</summary>
-    private static IEnumerable<Problem> FindProblems(ClusterReport report, bool isPending, bool hasAnswer, bool isDiff)
+    private static IEnumerable<Problem> FindProblems(ClusterReport report, bool isPending, bool hasResponse, bool isDiff)
     {
         var isRefused = report.Phase == ClusterPhase.Refused;
-        var unapplied = Problem.Unapplied(report.Cluster, report.Blocker, isRefused, report.Doing);
+        var unapplied = Problem.DescribeUnapplied(report.Cluster, report.Blocker, isRefused, report.Activity);
         if (report.Blocker?.Kind == ReconcileBlockers.PassFailed)
         {
-            return [Unknown($"the operator cannot observe the cluster: {report.Blocker.Reason}")];
+            return [CreateUnknown($"the operator cannot observe the cluster: {report.Blocker.Reason}")];
         }
 
-        if (!hasAnswer && report.Phase != ClusterPhase.Orphaned)
+        if (!hasResponse && report.Phase != ClusterPhase.Orphaned)
         {
-            return [unapplied.Verdict == Verdict.Blocked ? unapplied : Unknown("the operator has not reconciled the cluster yet")];
+            return [unapplied.Verdict == Verdict.Blocked ? unapplied : CreateUnknown("the operator has not reconciled the cluster yet")];
         }
 
-        if (isPending && hasAnswer)
+        if (isPending && hasResponse)
         {
-            return [Unknown("the operator has not reconciled the cluster since the latest commit")];
+            return [CreateUnknown("the operator has not reconciled the cluster since the latest commit")];
         }
 
         // A plan includes its blocker and its skipped resources, but a drift report does not.
-        Problem[] behind = isRefused || report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked ? [unapplied] : [];
-        return isDiff ? [.. behind, .. report.LeftOut.Select(Problem.Skipped)] : [];
+        Problem[] syncProblems = isRefused || report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked ? [unapplied] : [];
+        return isDiff ? [.. syncProblems, .. report.Skipped.Select(Problem.FromSkipped)] : [];
 
-        Problem Unknown(string reason) => new(Verdict.Unknown, $"{report.Cluster}: {reason}");
+        Problem CreateUnknown(string reason) => new(Verdict.Unknown, $"{report.Cluster}: {reason}");
     }
 }

@@ -9,56 +9,59 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <remarks>
 /// The methods throw <see cref="CommandException"/> if the operator has never run, its Lease cannot be read, or a shard does not respond.
 /// </remarks>
-internal sealed class OperatorShards(OperatorClient named) : IDisposable
+internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
 {
-    private IReadOnlyList<(Shard Shard, OperatorClient Operator)>? _all;
+    private IReadOnlyList<(Shard Shard, OperatorClient Operator)>? _shards;
 
     /// <summary>The operator as the user specified it. This client refers to the Lease that all shards share.</summary>
-    public OperatorClient Named => named;
+    public OperatorClient SharedClient => sharedClient;
 
     /// <summary>Returns the merged status of all shards.</summary>
-    public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken)
+    public async Task<OperatorStatusDto> ReadStatusAsync(CancellationToken cancellationToken)
     {
-        var all = new List<OperatorStatusDto>();
-        foreach (var one in await FindAllAsync(cancellationToken))
+        var statuses = new List<OperatorStatusDto>();
+        foreach (var shard in await ListShardsAsync(cancellationToken))
         {
-            all.Add(await one.ReadAsync(cancellationToken));
+            statuses.Add(await shard.ReadAsync(cancellationToken));
         }
 
-        var together = all[0];
-        if (all.Count == 1)
+        var merged = statuses[0];
+        if (statuses.Count == 1)
         {
-            return together;
+            return merged;
         }
 
-        together.Operator!.Stopped = all.Select(status => status.Operator?.Stopped).FirstOrDefault(stopped => stopped is not null);
-        together.Clusters = [.. all.SelectMany(status => status.Clusters ?? []).OrderBy(one => one.Cluster, StringComparer.Ordinal)];
-        foreach (var repository in together.Repositories ?? [])
+        merged.Operator!.Stopped = statuses.Select(status => status.Operator?.Stopped).FirstOrDefault(stopped => stopped is not null);
+        merged.Clusters =
+        [
+            .. statuses.SelectMany(status => status.Clusters ?? []).OrderBy(cluster => cluster.Cluster, StringComparer.Ordinal),
+        ];
+        foreach (var repository in merged.Repositories ?? [])
         {
-            var others = all.SelectMany(status => status.Repositories ?? []).Where(other => other.Name == repository.Name).ToList();
-            repository.Error ??= others.Select(other => other.Error).FirstOrDefault(error => error is not null);
-            repository.StatusError ??= others.Select(other => other.StatusError).FirstOrDefault(error => error is not null);
-            repository.Polled = others.Exists(other => other.Polled is null) ? null : repository.Polled;
-            repository.Findings = [.. others.SelectMany(other => other.Findings ?? []).Distinct()];
+            var copies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
+            repository.Error ??= copies.Select(copy => copy.Error).FirstOrDefault(error => error is not null);
+            repository.StatusError ??= copies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
+            repository.Polled = copies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
+            repository.Findings = [.. copies.SelectMany(copy => copy.Findings ?? []).Distinct()];
         }
 
-        return together;
+        return merged;
     }
 
     /// <summary>Returns the shard that manages a cluster.</summary>
-    public async Task<OperatorClient> FindAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        (_all ??= await named.FindShardsAsync(cancellationToken)).First(one => one.Shard.Has(cluster)).Operator;
+    public async Task<OperatorClient> FindShardAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
+        (_shards ??= await sharedClient.FindShardsAsync(cancellationToken)).First(entry => entry.Shard.Contains(cluster)).Operator;
 
-    public async Task<IReadOnlyList<OperatorClient>> FindAllAsync(CancellationToken cancellationToken) =>
-        [.. (_all ??= await named.FindShardsAsync(cancellationToken)).Select(one => one.Operator)];
+    public async Task<IReadOnlyList<OperatorClient>> ListShardsAsync(CancellationToken cancellationToken) =>
+        [.. (_shards ??= await sharedClient.FindShardsAsync(cancellationToken)).Select(entry => entry.Operator)];
 
     public void Dispose()
     {
-        foreach (var (_, one) in _all ?? [])
+        foreach (var (_, shard) in _shards ?? [])
         {
-            one.Dispose();
+            shard.Dispose();
         }
 
-        named.Dispose();
+        sharedClient.Dispose();
     }
 }

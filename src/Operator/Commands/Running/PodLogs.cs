@@ -14,20 +14,20 @@ internal sealed record PodLogs(IKubernetes Client, Terminal Terminal, bool Follo
     {
         if (Follow)
         {
-            await Task.WhenAll(pods.Select(pod => WriteAsync(pod, isOnly: pods.Count == 1, cancellationToken)));
+            await Task.WhenAll(pods.Select(pod => WriteAsync(pod, isOnlyPod: pods.Count == 1, cancellationToken)));
             return;
         }
 
         // Read the pods sequentially so that their logs are not interleaved.
         foreach (var pod in pods)
         {
-            await WriteAsync(pod, isOnly: pods.Count == 1, cancellationToken);
+            await WriteAsync(pod, isOnlyPod: pods.Count == 1, cancellationToken);
         }
     }
 
-    private async Task WriteAsync(V1Pod pod, bool isOnly, CancellationToken cancellationToken)
+    private async Task WriteAsync(V1Pod pod, bool isOnlyPod, CancellationToken cancellationToken)
     {
-        var reading = Client.CoreV1.ReadNamespacedPodLogAsync(
+        var request = Client.CoreV1.ReadNamespacedPodLogAsync(
             pod.Name(),
             pod.Namespace(),
             container: Container ?? (PodContainers.FindMain(pod) ?? pod.Spec.Containers[0]).Name,
@@ -36,11 +36,11 @@ internal sealed record PodLogs(IKubernetes Client, Terminal Terminal, bool Follo
             tailLines: Tail,
             cancellationToken: cancellationToken
         );
-        await using var stream = await reading.ExplainRefusalAsync($"read logs from pod {pod.Namespace()}/{pod.Name()}");
-        using var lines = new StreamReader(stream);
-        while (await lines.ReadLineAsync(cancellationToken) is { } line)
+        await using var stream = await request.ExplainRefusalAsync($"read logs from pod {pod.Namespace()}/{pod.Name()}");
+        using var reader = new StreamReader(stream);
+        while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
-            Terminal.Print(isOnly ? line : $"{pod.Metadata.Name}  {line}");
+            Terminal.Print(isOnlyPod ? line : $"{pod.Metadata.Name}  {line}");
         }
     }
 }

@@ -12,34 +12,34 @@ internal sealed class ProgressLine(TextWriter output, int? width, TimeProvider t
 {
     private const string ClearLine = "\r\u001b[K";
 
-    private readonly long _begun = time.GetTimestamp();
-    private string? _last;
+    private readonly long _startedAt = time.GetTimestamp();
+    private string? _lastText;
 
-    public static ProgressLine OnConsole() =>
+    public static ProgressLine CreateForConsole() =>
         new(Console.Out, Console.IsOutputRedirected ? null : Math.Max(20, Console.WindowWidth), TimeProvider.System);
 
-    public string Elapsed => AgeText.Format(time.GetElapsedTime(_begun));
+    public string Elapsed => AgeText.Format(time.GetElapsedTime(_startedAt));
 
     public void Show(string text)
     {
-        text = MarkdownText.Printable(text);
+        text = MarkdownText.ToPrintable(text);
         if (width is { } columns)
         {
             var line = $"{Elapsed}  {text}";
             output.Write(ClearLine + (line.Length < columns ? line : line[..(columns - 2)] + "…"));
         }
-        else if (text != _last)
+        else if (text != _lastText)
         {
             output.WriteLine(text);
         }
 
-        _last = text;
+        _lastText = text;
     }
 
     /// <summary>Clears the progress line so that the next output starts at the beginning of a line.</summary>
-    public void End()
+    public void Clear()
     {
-        if (width is not null && _last is not null)
+        if (width is not null && _lastText is not null)
         {
             output.Write(ClearLine);
         }

@@ -34,29 +34,29 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
             If you specify a cluster, the operator polls the cluster's repository and retries without waiting for the
             backoff delay. Safety rules, maintenance windows and limits still apply.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the request is still pending"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
+            OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the request is still pending"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid")
         );
         var target = command.AddArgument<string?>(
             Target,
             "Repository or cluster to reconcile, such as etcd/orders. Defaults to all repositories",
             isOptional: true
         );
-        var options = new OperatorOptions(command);
+        var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed);
-                var named = parsed.GetValue(target);
-                var shards = ClusterKey.TryParse(named, out var cluster)
-                    ? [await running.FindAsync(cluster, cancellationToken)]
-                    : await running.FindAllAsync(cancellationToken);
+                using var client = options.CreateClient(parsed);
+                var targetName = parsed.GetValue(target);
+                var shards = ClusterKey.TryParse(targetName, out var cluster)
+                    ? [await client.FindShardAsync(cluster, cancellationToken)]
+                    : await client.ListShardsAsync(cancellationToken);
                 var verdicts = new List<Verdict>();
                 foreach (var shard in shards)
                 {
                     verdicts.Add(
-                        await new ReconcileCommand(named, failedPass: Verdict.Waiting, terminal).RunAsync(shard, cancellationToken)
+                        await new ReconcileCommand(targetName, failedPass: Verdict.Waiting, terminal).RunAsync(shard, cancellationToken)
                     );
                 }
 
@@ -65,21 +65,21 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         );
     }
 
-    public async Task<Verdict> RunAsync(OperatorClient running, CancellationToken cancellationToken)
+    public async Task<Verdict> RunAsync(OperatorClient client, CancellationToken cancellationToken)
     {
-        var map = running.ConfigMapOf(await running.ReadAsync(cancellationToken));
-        ApiServerProbe.PrintAddress(running.Client, terminal);
-        var request = ReconcileRequest.At(TimeProvider.System.GetUtcNow(), target).Value;
-        await map.AnnotateAsync(ReconcileRequest.Annotation, request, cancellationToken);
-        var (isHandled, status) = await running.WaitAsync(
-            now => now.Operator?.Request?.Value == request,
+        var configMap = client.GetConfigMap(await client.ReadAsync(cancellationToken));
+        ApiServerProbe.PrintAddress(client.Client, terminal);
+        var request = ReconcileRequest.Create(TimeProvider.System.GetUtcNow(), target).Value;
+        await configMap.AnnotateAsync(ReconcileRequest.Annotation, request, cancellationToken);
+        var (isHandled, status) = await client.WaitAsync(
+            latest => latest.Operator?.Request?.Value == request,
             ResponseTimeout,
             cancellationToken
         );
         if (!isHandled)
         {
             terminal.Warn(
-                $"The request was saved in ConfigMap {map}, but the operator did not complete it in {ResponseTimeout.TotalSeconds:0} s. "
+                $"The request was saved in ConfigMap {configMap}, but the operator did not complete it in {ResponseTimeout.TotalSeconds:0} s. "
                     + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
             );
             return Verdict.Waiting;
@@ -91,45 +91,47 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
             throw new CommandException($"Cannot reconcile: {error}");
         }
 
-        (_, status) = await running.WaitAsync(
-            now => ClustersOf(now, outcome).TrueForAll(one => one.Pending != true),
+        (_, status) = await client.WaitAsync(
+            latest => ListRequestedClusters(latest, outcome).TrueForAll(entry => entry.Pending != true),
             ObservationTimeout,
             cancellationToken
         );
-        return Print(status, outcome);
+        return PrintOutcome(status, outcome);
     }
 
     /// <summary>
     /// Prints the result of the request, including the revisions that were read and any errors that prevent manifests from being applied.
     /// </summary>
-    private Verdict Print(OperatorStatusDto status, ReconcileRequestDto outcome)
+    private Verdict PrintOutcome(OperatorStatusDto status, ReconcileRequestDto outcome)
     {
         var cluster = ClusterKey.TryParse(target, out var key) ? $"{key}" : null;
-        var asked = (status.Repositories ?? []).FindAll(one => outcome.Repositories?.Contains(one.Name!) == true);
-        var clusters = ClustersOf(status, outcome).FindAll(one => cluster is null || one.Cluster == cluster);
+        var repositories = (status.Repositories ?? []).FindAll(entry => outcome.Repositories?.Contains(entry.Name!) == true);
+        var clusters = ListRequestedClusters(status, outcome).FindAll(entry => cluster is null || entry.Cluster == cluster);
         var problems = new List<Problem>();
-        foreach (var repository in asked)
+        foreach (var repository in repositories)
         {
-            var leftOut = StatusFindings.ListLeftOut(status, repository, clusters);
-            var findings = ReviewMessages.Count((repository.Findings ?? []).Count, "validation issue");
-            var skipped = leftOut.Count == 0 ? "" : $", {ClusterReport.DescribeLeftOut(leftOut.Count)}";
-            terminal.Print($"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{skipped}"}");
-            var errors = StatusFindings.List(status, repository, FindingSeverity.Error).Concat(leftOut);
+            var skippedErrors = StatusFindings.ListSkippedErrors(status, repository, clusters);
+            var findings = ReviewMessages.FormatCount((repository.Findings ?? []).Count, "validation issue");
+            var skippedSuffix = skippedErrors.Count == 0 ? "" : $", {ClusterReport.DescribeSkipped(skippedErrors.Count)}";
+            terminal.Print($"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{skippedSuffix}"}");
+            var errors = StatusFindings.List(status, repository, FindingSeverity.Error).Concat(skippedErrors);
             problems.AddRange(errors.Select(error => new Problem(Verdict.Blocked, error)));
         }
 
-        terminal.Print(cluster is not null && clusters is [var only] && only.Read() is { } report ? StatusText.Summarize(report) : null);
-        foreach (var one in clusters.Where(one => one.Pending == true || one.Blocked?.Rule == ReconcileBlockers.PassFailed.Id))
+        terminal.Print(
+            cluster is not null && clusters is [var single] && single.ToReport() is { } report ? StatusText.Summarize(report) : null
+        );
+        foreach (var entry in clusters.Where(entry => entry.Pending == true || entry.Blocked?.Rule == ReconcileBlockers.PassFailed.Id))
         {
-            var cause = one.Pending == true ? "" : $": {one.Blocked?.Reason}";
-            problems.Add(new(one.Pending == true ? Verdict.Waiting : failedPass, $"{one.Cluster}: not reconciled yet{cause}"));
+            var cause = entry.Pending == true ? "" : $": {entry.Blocked?.Reason}";
+            problems.Add(new(entry.Pending == true ? Verdict.Waiting : failedPass, $"{entry.Cluster}: not reconciled yet{cause}"));
         }
 
         problems.AddRange(outcome.GoesOn == true ? [new(Verdict.Waiting, $"{outcome.Error}")] : []);
         var verdict = Problem.Report(terminal, problems);
-        return asked.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
+        return repositories.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
     }
 
-    private static List<ClusterReportDto> ClustersOf(OperatorStatusDto status, ReconcileRequestDto request) =>
+    private static List<ClusterReportDto> ListRequestedClusters(OperatorStatusDto status, ReconcileRequestDto request) =>
         (status.Clusters ?? []).FindAll(cluster => cluster.Repository is not { } name || request.Repositories?.Contains(name) == true);
 }

@@ -20,49 +20,53 @@ internal static class RestartCommand
 
             To request a restart through Git, set the manifest's {ClusterDocument.RestartAnnotation} annotation to a timestamp.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the operator acknowledged the request"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not acknowledged the request yet"),
-            OperatorCommand.Exit(ExitCode.Blocked, "the cluster is suspended or orphaned")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the operator acknowledged the request"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the operator has not acknowledged the request yet"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "the cluster is suspended or orphaned")
         );
         var cluster = new ClusterArgument(command);
-        var options = new OperatorOptions(command);
+        var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
                 var key = cluster.Read(parsed).Cluster!.Value;
-                using var running = options.Find(parsed);
-                return await RunAsync(await running.FindAsync(key, cancellationToken), key, terminal, cancellationToken);
+                using var client = options.CreateClient(parsed);
+                return await RunAsync(await client.FindShardAsync(key, cancellationToken), key, terminal, cancellationToken);
             }
         );
     }
 
     private static async Task<Verdict> RunAsync(
-        OperatorClient running,
+        OperatorClient client,
         ClusterKey cluster,
         Terminal terminal,
         CancellationToken cancellationToken
     )
     {
-        var status = await running.ReadAsync(cancellationToken);
-        var known =
-            status.Clusters?.Find(one => one.Cluster == $"{cluster}")
-            ?? throw new CommandException($"Operator {running.Name} does not manage {cluster}. Check the name with gitops-operator status");
-        if (known.Read()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
+        var status = await client.ReadAsync(cancellationToken);
+        var report =
+            status.Clusters?.Find(entry => entry.Cluster == $"{cluster}")
+            ?? throw new CommandException($"Operator {client.Name} does not manage {cluster}. Check the name with gitops-operator status");
+        if (report.ToReport()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
         {
             terminal.Warn(
-                $"Cannot restart {cluster}, because the operator does not change clusters in the {known.Phase} phase. "
+                $"Cannot restart {cluster}, because the operator does not change clusters in the {report.Phase} phase. "
                     + "Resume the cluster or restore its manifest in Git first"
             );
             return Verdict.Blocked;
         }
 
         // Use the operator's time, because the local clock may be ahead or behind.
-        var now = status.At;
-        await running
-            .ConfigMapOf(status)
-            .ChangeAsync(ClusterDocument.RestartAnnotation, requests => RestartRequests.Add(requests, cluster, now), cancellationToken);
+        var now = status.Timestamp;
+        await client
+            .GetConfigMap(status)
+            .UpdateAnnotationAsync(
+                ClusterDocument.RestartAnnotation,
+                requests => RestartRequests.Add(requests, cluster, now),
+                cancellationToken
+            );
         terminal.Print($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
-        var verdict = await new ReconcileCommand($"{cluster}", failedPass: Verdict.Done, terminal).RunAsync(running, cancellationToken);
+        var verdict = await new ReconcileCommand($"{cluster}", failedPass: Verdict.Done, terminal).RunAsync(client, cancellationToken);
 
         // Manifest errors and failed passes are printed but do not cancel the restart, so report success. After a failure, a CI job might
         // retry the command and restart the pods twice.

@@ -7,11 +7,11 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Implements <c>status</c>, which prints the status of the clusters as the running operator reports it.</summary>
-internal sealed class StatusCommand(ClusterSelection named, Terminal terminal)
+internal sealed class StatusCommand(ClusterSelection selection, Terminal terminal)
 {
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
 
-    internal static readonly JsonSerializerOptions Indented = new(OperatorStatusDto.Json) { WriteIndented = true };
+    internal static readonly JsonSerializerOptions IndentedJson = new(OperatorStatusDto.Json) { WriteIndented = true };
 
     public static Command Create()
     {
@@ -28,8 +28,8 @@ internal sealed class StatusCommand(ClusterSelection named, Terminal terminal)
             If the operator does not respond, the command exits with code 2. Text output then shows the last status that
             the operator wrote to its custom resources, and the age of that status.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the status was printed"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not finished reading all repositories")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the status was printed"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the operator has not finished reading all repositories")
         );
         var output = command.AddOutput("yaml");
         var watch = command.AddOption<bool>("--watch", "Keep watching and print a line for each change", "-w");
@@ -37,96 +37,96 @@ internal sealed class StatusCommand(ClusterSelection named, Terminal terminal)
         var timeout = command.AddQueryTimeout();
         command.AddColor();
         var cluster = new ClusterArgument(command, "If omitted, all clusters are listed in a table");
-        var options = new OperatorOptions(command);
+        var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed, timeout: parsed.GetValue(timeout));
-                var named = cluster.Read(parsed);
+                using var shards = options.CreateClient(parsed, timeout: parsed.GetValue(timeout));
+                var selection = cluster.Read(parsed);
                 OperatorStatusDto status;
                 try
                 {
-                    status = await running.ReadAsync(cancellationToken);
+                    status = await shards.ReadStatusAsync(cancellationToken);
                 }
-                catch (OperatorUnresponsiveException e)
-                    when (e is not NoOperatorException && running.Named.IsFoundByLease && parsed.GetValue(output) == "text")
+                catch (OperatorUnresponsiveException exception)
+                    when (exception is not NoOperatorException && shards.SharedClient.IsFoundByLease && parsed.GetValue(output) == "text")
                 {
-                    await new LastStatus(running.Named, named).PrintAsync(terminal, cancellationToken);
+                    await new LastStatus(shards.SharedClient, selection).PrintAsync(terminal, cancellationToken);
                     throw;
                 }
 
-                var run = new StatusCommand(named, terminal);
-                run.Print(status, parsed.GetRequiredValue(output), parsed.GetValue(warnings));
+                var statusCommand = new StatusCommand(selection, terminal);
+                statusCommand.PrintStatus(status, parsed.GetRequiredValue(output), parsed.GetValue(warnings));
                 if (parsed.GetValue(watch))
                 {
-                    await run.WatchAsync(running, status, cancellationToken);
+                    await statusCommand.WatchAsync(shards, status, cancellationToken);
                 }
 
-                return Problem.Report(terminal, named.Cluster is null ? FindUnread(status) : []);
+                return Problem.Report(terminal, selection.Cluster is null ? FindUnreadRepositories(status) : []);
             }
         );
     }
 
     /// <summary>Returns a problem for each repository that the operator has not read yet.</summary>
-    internal static List<Problem> FindUnread(OperatorStatusDto status) =>
+    internal static List<Problem> FindUnreadRepositories(OperatorStatusDto status) =>
         [
             .. from repository in status.Repositories ?? []
             where repository.Polled is null
-            let why = repository.Error is null ? "has not been read yet" : "cannot be synced"
-            select new Problem(Verdict.Waiting, $"repository {repository.Name} {why}, so its clusters may be missing from the output"),
+            let reason = repository.Error is null ? "has not been read yet" : "cannot be synced"
+            select new Problem(Verdict.Waiting, $"repository {repository.Name} {reason}, so its clusters may be missing from the output"),
         ];
 
-    private void Print(OperatorStatusDto status, string output, bool showWarnings)
+    private void PrintStatus(OperatorStatusDto status, string output, bool showWarnings)
     {
-        status.Clusters = [.. named.Select(status)];
-        var one = named.Cluster is null ? null : status.Clusters.Single();
+        status.Clusters = [.. selection.Select(status)];
+        var cluster = selection.Cluster is null ? null : status.Clusters.Single();
         if (output == "json")
         {
-            terminal.PrintJson(JsonSerializer.Serialize((object?)one ?? status, Indented));
+            terminal.PrintJson(JsonSerializer.Serialize((object?)cluster ?? status, IndentedJson));
             return;
         }
 
         terminal.PrintText(
-            (output, one) switch
+            (output, cluster) switch
             {
-                ("yaml", _) => StatusYaml.Write((object?)one ?? status),
+                ("yaml", _) => StatusYaml.Write((object?)cluster ?? status),
                 (_, null) => StatusText.Format(status, terminal.Colors, TextTable.TerminalWidth, showWarnings),
-                _ => StatusText.Format(status, one, terminal.Colors, TextTable.TerminalWidth, showWarnings),
+                _ => StatusText.Format(status, cluster, terminal.Colors, TextTable.TerminalWidth, showWarnings),
             }
         );
     }
 
-    private async Task WatchAsync(OperatorShards running, OperatorStatusDto status, CancellationToken cancellationToken)
+    private async Task WatchAsync(OperatorShards shards, OperatorStatusDto status, CancellationToken cancellationToken)
     {
-        var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        var isAnswered = true;
+        var lastReports = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var isResponsive = true;
         using var timer = new PeriodicTimer(WatchInterval);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             try
             {
-                status = await running.ReadAsync(cancellationToken);
-                isAnswered = true;
+                status = await shards.ReadStatusAsync(cancellationToken);
+                isResponsive = true;
             }
-            catch (OperatorUnresponsiveException silent)
+            catch (OperatorUnresponsiveException exception)
             {
                 // The operator does not respond while another replica takes over, so keep watching.
-                terminal.Warn(isAnswered ? silent.Message : null);
-                isAnswered = false;
+                terminal.Warn(isResponsive ? exception.Message : null);
+                isResponsive = false;
                 continue;
             }
 
-            foreach (var report in status.Reports.Where(report => named.Has(report.Cluster)))
+            foreach (var report in status.Reports.Where(report => selection.Contains(report.Cluster)))
             {
-                var last = known.GetValueOrDefault(report.Cluster);
-                var news = ReportChange.Describe(last, report);
-                if (last?.PhaseText != report.PhaseText || news is not null)
+                var lastReport = lastReports.GetValueOrDefault(report.Cluster);
+                var change = ReportChange.Describe(lastReport, report);
+                if (lastReport?.PhaseText != report.PhaseText || change is not null)
                 {
                     var phase = ColoredText.FormatPhase(report, terminal.Colors);
-                    terminal.Print($"{status.Time}  {report.Cluster}  {phase}  {report.Summary}  {news}".TrimEnd());
+                    terminal.Print($"{status.Time}  {report.Cluster}  {phase}  {report.Summary}  {change}".TrimEnd());
                 }
 
-                known[report.Cluster] = report;
+                lastReports[report.Cluster] = report;
             }
         }
     }

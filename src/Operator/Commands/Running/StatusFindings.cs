@@ -20,12 +20,12 @@ internal static class StatusFindings
     public static IEnumerable<string> List(OperatorStatusDto status, RepositoryStatusDto repository, FindingSeverity severity) =>
         (repository.Findings ?? [])
             .Where(line => FindingLine.Parse(line).Severity == severity)
-            .Select(line => Prefix(status, repository) + line);
+            .Select(line => FormatPrefix(status, repository) + line);
 
     /// <summary>
     /// Returns an error for each monitor, rule or other selected resource that the repository's clusters skipped. Duplicates are removed.
     /// </summary>
-    public static List<string> ListLeftOut(
+    public static List<string> ListSkippedErrors(
         OperatorStatusDto status,
         RepositoryStatusDto repository,
         IEnumerable<ClusterReportDto> clusters
@@ -38,7 +38,7 @@ internal static class StatusFindings
                 .Where(cluster => cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id)
                 .SelectMany(cluster => cluster.LeftOut ?? [])
                 .Distinct()
-                .Select(fault => Prefix(status, repository) + fault),
+                .Select(error => FormatPrefix(status, repository) + error),
         ];
 
     /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
@@ -48,11 +48,11 @@ internal static class StatusFindings
     /// </returns>
     public static (List<string> Errors, List<string> Notes, List<string> Warnings) SplitBySeverity(ClusterReport report)
     {
-        var invalid = report.Findings.Where(finding => FindingLine.Parse(finding).Severity == FindingSeverity.Error);
-        var errors = invalid.Concat(report.LeftOut.Select(resource => resource.Message)).Distinct().ToList();
-        var others = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
-        var notes = others.Where(finding => FindingLine.IsNote(finding)).Take(MaxNotes).ToList();
-        return (errors, notes, [.. others.Except(notes)]);
+        var errorLines = report.Findings.Where(finding => FindingLine.Parse(finding).Severity == FindingSeverity.Error);
+        var errors = errorLines.Concat(report.Skipped.Select(resource => resource.Message)).Distinct().ToList();
+        var warnings = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
+        var notes = warnings.Where(finding => FindingLine.IsNote(finding)).Take(MaxNotes).ToList();
+        return (errors, notes, [.. warnings.Except(notes)]);
     }
 
     /// <summary>Returns one line with the number of warnings and the command that prints them.</summary>
@@ -60,9 +60,9 @@ internal static class StatusFindings
     public static string SummarizeWarnings(int count, ClusterKey? cluster)
     {
         var arguments = cluster is null ? "status" : $"status {cluster}";
-        return $"{ReviewMessages.Count(count, "warning")}. For details, run: {ProgramName.Current} {arguments} --warnings";
+        return $"{ReviewMessages.FormatCount(count, "warning")}. For details, run: {ProgramName.Current} {arguments} --warnings";
     }
 
-    private static string Prefix(OperatorStatusDto status, RepositoryStatusDto repository) =>
+    private static string FormatPrefix(OperatorStatusDto status, RepositoryStatusDto repository) =>
         HasSeveralRepositories(status) ? $"{repository.Name}: " : "";
 }

@@ -20,56 +20,56 @@ internal static class StatusProblems
     {
         var lines = new List<string>();
         var repositories = status.Repositories ?? [];
-        Add("STOPPED", status.Operator?.Stopped);
+        AddProblem("STOPPED", status.Operator?.Stopped);
         foreach (var repository in repositories)
         {
-            Add($"repository {repository.Name}", repository.Error);
-            Add($"repository {repository.Name}", repository.StatusError);
-            Add($"rollout stopped in repository {repository.Name}", repository.Rollout?.Stopped);
+            AddProblem($"repository {repository.Name}", repository.Error);
+            AddProblem($"repository {repository.Name}", repository.StatusError);
+            AddProblem($"rollout stopped in repository {repository.Name}", repository.Rollout?.Stopped);
         }
 
-        foreach (var same in status.Reports.GroupBy(report => report.Outage?.Message, report => report.Cluster.ToString()))
+        foreach (var clusters in status.Reports.GroupBy(report => report.Outage?.Message, report => report.Cluster.ToString()))
         {
-            Add($"{JoinNames([.. same])}: {Condition.Unavailable}", same.Key);
+            AddProblem($"{JoinNames([.. clusters])}: {Condition.Unavailable}", clusters.Key);
         }
 
-        var blocked = status
+        var blockedGroups = status
             .Reports.Where(IsBlocked)
-            .Order(ReportOrder.ByTrouble)
-            .GroupBy(report => (report.Phase, report.Doing, report.Remedy), report => report.Cluster.ToString());
-        foreach (var same in blocked)
+            .Order(ReportOrder.BySeverity)
+            .GroupBy(report => (report.Phase, report.Activity, report.Remedy), report => report.Cluster.ToString());
+        foreach (var clusters in blockedGroups)
         {
-            Add($"{JoinNames([.. same])}: {same.Key.Phase}", same.Key.Doing);
-            if (same.Key.Remedy is { Length: > 0 } remedy)
+            AddProblem($"{JoinNames([.. clusters])}: {clusters.Key.Phase}", clusters.Key.Activity);
+            if (clusters.Key.Remedy is { Length: > 0 } remedy)
             {
-                lines.Add($"  {MarkdownText.Printable(remedy)}");
+                lines.Add($"  {MarkdownText.ToPrintable(remedy)}");
             }
         }
 
-        var degraded =
+        var degradedGroups =
             from report in status.Reports
-            from failed in report.FailedChecks
-            where !failed.Check.IsAdvisory
-            group report.Cluster.ToString() by failed.Condition.Message;
-        foreach (var same in degraded)
+            from failure in report.FailedChecks
+            where !failure.Check.IsAdvisory
+            group report.Cluster.ToString() by failure.Condition.Message;
+        foreach (var clusters in degradedGroups)
         {
-            Add($"{JoinNames([.. same])}: Degraded", same.Key);
+            AddProblem($"{JoinNames([.. clusters])}: Degraded", clusters.Key);
         }
 
         foreach (var repository in repositories)
         {
             var errors = StatusFindings.List(status, repository, FindingSeverity.Error);
-            var skipped = StatusFindings.ListLeftOut(status, repository, status.Clusters ?? []);
-            lines.AddRange(errors.Concat(skipped).Select(MarkdownText.Printable));
+            var skipped = StatusFindings.ListSkippedErrors(status, repository, status.Clusters ?? []);
+            lines.AddRange(errors.Concat(skipped).Select(MarkdownText.ToPrintable));
         }
 
         return lines;
 
-        void Add(string subject, string? problem)
+        void AddProblem(string subject, string? problem)
         {
             if (problem is not null)
             {
-                lines.Add($"{colors.Write(MarkdownText.Printable(subject), TextColor.Red)}: {MarkdownText.Printable(problem)}");
+                lines.Add($"{colors.Colorize(MarkdownText.ToPrintable(subject), TextColor.Red)}: {MarkdownText.ToPrintable(problem)}");
             }
         }
     }

@@ -14,7 +14,7 @@ internal static class StatusText
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
     /// <summary>Maps status conditions to row labels. These conditions describe the data that a cluster retains.</summary>
-    private static readonly Dictionary<string, string> KeptData = new()
+    private static readonly Dictionary<string, string> RetainedDataLabels = new()
     {
         ["SnapshotKept"] = "snapshots",
         ["VolumesRetained"] = "old volumes",
@@ -29,7 +29,9 @@ internal static class StatusText
     /// <param name="showWarnings">True to print each warning. False to print only their number.</param>
     public static string Format(OperatorStatusDto status, TerminalColors colors, int? width = null, bool showWarnings = false)
     {
-        var warnings = (status.Repositories ?? []).SelectMany(one => StatusFindings.List(status, one, FindingSeverity.Warning)).ToList();
+        var warnings = (status.Repositories ?? [])
+            .SelectMany(repository => StatusFindings.List(status, repository, FindingSeverity.Warning))
+            .ToList();
         if (warnings.Count > 0 && !showWarnings)
         {
             warnings = [StatusFindings.SummarizeWarnings(warnings.Count, cluster: null)];
@@ -40,8 +42,8 @@ internal static class StatusText
         [
             string.Join('\n', StatusProblems.List(status, colors)),
             status.Clusters is { Count: > 0 } ? FormatTable(status, colors, width).TrimEnd('\n') : "No clusters.",
-            string.Join('\n', rollouts.Select(Shown)),
-            string.Join('\n', warnings.Select(Shown)),
+            string.Join('\n', rollouts.Select(ToPrintable)),
+            string.Join('\n', warnings.Select(ToPrintable)),
         ];
         return string.Join("\n\n", sections.Where(section => section.Length > 0)) + "\n";
     }
@@ -57,61 +59,64 @@ internal static class StatusText
         bool showWarnings = false
     )
     {
-        var report = cluster.Read()!;
-        var now = status.At;
+        var report = cluster.ToReport()!;
+        var now = status.Timestamp;
         var text = new StringBuilder($"{report.Cluster}: {ColoredText.FormatPhase(report, colors)}");
         text.Append(report.PhaseTextSince is { } since ? $" for {AgeText.Format(now - since)}\n" : "\n");
         if (report.Blocker is { } blocker)
         {
-            Row("blocked", $"{blocker.Rule}{For(report.BlockedSince)}: {blocker.Reason}");
-            Row("", blocker.Remediation);
+            AppendRow("blocked", $"{blocker.Rule}{FormatDuration(report.BlockedSince)}: {blocker.Reason}");
+            AppendRow("", blocker.Remediation);
         }
 
         var (errors, notes, warnings) = StatusFindings.SplitBySeverity(report);
-        errors.ForEach(error => Row("error", error));
-        Row("data at risk", report.DataRisk?.Message);
-        foreach (var (check, condition) in report.Checks.Where(one => one.Condition.Status != true))
+        errors.ForEach(error => AppendRow("error", error));
+        AppendRow("data at risk", report.DataRisk?.Message);
+        foreach (var (check, condition) in report.Checks.Where(entry => entry.Condition.Status != true))
         {
-            Row(check.Label, condition.Status is null ? $"unknown: {condition.Message}" : condition.Message);
+            AppendRow(check.Label, condition.Status is null ? $"unknown: {condition.Message}" : condition.Message);
         }
 
-        Row("current", report.Summary);
-        var revision = report.Revision is null ? "" : $" at {Short(report.Revision)}";
-        Row("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path}{revision}");
-        Row("repository", DescribeRepository(status.Repositories?.Find(repository => repository.Name == cluster.Repository)));
-        Row("activity", report.Doing is { Length: > 0 } doing && report.Blocker is null ? doing + For(report.StepSince) : null);
-        foreach (var (index, step) in report.Following.Index())
+        AppendRow("current", report.Summary);
+        var revision = report.Revision is null ? "" : $" at {ShortenCommit(report.Revision)}";
+        AppendRow("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path}{revision}");
+        AppendRow("repository", DescribeRepository(status.Repositories?.Find(repository => repository.Name == cluster.Repository)));
+        AppendRow(
+            "activity",
+            report.Activity is { Length: > 0 } activity && report.Blocker is null ? activity + FormatDuration(report.StepSince) : null
+        );
+        foreach (var (index, step) in report.NextSteps.Index())
         {
-            Row(index == 0 ? "next steps" : "", step);
+            AppendRow(index == 0 ? "next steps" : "", step);
         }
 
-        Row("note", report.Blocker is null ? report.Remedy : null);
+        AppendRow("note", report.Blocker is null ? report.Remedy : null);
         if (report.LastIncident is { } incident)
         {
-            Row("last incident", incident.Text(now));
+            AppendRow("last incident", incident.Describe(now));
         }
 
-        Row("placement", report.Conditions.FirstOrDefault(condition => condition is { Type: "Spread", Status: false })?.Message);
-        Row("backup", report.Backup?.Text(now));
-        foreach (var condition in report.Conditions.Where(condition => KeptData.ContainsKey(condition.Type)))
+        AppendRow("placement", report.Conditions.FirstOrDefault(condition => condition is { Type: "Spread", Status: false })?.Message);
+        AppendRow("backup", report.Backup?.Describe(now));
+        foreach (var condition in report.Conditions.Where(condition => RetainedDataLabels.ContainsKey(condition.Type)))
         {
-            Row(KeptData[condition.Type], condition.Message);
+            AppendRow(RetainedDataLabels[condition.Type], condition.Message);
         }
 
         foreach (var drift in report.Drifts.Select(entry => entry.Fact))
         {
             var values = $"{drift.Live ?? "absent"} in the live object, {drift.Git ?? "absent"} in Git";
-            Row("drift", $"{drift.Location}: {(drift.IsNotChecked ? drift.Action : values)}");
+            AppendRow("drift", $"{drift.Location}: {(drift.IsNotChecked ? drift.Action : values)}");
         }
 
-        notes.ForEach(note => Row("warning", note));
+        notes.ForEach(note => AppendRow("warning", note));
         if (showWarnings)
         {
-            warnings.ForEach(warning => Row("warning", warning));
+            warnings.ForEach(warning => AppendRow("warning", warning));
         }
         else if (warnings.Count > 0)
         {
-            Row("warnings", StatusFindings.SummarizeWarnings(warnings.Count, report.Cluster));
+            AppendRow("warnings", StatusFindings.SummarizeWarnings(warnings.Count, report.Cluster));
         }
 
         // Never truncate the reason why a member is unhealthy.
@@ -119,20 +124,20 @@ internal static class StatusText
         text.Append(report.History.IsEmpty ? "" : $"\n{TextTable.Format([.. ListHistory(report, now)], colors, width)}");
         return text.ToString();
 
-        string For(DateTimeOffset? from) => from is { } begun ? $" for {AgeText.Format(now - begun)}" : "";
+        string FormatDuration(DateTimeOffset? from) => from is { } startedAt ? $" for {AgeText.Format(now - startedAt)}" : "";
 
-        void Row(string name, string? value)
+        void AppendRow(string name, string? value)
         {
             if (!string.IsNullOrEmpty(value))
             {
-                text.Append($"  {name, -13} {Shown(value)}\n");
+                text.Append($"  {name, -13} {ToPrintable(value)}\n");
             }
         }
     }
 
     /// <summary>Formats a cluster's phase, summary and activity as one line.</summary>
     public static string Summarize(ClusterReport report) =>
-        $"{report.Cluster}: {report.PhaseText}: {report.Summary}{(report.Doing.Length > 0 ? $", {report.Doing}" : "")}";
+        $"{report.Cluster}: {report.PhaseText}: {report.Summary}{(report.Activity.Length > 0 ? $", {report.Activity}" : "")}";
 
     private static IEnumerable<TextCell[]> ListMembers(ClusterReport report, DateTimeOffset now)
     {
@@ -142,7 +147,7 @@ internal static class StatusText
         {
             var figures = names.Select(name => member.Figures.FirstOrDefault(figure => figure.Name == name)?.Text ?? "-");
             var health = new TextCell(member.Detail, member.Healthy ? TextColor.Green : TextColor.Red);
-            yield return [member.Name, member.Role, member.Version, AgeText.Since(member.Since, now), .. figures, health];
+            yield return [member.Name, member.Role, member.Version, AgeText.FormatSince(member.Since, now), .. figures, health];
         }
     }
 
@@ -157,15 +162,15 @@ internal static class StatusText
 
     private static string FormatTable(OperatorStatusDto status, TerminalColors colors, int? width)
     {
-        var hasSeveral = StatusFindings.HasSeveralRepositories(status);
+        var showsRepository = StatusFindings.HasSeveralRepositories(status);
         var rows = status
-            .Clusters!.Select(cluster => (Report: cluster.Read()!, Written: cluster))
-            .Where(cluster => cluster.Report is not null)
-            .OrderBy(cluster => cluster.Report, ReportOrder.ByTrouble)
-            .Select(cluster => Cells(cluster.Report, cluster.Written));
+            .Clusters!.Select(cluster => (StoreReport: cluster.ToReport()!, Written: cluster))
+            .Where(cluster => cluster.StoreReport is not null)
+            .OrderBy(cluster => cluster.StoreReport, ReportOrder.BySeverity)
+            .Select(cluster => CreateCells(cluster.StoreReport, cluster.Written));
         return TextTable.Format(
             [
-                ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. IfSeveral("REPOSITORY"), "ACTIVITY"],
+                ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. CreateRepositoryCell("REPOSITORY"), "ACTIVITY"],
                 .. rows,
             ],
             colors,
@@ -173,18 +178,18 @@ internal static class StatusText
             optional: ["DESIRED", "REPOSITORY", "SINCE"]
         );
 
-        TextCell[] IfSeveral(string repository) => hasSeveral ? [repository] : [];
+        TextCell[] CreateRepositoryCell(string repository) => showsRepository ? [repository] : [];
 
-        TextCell[] Cells(ClusterReport report, ClusterReportDto written) =>
+        TextCell[] CreateCells(ClusterReport report, ClusterReportDto dto) =>
             [
                 report.Cluster.ToString(),
-                new(report.PhaseText, ColoredText.ColorOf(report)),
-                AgeText.Since(report.PhaseTextSince, status.At),
+                new(report.PhaseText, ColoredText.GetColor(report)),
+                AgeText.FormatSince(report.PhaseTextSince, status.Timestamp),
                 report.Summary,
                 report.Desired,
                 report.CountDrift() is { } count ? $"{count}" : "unknown",
-                .. IfSeveral(written.Repository ?? ""),
-                DescribeDoing(report),
+                .. CreateRepositoryCell(dto.Repository ?? ""),
+                DescribeActivity(report),
             ];
     }
 
@@ -192,10 +197,10 @@ internal static class StatusText
     /// Returns the text for the ACTIVITY column. A repository error is not repeated in this column, because the full error is printed once
     /// above the table.
     /// </summary>
-    private static string DescribeDoing(ClusterReport report) =>
+    private static string DescribeActivity(ClusterReport report) =>
         report.Blocker?.Rule == ReconcileBlockers.DocumentUnread.Id
             ? $"{ReconcileBlockers.DocumentUnread.Id}: cannot read the repository"
-            : report.DoingInTable;
+            : report.ActivityInTable;
 
     /// <summary>
     /// Describes the repository and its tracked commit. That commit may be newer than the last commit that changed the cluster's manifest.
@@ -207,15 +212,15 @@ internal static class StatusText
             return null;
         }
 
-        var followed = repository.Revision is null ? repository.Name : $"{repository.Name} at {Short(repository.Revision)}";
-        return repository.Error is { } error ? $"{followed}, sync failed: {error}" : followed;
+        var description = repository.Revision is null ? repository.Name : $"{repository.Name} at {ShortenCommit(repository.Revision)}";
+        return repository.Error is { } error ? $"{description}, sync failed: {error}" : description;
     }
 
     private static string? DescribeRollout(RepositoryStatusDto repository) =>
-        repository.Rollout is { } rollout ? $"rollout of {repository.Name} at {Short(rollout.Revision)}, {rollout.Summary}" : null;
+        repository.Rollout is { } rollout ? $"rollout of {repository.Name} at {ShortenCommit(rollout.Revision)}, {rollout.Summary}" : null;
 
-    private static string Short(string? revision) => PlanText.ShortCommit(revision ?? "");
+    private static string ShortenCommit(string? revision) => PlanText.ShortenCommit(revision ?? "");
 
     /// <summary>Keeps a value on one line, so that it cannot break the layout.</summary>
-    private static string Shown(string text) => MarkdownText.Printable(text);
+    private static string ToPrintable(string text) => MarkdownText.ToPrintable(text);
 }

@@ -18,7 +18,7 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
     /// </summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
-    public static Command Suspend() =>
+    public static Command CreateSuspend() =>
         Create(
             "suspend",
             """
@@ -31,7 +31,7 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
             hasReason: true
         );
 
-    public static Command Resume() =>
+    public static Command CreateResume() =>
         Create("resume", "Let the operator make changes again after it was suspended or stopped manually.", hasReason: false);
 
     private static Command Create(string name, string description, bool hasReason)
@@ -39,18 +39,18 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         var command = new OperatorCommand(
             name,
             description,
-            OperatorCommand.Exit(ExitCode.Success, "the operator acknowledged the request"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not acknowledged the request yet")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the operator acknowledged the request"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the operator has not acknowledged the request yet")
         );
         const string Help = "Reason for the suspension, shown in the operator's status";
-        var option = hasReason ? command.AddOption<string>("--reason", Help).WithDefault(() => "") : null;
-        var options = new OperatorOptions(command);
+        var reasonOption = hasReason ? command.AddOption<string>("--reason", Help).WithDefault(() => "") : null;
+        var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed);
-                var run = new SuspendCommands(option is null ? null : parsed.GetRequiredValue(option), terminal);
-                return await run.SetAsync(running, cancellationToken);
+                using var client = options.CreateClient(parsed);
+                var suspension = new SuspendCommands(reasonOption is null ? null : parsed.GetRequiredValue(reasonOption), terminal);
+                return await suspension.SetSuspensionAsync(client, cancellationToken);
             }
         );
     }
@@ -58,56 +58,56 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
     /// <summary>
     /// Sets or removes the stop annotation for every shard. A failure for one shard does not affect the remaining shards.
     /// </summary>
-    private async Task<Verdict> SetAsync(OperatorShards running, CancellationToken cancellationToken)
+    private async Task<Verdict> SetSuspensionAsync(OperatorShards client, CancellationToken cancellationToken)
     {
-        var shards = await running.FindAllAsync(cancellationToken);
-        ApiServerProbe.PrintAddress(running.Named.Client, terminal);
+        var shards = await client.ListShardsAsync(cancellationToken);
+        ApiServerProbe.PrintAddress(client.SharedClient.Client, terminal);
 
         // The suspend command must not wait for an unresponsive operator. It queries the operator first only if the user specified a URL,
         // because the ConfigMap's name is then unknown. The resume command reports whether the operator was suspended.
-        var asksFirst = reason is null || !running.Named.IsFoundByLease;
-        var before = asksFirst
-            ? await Task.WhenAll(shards.Select(shard => shard.ReadAsync(cancellationToken).NullIfUnansweredAsync()))
+        var queriesFirst = reason is null || !client.SharedClient.IsFoundByLease;
+        var before = queriesFirst
+            ? await Task.WhenAll(shards.Select(shard => shard.ReadAsync(cancellationToken).IgnoreFailureAsync()))
             : new OperatorStatusDto?[shards.Count];
         var results = new List<Problem>();
         if (shards.Count > 1)
         {
             // All shards watch this ConfigMap, so the stop also applies to shards that are added later.
-            results.AddRange(await TryAnnotateAsync(running.Named.ConfigMapOf(status: null)) is { } refusal ? [refusal] : []);
+            results.AddRange(await TryAnnotateAsync(client.SharedClient.GetConfigMap(status: null)) is { } refusal ? [refusal] : []);
         }
 
-        results.AddRange(await Task.WhenAll(shards.Zip(before, SetOneAsync)));
+        results.AddRange(await Task.WhenAll(shards.Zip(before, UpdateShardAsync)));
         terminal.Print(results.Where(result => result.Verdict == Verdict.Done).Select(result => result.Text).Distinct());
         return Problem.Report(terminal, results.FindAll(result => result.Verdict != Verdict.Done));
 
-        async Task<Problem> SetOneAsync(OperatorClient shard, OperatorStatusDto? status)
+        async Task<Problem> UpdateShardAsync(OperatorClient shard, OperatorStatusDto? status)
         {
-            var map = shard.ConfigMapOf(status);
-            if (await TryAnnotateAsync(map) is { } refusal)
+            var configMap = shard.GetConfigMap(status);
+            if (await TryAnnotateAsync(configMap) is { } refusal)
             {
                 return refusal;
             }
 
-            if (await WaitAsync(shard, cancellationToken) is { } unanswered)
+            if (await WaitForAcknowledgementAsync(shard, cancellationToken) is { } waitError)
             {
                 var request = reason is null ? "resume" : "suspend";
-                return new(Verdict.Waiting, $"The {request} request was saved in ConfigMap {map}. {unanswered}");
+                return new(Verdict.Waiting, $"The {request} request was saved in ConfigMap {configMap}. {waitError}");
             }
 
-            var resumed = status is { Operator.Stopped: null } ? "The operator was not suspended" : "The operator has resumed";
-            return new(Verdict.Done, reason is null ? resumed : $"All changes are suspended: {StopSwitch.Shown(reason)}");
+            var resumeMessage = status is { Operator.Stopped: null } ? "The operator was not suspended" : "The operator has resumed";
+            return new(Verdict.Done, reason is null ? resumeMessage : $"All changes are suspended: {StopSwitch.FormatMessage(reason)}");
         }
 
-        async Task<Problem?> TryAnnotateAsync(OperatorConfigMap map)
+        async Task<Problem?> TryAnnotateAsync(OperatorConfigMap configMap)
         {
             try
             {
-                await map.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
+                await configMap.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
                 return null;
             }
-            catch (CommandException refused)
+            catch (CommandException exception)
             {
-                return new(Verdict.Unknown, refused.Message);
+                return new(Verdict.Unknown, exception.Message);
             }
         }
     }
@@ -115,16 +115,16 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
     /// <summary>
     /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
     /// </summary>
-    private async Task<string?> WaitAsync(OperatorClient shard, CancellationToken cancellationToken)
+    private async Task<string?> WaitForAcknowledgementAsync(OperatorClient shard, CancellationToken cancellationToken)
     {
         try
         {
             var (isMet, _) = await shard.WaitAsync(IsAcknowledged, ResponseTimeout, cancellationToken);
             return isMet ? null : $"The operator did not acknowledge the request within {ResponseTimeout.TotalSeconds:0} s";
         }
-        catch (CommandException silent)
+        catch (CommandException exception)
         {
-            return silent.Message;
+            return exception.Message;
         }
 
         bool IsAcknowledged(OperatorStatusDto status) => (status.Operator?.Stopped is null) == (reason is null);

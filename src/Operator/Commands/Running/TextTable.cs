@@ -17,16 +17,16 @@ internal static class TextTable
     /// <param name="optional">The headers of the columns to hide if the table is too wide, least important first.</param>
     public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors, int? width = null, string[]? optional = null)
     {
-        var shown = rows.Select(row => row.Select(cell => cell with { Text = MarkdownText.Printable(cell.Text) }).ToArray()).ToList();
-        var widths = shown[0].Select((_, column) => shown.Max(row => row[column].Text.Length)).ToArray();
+        var table = rows.Select(row => row.Select(cell => cell with { Text = MarkdownText.ToPrintable(cell.Text) }).ToArray()).ToList();
+        var widths = table[0].Select((_, column) => table.Max(row => row[column].Text.Length)).ToArray();
         if (width is { } limit)
         {
-            var indexes = (optional ?? []).Select(header => Array.FindIndex(shown[0], cell => cell.Text == header));
+            var indexes = (optional ?? []).Select(header => Array.FindIndex(table[0], cell => cell.Text == header));
             widths = ColumnWidths.Fit(widths, limit, indexes.Where(index => index >= 0));
         }
 
         var text = new StringBuilder();
-        foreach (var row in shown)
+        foreach (var row in table)
         {
             var cells = row.Zip(widths).Where(pair => pair.Second > 0).Select(pair => FormatCell(pair.First, pair.Second, colors));
             text.Append(string.Join(Separator, cells).TrimEnd()).Append('\n');
@@ -39,7 +39,7 @@ internal static class TextTable
     private static string FormatCell(TextCell cell, int width, TerminalColors colors)
     {
         var text = cell.Text.Length > width ? Truncate(cell.Text, width) : cell.Text;
-        return colors.Write(text, cell.Color) + new string(' ', width - text.Length);
+        return colors.Colorize(text, cell.Color) + new string(' ', width - text.Length);
     }
 
     private static string Truncate(string text, int width)

@@ -7,9 +7,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Implements <c>wait</c>, which blocks until a cluster matches its manifest in Git.</summary>
-internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, string? revision, TimeSpan timeout)
+internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, string? revision, TimeSpan timeout)
 {
-    private const string Unanswered = "waiting for the operator to respond";
+    private const string NoResponseMessage = "waiting for the operator to respond";
 
     /// <summary>How long to wait for the first response from an operator that may still be starting.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
@@ -17,8 +17,8 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
     /// <summary>The time in which a cluster can still report its status after earlier clusters have used up the timeout.</summary>
     private static readonly TimeSpan MinimumTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly ProgressLine _line = ProgressLine.OnConsole();
-    private (WaitProgress Progress, long At)? _lastAnswer;
+    private readonly ProgressLine _line = ProgressLine.CreateForConsole();
+    private (WaitProgress Progress, long At)? _lastResponse;
 
     public static Command Create()
     {
@@ -32,9 +32,9 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
             immediately if a new commit is required. A commit is required if a manifest or rule has an error, an
             approval is missing, or the cluster is suspended.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the cluster has converged"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the cluster was still progressing at the timeout"),
-            OperatorCommand.Exit(ExitCode.Blocked, "the cluster needs a new commit or was still blocked at the timeout")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the cluster has converged"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the cluster was still progressing at the timeout"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "the cluster needs a new commit or was still blocked at the timeout")
         );
         var revision = command.AddOption<string?>(
             "--revision",
@@ -49,24 +49,26 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
         var clusters = command.AddArgument<string[]>(ClusterArgument.Name, $"{ClusterArgument.Syntax}. You can specify several clusters");
         clusters.Arity = ArgumentArity.OneOrMore;
         var @namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
-        var options = new OperatorOptions(command);
+        var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed);
+                using var shards = options.CreateClient(parsed);
                 var keys = Array.ConvertAll(
                     parsed.GetRequiredValue(clusters),
-                    named => ClusterSelection.Parse(named, parsed.GetValue(@namespace)).Cluster!.Value
+                    name => ClusterSelection.Parse(name, parsed.GetValue(@namespace)).Cluster!.Value
                 );
-                var left = parsed.GetValue(timeout);
+                var timeLeft = parsed.GetValue(timeout);
                 var verdicts = new List<Verdict>();
                 foreach (var key in keys)
                 {
-                    var began = TimeProvider.System.GetTimestamp();
-                    var shard = await running.FindAsync(key, cancellationToken);
-                    verdicts.Add(await new WaitCommand(shard, key, parsed.GetValue(revision), left).RunAsync(terminal, cancellationToken));
-                    left -= TimeProvider.System.GetElapsedTime(began);
-                    left = left < MinimumTimeout ? MinimumTimeout : left;
+                    var startedAt = TimeProvider.System.GetTimestamp();
+                    var shard = await shards.FindShardAsync(key, cancellationToken);
+                    verdicts.Add(
+                        await new WaitCommand(shard, key, parsed.GetValue(revision), timeLeft).RunAsync(terminal, cancellationToken)
+                    );
+                    timeLeft -= TimeProvider.System.GetElapsedTime(startedAt);
+                    timeLeft = timeLeft < MinimumTimeout ? MinimumTimeout : timeLeft;
                 }
 
                 return verdicts.Max();
@@ -81,66 +83,72 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
         {
             progress = await WaitAsync(cancellationToken);
         }
-        catch (OperatorUnresponsiveException silent) when (_lastAnswer is var (last, at))
+        catch (OperatorUnresponsiveException exception) when (_lastResponse is var (last, receivedAt))
         {
-            var age = AgeText.Format(TimeProvider.System.GetElapsedTime(at));
-            throw new OperatorUnresponsiveException($"{silent.Message.TrimEnd('.')}. Last reported status ({age} ago): {last.Text}");
+            var age = AgeText.Format(TimeProvider.System.GetElapsedTime(receivedAt));
+            throw new OperatorUnresponsiveException($"{exception.Message.TrimEnd('.')}. Last reported status ({age} ago): {last.Text}");
         }
         finally
         {
-            _line.End();
+            _line.Clear();
         }
 
-        var text = terminal.Colors.Write(progress.Text, ColoredText.ColorOf(progress.Verdict));
+        var text = terminal.Colors.Colorize(progress.Text, ColoredText.GetColor(progress.Verdict));
         terminal.Print($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {_line.Elapsed})");
-        terminal.Print([.. progress.LeftOut.Select(fault => $"  {fault}"), progress.Remediation]);
+        terminal.Print([.. progress.SkippedErrors.Select(error => $"  {error}"), progress.Remediation]);
         return progress.Verdict;
     }
 
     private async Task<WaitProgress> WaitAsync(CancellationToken cancellationToken)
     {
-        var first = await ReadCertainAsync(cancellationToken);
-        var began = TimeProvider.System.GetTimestamp();
+        var initialStatus = await ReadConclusiveStatusAsync(cancellationToken);
+        var startedAt = TimeProvider.System.GetTimestamp();
 
         // Force a poll, because the user may have pushed just after the operator last read the repository.
-        var polling = WaitProgress.Polling(cluster);
-        var needsPoll = revision is null || WaitProgress.IsPast(first, revision);
-        if (needsPoll && !await running.WaitForPollAsync(timeout, () => _line.Show(polling.Text), cancellationToken))
+        var polling = WaitProgress.CreatePolling(cluster);
+        var needsPoll = revision is null || WaitProgress.IsPastRevision(initialStatus, revision);
+        if (needsPoll && !await client.WaitForPollAsync(timeout, () => _line.Show(polling.Text), cancellationToken))
         {
             return polling;
         }
 
         if (revision is null)
         {
-            _ = new ClusterSelection(cluster, Namespace: null).Select(await ReadCertainAsync(cancellationToken));
+            _ = new ClusterSelection(cluster, Namespace: null).Select(await ReadConclusiveStatusAsync(cancellationToken));
         }
 
-        var left = timeout - TimeProvider.System.GetElapsedTime(began);
-        await running.WaitAsync(IsFinal, left, cancellationToken, revision);
-        return _lastAnswer!.Value.Progress;
+        var timeLeft = timeout - TimeProvider.System.GetElapsedTime(startedAt);
+        await client.WaitAsync(ShowAndCheckProgress, timeLeft, cancellationToken, revision);
+        return _lastResponse!.Value.Progress;
     }
 
     /// <summary>
     /// Does not fail immediately if the cluster is unknown or the operator does not respond. The cluster may be in a commit that was just
     /// pushed, and the operator may still be starting.
     /// </summary>
-    private async Task<OperatorStatusDto> ReadCertainAsync(CancellationToken cancellationToken)
+    private async Task<OperatorStatusDto> ReadConclusiveStatusAsync(CancellationToken cancellationToken)
     {
         var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
-        var (_, status) = await running.WaitAsync(IsCertain, limit, cancellationToken, revision, () => _line.Show(Unanswered));
+        var (_, status) = await client.WaitAsync(
+            RecordAndCheckStatus,
+            limit,
+            cancellationToken,
+            revision,
+            () => _line.Show(NoResponseMessage)
+        );
         return status;
     }
 
-    private WaitProgress Record(OperatorStatusDto status)
+    private WaitProgress RecordProgress(OperatorStatusDto status)
     {
         var progress = WaitProgress.FromStatus(status, cluster, revision);
-        _lastAnswer = (progress, TimeProvider.System.GetTimestamp());
+        _lastResponse = (progress, TimeProvider.System.GetTimestamp());
         return progress;
     }
 
-    private bool IsFinal(OperatorStatusDto status)
+    private bool ShowAndCheckProgress(OperatorStatusDto status)
     {
-        var progress = Record(status);
+        var progress = RecordProgress(status);
         if (!progress.IsFinal)
         {
             _line.Show(progress.Text);
@@ -149,9 +157,9 @@ internal sealed class WaitCommand(OperatorClient running, ClusterKey cluster, st
         return progress.IsFinal;
     }
 
-    private bool IsCertain(OperatorStatusDto status)
+    private bool RecordAndCheckStatus(OperatorStatusDto status)
     {
-        Record(status);
-        return revision is not null || WaitProgress.IsCertain(status, cluster);
+        RecordProgress(status);
+        return revision is not null || WaitProgress.IsExistenceKnown(status, cluster);
     }
 }

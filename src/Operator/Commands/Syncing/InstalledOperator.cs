@@ -26,7 +26,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as "
         + "default, and set leaderElection.enabled to false";
 
-    private readonly (string Namespace, string Name) _own = configuration.LeaderElection.SharedObject(
+    private readonly (string Namespace, string Name) _ownLease = configuration.LeaderElection.GetLeaseKey(
         configuration.OperatorId,
         configuration.Kubeconfig
     );
@@ -34,7 +34,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
     private V1Lease? _lease;
 
     /// <summary>True if the Lease was held when the command read it. A slow query can outlast the renewal that was read.</summary>
-    private bool _isHeld;
+    private bool _isLeaseHeld;
 
     /// <summary>The status of the installed operator, or null if it does not respond.</summary>
     private OperatorStatusDto? _status;
@@ -44,7 +44,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
     /// <summary>True if the command must acquire its own Lease before it changes anything.</summary>
     private bool UsesElection => configuration.LeaderElection.IsEnabled(configuration.Kubeconfig);
 
-    private string Namespace => _lease?.Namespace() ?? (IsNamespaceSet ? _own.Namespace : OperatorOptions.Namespace);
+    private string Namespace => _lease?.Namespace() ?? (IsNamespaceSet ? _ownLease.Namespace : OperatorConnectionOptions.Namespace);
 
     private string Name => $"{Namespace}/{configuration.OperatorId}";
 
@@ -55,9 +55,12 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         try
         {
             _lease = await FindLeaseAsync(cancellationToken);
-            _isHeld = IsHeld(_lease);
-            var names = Shard.HoldingLease(_lease?.Spec?.HolderIdentity).Select(shard => shard.InstanceOf(_own.Name)).Prepend(_own.Name);
-            foreach (var (@namespace, name) in names.Select(name => (Namespace, name)).Append(_own).Distinct())
+            _isLeaseHeld = IsHeld(_lease);
+            var names = Shard
+                .ListFromHolder(_lease?.Spec?.HolderIdentity)
+                .Select(shard => shard.GetInstanceName(_ownLease.Name))
+                .Prepend(_ownLease.Name);
+            foreach (var (@namespace, name) in names.Select(name => (Namespace, name)).Append(_ownLease).Distinct())
             {
                 // The role of a namespace-scoped operator permits listing this ConfigMap by name, but does not permit getting it.
                 var maps = await client.CoreV1.ListNamespacedConfigMapAsync(
@@ -69,7 +72,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
                 {
                     return new(
                         Verdict.Blocked,
-                        $"Cannot sync, because {StopSwitch.Shown(reason)}. To end the emergency stop, run "
+                        $"Cannot sync, because {StopSwitch.FormatMessage(reason)}. To end the emergency stop, run "
                             + $"kubectl -n {@namespace} annotate configmap {name} {StopSwitch.Annotation}-"
                     );
                 }
@@ -77,16 +80,16 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
             return null;
         }
-        catch (HttpOperationException refused)
+        catch (HttpOperationException exception)
         {
-            var failure = new KubernetesCallException($"check whether operator {Name} is running or stopped", refused);
+            var failure = new KubernetesCallException($"check whether operator {Name} is running or stopped", exception);
             throw new CommandException($"{failure.Message}. Grant this permission. {SeparateHint}");
         }
     }
 
     /// <summary>Reads the status of the installed operator, unless the operator has released its Lease.</summary>
     /// <exception cref="CommandException">The operator holds its Lease, but the command cannot query the operator.</exception>
-    public async Task QueryAsync(CancellationToken cancellationToken)
+    public async Task LoadStatusAsync(CancellationToken cancellationToken)
     {
         // A Lease that seems to have expired does not skip the query, because the local clock may be ahead.
         if (string.IsNullOrEmpty(_lease?.Spec?.HolderIdentity))
@@ -95,12 +98,12 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         }
 
         // A viewer token can hide repositories, so a status that was read with a token cannot prove that the clusters are unrelated.
-        using var running = new OperatorShards(
-            new(Name, null, configuration.Kubeconfig, configuration.Context, TimeProvider.System) { LeaseAt = (Namespace, _own.Name) }
+        using var shards = new OperatorShards(
+            new(Name, null, configuration.Kubeconfig, configuration.Context, TimeProvider.System) { LeaseKey = (Namespace, _ownLease.Name) }
         );
-        _status = OperatorConnection.Token is null ? await running.ReadAsync(cancellationToken).NullIfUnansweredAsync() : null;
-        var waitsForLease = UsesElection && Namespace == _own.Namespace;
-        if (_status is null && _isHeld && !waitsForLease)
+        _status = OperatorConnection.Token is null ? await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync() : null;
+        var waitsForLease = UsesElection && Namespace == _ownLease.Namespace;
+        if (_status is null && _isLeaseHeld && !waitsForLease)
         {
             var fix = OperatorConnection.Token is null
                 ? $"Check that the operator sets http.listen, and grant get and create on pods/portforward in namespace {Namespace}"
@@ -125,36 +128,36 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
             return;
         }
 
-        var urls = configuration.Repositories.SelectMany(own => own.FormerUrls.Append(own.Url)).Select(RepositoryUrl.IdentityOf);
-        if (status.Repositories?.Find(other => urls.Contains(RepositoryUrl.IdentityOf(other.Url ?? ""))) is { } shared)
+        var urls = configuration.Repositories.SelectMany(entry => entry.FormerUrls.Append(entry.Url)).Select(RepositoryUrl.GetIdentity);
+        if (status.Repositories?.Find(other => urls.Contains(RepositoryUrl.GetIdentity(other.Url ?? ""))) is { } sharedRepository)
         {
-            throw Refuse($"follows {shared.Url}. {Fix}");
+            throw CreateRefusal($"follows {sharedRepository.Url}. {Fix}");
         }
 
-        if (status.Repositories?.Find(other => other.Polled is null) is { } unread)
+        if (status.Repositories?.Find(other => other.Polled is null) is { } unreadRepository)
         {
-            throw Refuse($"has not read repository {unread.Name}, which might define the same clusters. {SeparateHint}");
+            throw CreateRefusal($"has not read repository {unreadRepository.Name}, which might define the same clusters. {SeparateHint}");
         }
 
         foreach (var repository in repositories)
         {
             var (documents, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
-            var defined = documents.Select(entry => $"{entry.Cluster}").Concat(findings.Select(found => $"{found.Subject}")).ToHashSet();
+            var keys = documents.Select(entry => $"{entry.Cluster}").Concat(findings.Select(finding => $"{finding.Subject}")).ToHashSet();
             if (
-                status.Reports.FirstOrDefault(one => one.Phase != ClusterPhase.Orphaned && defined.Contains($"{one.Cluster}")) is
-                { } managed
+                status.Reports.FirstOrDefault(report => report.Phase != ClusterPhase.Orphaned && keys.Contains($"{report.Cluster}")) is
+                { } managedReport
             )
             {
-                throw Refuse($"manages {managed.Cluster}. {Fix}");
+                throw CreateRefusal($"manages {managedReport.Cluster}. {Fix}");
             }
         }
 
-        CommandException Refuse(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
+        CommandException CreateRefusal(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
     }
 
     private static bool IsHeld(V1Lease? lease) =>
-        lease?.Spec is { HolderIdentity.Length: > 0, RenewTime: { } renewed, LeaseDurationSeconds: { } seconds }
-        && TimeProvider.System.GetUtcNow() - renewed < TimeSpan.FromSeconds(seconds);
+        lease?.Spec is { HolderIdentity.Length: > 0, RenewTime: { } renewTime, LeaseDurationSeconds: { } seconds }
+        && TimeProvider.System.GetUtcNow() - renewTime < TimeSpan.FromSeconds(seconds);
 
     /// <summary>
     /// Searches all namespaces for the Lease if that is permitted. Otherwise, checks only the expected namespace. The user can skip the
@@ -168,30 +171,30 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         }
 
         var leases = client.CoordinationV1;
-        var all = IsNamespaceSet
+        var allLeases = IsNamespaceSet
             ? null
             : await leases
-                .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_own.Name}", cancellationToken: cancellationToken)
-                .NullIfAsync(HttpStatusCode.Forbidden);
+                .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_ownLease.Name}", cancellationToken: cancellationToken)
+                .IgnoreStatusAsync(HttpStatusCode.Forbidden);
 
         // The command's own Lease can remain from an earlier run. If an operator holds that Lease, the election stops the command.
-        var others = all?.Items.Where(lease => !UsesElection || lease.Namespace() != _own.Namespace).ToList();
-        if (others is { Count: > 1 })
+        var candidates = allLeases?.Items.Where(lease => !UsesElection || lease.Namespace() != _ownLease.Namespace).ToList();
+        if (candidates is { Count: > 1 })
         {
             // An earlier run with leader election leaves a released Lease in the command's own namespace.
-            others.RemoveAll(lease => lease.Namespace() == _own.Namespace && !IsHeld(lease));
+            candidates.RemoveAll(lease => lease.Namespace() == _ownLease.Namespace && !IsHeld(lease));
         }
 
-        return others switch
+        return candidates switch
         {
             null => await leases
-                .ReadNamespacedLeaseAsync(_own.Name, Namespace, cancellationToken: cancellationToken)
-                .NullIfAsync(HttpStatusCode.NotFound),
-            { Count: > 1 } several => throw new CommandException(
-                $"Cannot identify the installed operator, because the Lease {_own.Name} exists in several namespaces: "
-                    + $"{string.Join(", ", several.Select(lease => lease.Namespace()))}. Select one with leaderElection.namespace"
+                .ReadNamespacedLeaseAsync(_ownLease.Name, Namespace, cancellationToken: cancellationToken)
+                .IgnoreStatusAsync(HttpStatusCode.NotFound),
+            { Count: > 1 } duplicates => throw new CommandException(
+                $"Cannot identify the installed operator, because the Lease {_ownLease.Name} exists in several namespaces: "
+                    + $"{string.Join(", ", duplicates.Select(lease => lease.Namespace()))}. Select one with leaderElection.namespace"
             ),
-            var found => found.SingleOrDefault(),
+            var matches => matches.SingleOrDefault(),
         };
     }
 }

@@ -23,9 +23,9 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
             that operator is running and manages one of the same repositories or clusters. The command finds the
             operator through its Lease, so it cannot detect an operator that runs without leader election.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "all clusters have converged"),
-            OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing or waiting for its wave"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a cluster is blocked, a manifest is invalid or an emergency stop is active")
+            OperatorCommand.DescribeExit(ExitCode.Success, "all clusters have converged"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "a cluster is still progressing or waiting for its wave"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a cluster is blocked, a manifest is invalid or an emergency stop is active")
         );
         var timeout = command.AddOption<int>("--timeout", "Seconds to wait for the clusters to converge").WithDefault(() => 600);
         var options = new ConfigurationOptions(command, modules);
@@ -38,28 +38,28 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
     private async Task<Verdict> RunAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
-        var installed = new InstalledOperator(client, configuration);
-        if (await installed.FindStopAsync(cancellationToken) is { } stop)
+        var installation = new InstalledOperator(client, configuration);
+        if (await installation.FindStopAsync(cancellationToken) is { } stop)
         {
             return Problem.Report(terminal, stop);
         }
 
-        await installed.QueryAsync(cancellationToken);
+        await installation.LoadStatusAsync(cancellationToken);
         using var loggers = OperatorLogging.Create((LogLevel)configuration.Logging.Level);
         await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
-        await services.GetRequiredService<BackgroundWork>().StartWithinAsync(KubernetesAccess.Timeout, cancellationToken);
-        await installed.EnsureUnrelatedAsync(services.GetByRepository<RepositoryFollower>().Values, cancellationToken);
-        await using var leadership = await AcquireAsync(services.GetRequiredService<LeaseElections>(), cancellationToken);
+        await services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);
+        await installation.EnsureUnrelatedAsync(services.GetByRepository<RepositoryFollower>().Values, cancellationToken);
+        await using var leadership = await AcquireLeaseAsync(services.GetRequiredService<LeaseElections>(), cancellationToken);
 
         // The supervisor is disposed first, so the reconcile loops stop before the Lease is released.
         await using var clusters = services.GetRequiredService<ClusterSupervisor>();
         var run = services.Create<SyncRun>();
         await run.ReconcileAsync(timeout, leadership.Lost, cancellationToken);
-        return run.Print(terminal);
+        return run.PrintResult(terminal);
     }
 
     /// <exception cref="CommandException">Another operator is active.</exception>
-    private async Task<LeadershipSession> AcquireAsync(LeaseElections elections, CancellationToken cancellationToken)
+    private async Task<LeadershipSession> AcquireLeaseAsync(LeaseElections elections, CancellationToken cancellationToken)
     {
         // If the last holder was killed, the Lease must expire first.
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -28,11 +28,12 @@ internal sealed class SyncRun(
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    private IEnumerable<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> Snapshot =>
+    private IEnumerable<(ClusterKey Cluster, ClusterReport? StoreReport, bool IsPending)> Snapshot =>
         repositories.Values.SelectMany(repository => state.Clusters.TakeSnapshot(repository.Name));
 
     /// <summary>A cluster whose wave has just started still has its old report, so the supervisor alone would consider it idle.</summary>
-    private bool IsIdle => !Snapshot.Any(one => one.IsPending || one.Report?.Phase == ClusterPhase.Progressing) && clusters.IsIdle;
+    private bool IsIdle =>
+        !Snapshot.Any(entry => entry.IsPending || entry.StoreReport?.Phase == ClusterPhase.Progressing) && clusters.IsIdle;
 
     /// <summary>Reconciles and then writes the status to Git. After a timeout, the reports show which clusters are still busy.</summary>
     /// <param name="leaseLost">Completes if another process takes the Lease.</param>
@@ -40,12 +41,14 @@ internal sealed class SyncRun(
     {
         foreach (var repository in repositories.Values)
         {
-            await repository.PassAsync(cancellationToken);
+            await repository.SyncAsync(cancellationToken);
         }
 
         var deadline = Now + timeout;
         using var timer = new PeriodicTimer(Interval);
-        while (await AdvanceAsync(deadline, cancellationToken) && Now < deadline && await timer.WaitForNextTickAsync(cancellationToken))
+        while (
+            await AdvanceRolloutsAsync(deadline, cancellationToken) && Now < deadline && await timer.WaitForNextTickAsync(cancellationToken)
+        )
         {
             if (leaseLost.IsCompleted)
             {
@@ -59,20 +62,20 @@ internal sealed class SyncRun(
         }
     }
 
-    public Verdict Print(Terminal terminal)
+    public Verdict PrintResult(Terminal terminal)
     {
         var problems = new List<Problem>();
         var verdicts = new List<Verdict>();
         foreach (var (name, report) in repositories.Values.Select(repository => (repository.Name, repository.Report)))
         {
-            problems.AddRange(report.Findings.Select(finding => new Problem(Verdicts.Of(finding), finding.ToString())));
+            problems.AddRange(report.Findings.Select(finding => new Problem(Verdicts.From(finding), finding.ToString())));
             problems.AddRange(report.Error is null ? [] : [new(Verdict.Unknown, $"repository {name}: {report.Error}")]);
             problems.AddRange(
-                state.NotWritten.TryGetValue(name, out var error)
+                state.StatusWriteErrors.TryGetValue(name, out var error)
                     ? [new(Verdict.Unknown, $"repository {name}: cannot write the status: {error}")]
                     : []
             );
-            problems.AddRange(Problem.OfRollout(name, RolloutReportDto.FromReport(report.Rollout)));
+            problems.AddRange(Problem.FromRollout(name, RolloutReportDto.FromReport(report.Rollout)));
         }
 
         foreach (var (cluster, report, isPending) in Snapshot)
@@ -86,8 +89,8 @@ internal sealed class SyncRun(
             }
 
             terminal.Print(StatusText.Summarize(report), report.Blocker is { } blocker ? $"  {blocker.Remediation}" : null);
-            problems.AddRange(report.LeftOut.Select(Problem.Skipped));
-            verdicts.Add(VerdictOf(report));
+            problems.AddRange(report.Skipped.Select(Problem.FromSkipped));
+            verdicts.Add(GetVerdict(report));
         }
 
         return verdicts.Count + problems.Count == 0
@@ -96,21 +99,21 @@ internal sealed class SyncRun(
     }
 
     /// <summary>Starts the waves that are ready, and returns whether more progress is possible before the deadline.</summary>
-    private async Task<bool> AdvanceAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
+    private async Task<bool> AdvanceRolloutsAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
     {
         // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
         var isBusy = !IsIdle;
-        foreach (var repository in repositories.Values.Where(one => one.Report.Rollout is not null && MayContinue(one.Report.Error)))
+        foreach (var repository in repositories.Values.Where(entry => entry.Report.Rollout is not null && MayContinue(entry.Report.Error)))
         {
             var rollout = rollouts[repository.Name];
-            if (rollout.IsNews || rollout.Due <= Now)
+            if (rollout.HasOutcomeChanged || rollout.DueAt <= Now)
             {
                 await Task.Delay(repository.Report.Error is null ? TimeSpan.Zero : PauseAfterFailedPoll, cancellationToken);
-                await repository.PassAsync(cancellationToken);
+                await repository.SyncAsync(cancellationToken);
                 isBusy = true;
             }
 
-            isBusy |= rollout.Due < deadline && rollout.Report?.Waves.Any(wave => wave.Begun < wave.Clusters) == true;
+            isBusy |= rollout.DueAt < deadline && rollout.Report?.Waves.Any(wave => wave.Begun < wave.Clusters) == true;
         }
 
         return isBusy;
@@ -121,11 +124,11 @@ internal sealed class SyncRun(
         error?.Split(':')[0] is null or nameof(SyncErrorKind.Unreachable) or nameof(SyncErrorKind.TimedOut) or nameof(SyncErrorKind.Busy);
 
     /// <summary>Suspended and orphaned clusters count as done, because the user excluded them from reconciliation in Git.</summary>
-    private static Verdict VerdictOf(ClusterReport report) =>
+    private static Verdict GetVerdict(ClusterReport report) =>
         report switch
         {
             { Phase: ClusterPhase.Suspended or ClusterPhase.Orphaned } => Verdict.Done,
-            _ when report.Blocker?.Kind == AdmissionBlockers.WaveNotBegun => Verdict.Waiting,
-            _ => Verdicts.AfterWaiting(report),
+            _ when report.Blocker?.Kind == AdmissionBlockers.WaveNotStarted => Verdict.Waiting,
+            _ => Verdicts.FromFinalReport(report),
         };
 }

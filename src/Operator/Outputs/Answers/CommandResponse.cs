@@ -34,14 +34,14 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     public string? VerboseText { get; init; }
 
     public static CommandResponse FromPlan(PlanView plan, bool isVerbose = false) =>
-        new(ToReleased(plan.Forecast), plan.Text, plan.Markdown, WriteJson(plan))
+        new(ToCompatibleVerdict(plan.Forecast), plan.Text, plan.Markdown, WriteJson(plan))
         {
             ExactVerdict = plan.Verdict,
             NeedsCommit = plan.Forecast.NeedsCommit,
             VerboseText = isVerbose && plan.Forecast.Faults is not null ? PlanText.Write(plan.Forecast, verbose: true) : null,
         };
 
-    private static PlanVerdict ToReleased(PlanForecast plan) =>
+    private static PlanVerdict ToCompatibleVerdict(PlanForecast plan) =>
         plan.Verdict switch
         {
             PlanVerdict.NothingToDo or PlanVerdict.Changes or PlanVerdict.Refused => plan.Verdict,
@@ -52,13 +52,13 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     /// <summary>Limits <c>verdict</c> to the values that existing scripts know, and puts any other value in <c>verdictDetail</c>.</summary>
     private static string WriteJson(PlanView plan)
     {
-        var released = ToReleased(plan.Forecast);
-        if (released == plan.Verdict)
+        var compatibleVerdict = ToCompatibleVerdict(plan.Forecast);
+        if (compatibleVerdict == plan.Verdict)
         {
             return plan.Json;
         }
 
-        var json = JsonNode.Parse(PlanJson.Write(plan.Forecast with { Verdict = released }))!;
+        var json = JsonNode.Parse(PlanJson.Write(plan.Forecast with { Verdict = compatibleVerdict }))!;
         json["verdictDetail"] = JsonNamingPolicy.KebabCaseLower.ConvertName(plan.Verdict.ToString());
         return json.ToJsonString(Indented) + "\n";
     }

@@ -35,58 +35,59 @@ internal sealed class CommandRoutes(
 
     private const string Cluster = "/api/clusters/{domain}/{namespace}/{name}";
 
-    public static string PathOf(ClusterKey cluster, string question) =>
+    public static string GetPath(ClusterKey cluster, string query) =>
         $"/api/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/"
-        + $"{Uri.EscapeDataString(cluster.Name)}/{question}";
+        + $"{Uri.EscapeDataString(cluster.Name)}/{query}";
 
     /// <summary>Renders a cluster's drift in every output format.</summary>
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
-    public static CommandResponse DriftOf(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
+    public static CommandResponse RenderDrift(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
-        var withoutDrift = drifts.Any(entry => entry.Fact.IsNotChecked) ? PlanVerdict.Waits : PlanVerdict.NothingToDo;
+        var noDriftVerdict = drifts.Any(entry => entry.Fact.IsNotChecked) ? PlanVerdict.Waits : PlanVerdict.NothingToDo;
         return new(
-            drifts.Any(entry => entry.IsOpen) ? PlanVerdict.Changes : withoutDrift,
-            DriftFiles.Text(cluster, drifts, isConverged),
-            DriftFiles.Markdown(cluster, drifts, isConverged),
-            DriftFiles.Json(cluster, drifts)
+            drifts.Any(entry => entry.IsOpen) ? PlanVerdict.Changes : noDriftVerdict,
+            DriftFiles.RenderText(cluster, drifts, isConverged),
+            DriftFiles.RenderMarkdown(cluster, drifts, isConverged),
+            DriftFiles.RenderJson(cluster, drifts)
         );
     }
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet(Settings, (HttpContext context) => Results.Text(SettingsFor(ViewerFilter.GetViewer(context)), "application/yaml"));
+        routes.MapGet(Settings, (HttpContext context) => Results.Text(RenderSettings(ViewerFilter.GetViewer(context)), "application/yaml"));
         routes.MapGet(
             $"{Cluster}/{Explanation}",
             (HttpContext context, string domain, string @namespace, string name) =>
-                Find(context, new(domain, @namespace, name))?.Explain(new(domain, @namespace, name)) is { } text
+                FindVisibleDomain(context, new(domain, @namespace, name))?.Explain(new(domain, @namespace, name)) is { } text
                     ? Results.Text(text)
                     : NotFound
         );
         routes.MapGet(
             $"{Cluster}/{Plan}",
             (HttpContext context, string domain, string @namespace, string name, bool? verbose) =>
-                Find(context, new(domain, @namespace, name))?.Plan(new(domain, @namespace, name)) is { } plan
-                    ? Json(CommandResponse.FromPlan(plan, isVerbose: verbose == true))
+                FindVisibleDomain(context, new(domain, @namespace, name))?.Plan(new(domain, @namespace, name)) is { } plan
+                    ? ToJsonResult(CommandResponse.FromPlan(plan, isVerbose: verbose == true))
                     : NotFound
         );
         routes.MapGet(
             $"{Cluster}/{Drift}",
             (HttpContext context, string domain, string @namespace, string name) =>
-                IsSeen(ViewerFilter.GetViewer(context), new(domain, @namespace, name))
+                IsVisible(ViewerFilter.GetViewer(context), new(domain, @namespace, name))
                 && state.Clusters.Find(new(domain, @namespace, name)) is var (_, report)
-                    ? Json(DriftOf(report.Cluster, report.Drifts, report.Phase == ClusterPhase.Converged))
+                    ? ToJsonResult(RenderDrift(report.Cluster, report.Drifts, report.Phase == ClusterPhase.Converged))
                     : NotFound
         );
     }
 
     private static IResult NotFound => Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound);
 
-    private static IResult Json(CommandResponse answer) => Results.Json(answer, OperatorStatusDto.Json);
+    private static IResult ToJsonResult(CommandResponse response) => Results.Json(response, OperatorStatusDto.Json);
 
-    private string SettingsFor(Viewer viewer) => settings(viewer.Sees, viewer.Repositories is { } seen ? NamespacesOf(seen) : null);
+    private string RenderSettings(Viewer viewer) =>
+        settings(viewer.CanView, viewer.Repositories is { } names ? ListNamespaces(names) : null);
 
     /// <summary>Returns the namespaces that contain clusters of the given repositories.</summary>
-    private HashSet<string> NamespacesOf(IEnumerable<string> repositories) =>
+    private HashSet<string> ListNamespaces(IEnumerable<string> repositories) =>
         [
             .. repositories
                 .SelectMany(repository =>
@@ -98,12 +99,12 @@ internal sealed class CommandRoutes(
                 .Select(cluster => cluster.Namespace),
         ];
 
-    private IClusterDomain? Find(HttpContext context, ClusterKey cluster) =>
-        IsSeen(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
+    private IClusterDomain? FindVisibleDomain(HttpContext context, ClusterKey cluster) =>
+        IsVisible(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
 
     /// <summary>
     /// Returns true if the viewer may see the cluster. If the viewer is restricted to specific repositories, an unknown cluster is hidden.
     /// </summary>
-    private bool IsSeen(Viewer viewer, ClusterKey cluster) =>
-        viewer.SeesAll || (state.Clusters.Find(cluster) is var (repository, _) && viewer.Sees(repository));
+    private bool IsVisible(Viewer viewer, ClusterKey cluster) =>
+        viewer.CanViewAll || (state.Clusters.Find(cluster) is var (repository, _) && viewer.CanView(repository));
 }

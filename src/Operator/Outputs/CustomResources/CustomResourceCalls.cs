@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Outputs.CustomResources;
 /// <summary>Wraps the API requests that modify the custom resources of one kind.</summary>
 internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind)
 {
-    public ApiResource Resource => ApiResources.Custom(kind.Name, ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
+    public ApiResource Resource => ApiResources.CreateCustom(kind.Name, ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
 
     public Task<CustomObject> ApplyAsync(CustomObject desired, CancellationToken cancellationToken) =>
         client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(

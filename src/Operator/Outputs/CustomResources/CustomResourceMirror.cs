@@ -22,22 +22,22 @@ internal sealed partial class CustomResourceMirror
     /// <summary>The period within which changes are combined into one write.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ProjectedKind _kind;
-    private readonly UserCreatedObjects _handMade;
+    private readonly UserCreatedObjects _userObjects;
     private readonly OwnerId _owner;
     private readonly OperatorState _state;
     private readonly Action<ClusterEvent> _notify;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly CustomResourceCalls _calls;
-    private readonly CachedKind<CustomObject> _copy;
+    private readonly CachedKind<CustomObject> _cache;
     private readonly ClusterDebouncer _debouncer;
-    private readonly ConcurrentDictionary<ClusterKey, MirroredObject> _shown = [];
-    private readonly HashSet<ClusterKey> _foreign = [];
-    private readonly Dictionary<ClusterKey, string> _unmanaged = [];
-    private readonly ChangeSignal _appeared = new();
+    private readonly ConcurrentDictionary<ClusterKey, MirroredObject> _mirrors = [];
+    private readonly HashSet<ClusterKey> _foreignClusters = [];
+    private readonly Dictionary<ClusterKey, string> _rejectedVersions = [];
+    private readonly ChangeSignal _cacheChanged = new();
     private string? _error;
 
     /// <summary>Returns whether this shard manages a cluster. Each shard mirrors only its own clusters.</summary>
@@ -48,7 +48,7 @@ internal sealed partial class CustomResourceMirror
         IKubernetes client,
         KubernetesCache cache,
         ProjectedKind kind,
-        UserCreatedObjects handMade,
+        UserCreatedObjects userObjects,
         OperatorState state,
         Action<ClusterEvent> notify,
         TimeProvider time,
@@ -56,7 +56,7 @@ internal sealed partial class CustomResourceMirror
     )
     {
         _kind = kind;
-        _handMade = handMade;
+        _userObjects = userObjects;
         _owner = cache.Owner;
         _state = state;
         _notify = notify;
@@ -64,32 +64,33 @@ internal sealed partial class CustomResourceMirror
         _logger = logger;
         _debouncer = new(Window, time);
         _calls = new(client, kind);
-        _copy = cache.RequestOnDemand<CustomObject>(
+        _cache = cache.RequestOnDemand<CustomObject>(
             _calls.Resource,
-            KeepOf,
+            PruneForCache,
             item =>
             {
-                _debouncer.Notify(ClusterOf(item));
-                _appeared.Notify();
+                _debouncer.Notify(GetClusterKey(item));
+                _cacheChanged.Notify();
             }
         );
-        state.Clusters.Changed += news =>
+        state.Clusters.Changed += change =>
         {
-            if (news.Cluster.Domain == kind.Domain)
+            if (change.Cluster.Domain == kind.Domain)
             {
-                _debouncer.Notify(news.Cluster);
+                _debouncer.Notify(change.Cluster);
             }
         };
 
         // After each Git poll, retry failed writes and recheck the resources in which a manual edit was reverted.
-        state.Repositories.Polled += _ => _debouncer.NotifyAny();
+        state.Repositories.Polled += _ => _debouncer.NotifyAll();
     }
 
     /// <summary>Raised when the list of manual edits to a cluster's custom resource changes.</summary>
-    public event Action<ClusterChangeNotice>? HandEditsChanged;
+    public event Action<ClusterChangeNotice>? ManualEditsChanged;
 
     /// <summary>Returns the manual edits to the cluster's custom resource.</summary>
-    public ImmutableArray<DriftEntry> DriftsOf(ClusterKey cluster) => _shown.TryGetValue(cluster, out var shown) ? shown.HandEdits : [];
+    public ImmutableArray<DriftEntry> GetDrifts(ClusterKey cluster) =>
+        _mirrors.TryGetValue(cluster, out var mirror) ? mirror.ManualEdits : [];
 
     /// <summary>The workload type, such as etcd, whose clusters are shown as custom resources.</summary>
     public string Domain => _kind.Domain;
@@ -98,14 +99,14 @@ internal sealed partial class CustomResourceMirror
     /// Returns a reference to a cluster's custom resource. Waits briefly, because the resource of a new cluster may not exist yet.
     /// </summary>
     /// <returns>The reference, or null if the resource does not exist.</returns>
-    public async Task<V1ObjectReference?> FindAsync(ClusterKey cluster, CancellationToken cancellationToken)
+    public async Task<V1ObjectReference?> FindReferenceAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(2 * Window, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        while (_copy.Synced.IsCompletedSuccessfully && _copy.Served)
+        using var timeout = new CancellationTokenSource(2 * Window, _time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        while (_cache.Synced.IsCompletedSuccessfully && _cache.Served)
         {
-            var seen = _appeared.Count;
-            if (_copy.Find(cluster.Namespace, cluster.Name) is { } found)
+            var changeCount = _cacheChanged.Count;
+            if (_cache.Find(cluster.Namespace, cluster.Name) is { } resource)
             {
                 return new()
                 {
@@ -113,13 +114,13 @@ internal sealed partial class CustomResourceMirror
                     Kind = _kind.Name,
                     NamespaceProperty = cluster.Namespace,
                     Name = cluster.Name,
-                    Uid = found.Metadata.Uid,
+                    Uid = resource.Metadata.Uid,
                 };
             }
 
             try
             {
-                await _appeared.WaitAsync(seen, either.Token);
+                await _cacheChanged.WaitAsync(changeCount, linkedSource.Token);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
@@ -132,26 +133,28 @@ internal sealed partial class CustomResourceMirror
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var hold = _copy.Watch();
-        await WriteAsync(cancellationToken);
+        using var watch = _cache.Watch();
+        await RunWriteLoopAsync(cancellationToken);
     }
 
     /// <summary>
     /// Returns the fields of a custom resource that must be cached. If another operator owns the resource, only the metadata is cached.
     /// </summary>
-    private CustomObject KeepOf(CustomObject item) =>
-        Pruning.Whole(item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item);
+    private CustomObject PruneForCache(CustomObject item) =>
+        Pruning.KeepFullObject(
+            item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item
+        );
 
-    private async Task WriteAsync(CancellationToken cancellationToken)
+    private async Task RunWriteLoopAsync(CancellationToken cancellationToken)
     {
-        await _copy.Synced.WaitAsync(cancellationToken);
-        _debouncer.NotifyAny();
+        await _cache.Synced.WaitAsync(cancellationToken);
+        _debouncer.NotifyAll();
         while (true)
         {
             await _debouncer.WaitAsync(cancellationToken);
 
             // A standby replica does not write. It keeps the pending changes until it becomes active.
-            if (_copy.Served && _state.Leadership.IsLeader)
+            if (_cache.Served && _state.Leadership.IsLeader)
             {
                 await WritePendingAsync(cancellationToken);
             }
@@ -161,8 +164,8 @@ internal sealed partial class CustomResourceMirror
     private async Task WritePendingAsync(CancellationToken cancellationToken)
     {
         string? error = null;
-        var (clusters, any) = _debouncer.Take();
-        var pending = any ? clusters.Union(All()) : clusters;
+        var (clusters, allChanged) = _debouncer.TakeBatch();
+        var pending = allChanged ? clusters.Union(ListClusters()) : clusters;
         foreach (var cluster in pending.Where(IsManagedHere))
         {
             if (!_state.Leadership.IsLeader)
@@ -171,18 +174,18 @@ internal sealed partial class CustomResourceMirror
                 return;
             }
 
-            using var limit = new CancellationTokenSource(CallLimit, _time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+            using var timeout = new CancellationTokenSource(CallTimeout, _time);
+            using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             try
             {
-                await WriteAsync(cluster, either.Token);
+                await SyncResourceAsync(cluster, linkedSource.Token);
             }
-            catch (Exception e)
-                when (e is HttpOperationException or HttpRequestException or IOException
-                    || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            catch (Exception exception)
+                when (exception is HttpOperationException or HttpRequestException or IOException
+                    || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 )
             {
-                error = (e as HttpOperationException)?.Response.Content ?? e.Message;
+                error = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
                 _debouncer.Defer([cluster]);
             }
         }
@@ -197,29 +200,29 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>Returns every cluster of this kind that has a report or a custom resource.</summary>
-    private IEnumerable<ClusterKey> All() =>
+    private IEnumerable<ClusterKey> ListClusters() =>
         _state
             .Clusters.All.Select(report => report.Cluster)
             .Where(cluster => cluster.Domain == _kind.Domain)
-            .Concat(_copy.Objects.Values.Select(ClusterOf));
+            .Concat(_cache.Objects.Values.Select(GetClusterKey));
 
-    private async Task WriteAsync(ClusterKey cluster, CancellationToken cancellationToken)
+    private async Task SyncResourceAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         if (_state.Clusters.Find(cluster) is var (repository, report))
         {
-            await ShowAsync(report, repository, cancellationToken);
+            await PublishReportAsync(report, repository, cancellationToken);
         }
-        else if (_copy.Find(cluster.Namespace, cluster.Name) is not { } live)
+        else if (_cache.Find(cluster.Namespace, cluster.Name) is not { } live)
         {
-            _unmanaged.Remove(cluster);
+            _rejectedVersions.Remove(cluster);
         }
-        else if (UserCreatedObjects.IsHandMade(live, _owner))
+        else if (UserCreatedObjects.IsUserCreated(live, _owner))
         {
-            await RejectAsync(cluster, live, cancellationToken);
+            await WriteRejectionAsync(cluster, live, cancellationToken);
         }
-        else if (IsForgotten(live))
+        else if (IsClusterRemoved(live))
         {
-            _shown.TryRemove(cluster, out _);
+            _mirrors.TryRemove(cluster, out _);
             await _calls.DeleteAsync(live, cancellationToken);
         }
     }
@@ -229,43 +232,47 @@ internal sealed partial class CustomResourceMirror
     /// only once per <c>metadata.generation</c>. Otherwise, two operators with different repositories would keep overwriting each other's
     /// message.
     /// </summary>
-    private async Task RejectAsync(ClusterKey cluster, CustomObject live, CancellationToken cancellationToken)
+    private async Task WriteRejectionAsync(ClusterKey cluster, CustomObject live, CancellationToken cancellationToken)
     {
-        var said = $"{live.Metadata.Uid} {live.Metadata.Generation}";
-        if (_unmanaged.GetValueOrDefault(cluster) == said || !AreCertain(_state.Repositories.All))
+        var version = $"{live.Metadata.Uid} {live.Metadata.Generation}";
+        if (_rejectedVersions.GetValueOrDefault(cluster) == version || !AreClusterListsComplete(_state.Repositories.All))
         {
             return;
         }
 
-        var status = CustomResourceRenderer.StatusOfHandMade(live, _handMade.MessageFor(cluster.Namespace), _time.GetUtcNow());
+        var status = CustomResourceRenderer.RenderUnmanagedStatus(
+            live,
+            _userObjects.DescribeRejection(cluster.Namespace),
+            _time.GetUtcNow()
+        );
         await _calls.ApplyStatusAsync(cluster, status, cancellationToken);
-        _unmanaged[cluster] = said;
+        _rejectedVersions[cluster] = version;
     }
 
     /// <summary>
     /// Returns true if the operator has the complete list of clusters for each of the given repositories. Returns false if no repositories
     /// are given.
     /// </summary>
-    private bool AreCertain(IReadOnlyCollection<RepositorySnapshot> repositories) =>
-        repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsCertain(repository.Name));
+    private bool AreClusterListsComplete(IReadOnlyCollection<RepositorySnapshot> repositories) =>
+        repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsFullyListed(repository.Name));
 
-    private ClusterKey ClusterOf(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);
+    private ClusterKey GetClusterKey(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);
 
     /// <summary>
     /// Returns true if this operator owns the custom resource and the resource's cluster has been removed from both Git and Kubernetes.
     /// </summary>
-    private bool IsForgotten(CustomObject live) =>
-        Ownership.IsOurs(live.Metadata, _owner)
+    private bool IsClusterRemoved(CustomObject live) =>
+        Ownership.IsOwned(live.Metadata, _owner)
         && live.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository
-        && AreCertain([.. _state.Repositories.All.Where(known => known.Url == repository)])
-        && _state.Clusters.RepositoryOf(ClusterOf(live)) is null;
+        && AreClusterListsComplete([.. _state.Repositories.All.Where(snapshot => snapshot.Url == repository)])
+        && _state.Clusters.FindRepository(GetClusterKey(live)) is null;
 
-    private async Task ShowAsync(ClusterReport report, string repository, CancellationToken cancellationToken)
+    private async Task PublishReportAsync(ClusterReport report, string repository, CancellationToken cancellationToken)
     {
-        var live = _copy.Find(report.Cluster.Namespace, report.Cluster.Name);
+        var live = _cache.Find(report.Cluster.Namespace, report.Cluster.Name);
         if (live is not null && live.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label)
         {
-            if (_foreign.Add(report.Cluster))
+            if (_foreignClusters.Add(report.Cluster))
             {
                 LogForeign(report.Cluster, _kind.Name);
             }
@@ -273,17 +280,17 @@ internal sealed partial class CustomResourceMirror
             return;
         }
 
-        var shown = _shown.GetOrAdd(report.Cluster, _ => new(_kind, _owner, _calls, _notify, _time));
-        var edits = shown.HandEdits;
+        var mirror = _mirrors.GetOrAdd(report.Cluster, _ => new(_kind, _owner, _calls, _notify, _time));
+        var edits = mirror.ManualEdits;
         try
         {
-            await shown.ShowAsync(report, _state.Repositories[repository].Url, live, cancellationToken);
+            await mirror.PublishReportAsync(report, _state.Repositories[repository].Url, live, cancellationToken);
         }
         finally
         {
-            if (!edits.SequenceEqual(shown.HandEdits))
+            if (!edits.SequenceEqual(mirror.ManualEdits))
             {
-                HandEditsChanged?.Invoke(new(repository, report.Cluster));
+                ManualEditsChanged?.Invoke(new(repository, report.Cluster));
             }
         }
     }

@@ -33,36 +33,41 @@ internal sealed class MirroredObject(
     /// <summary>
     /// The cluster report that was last written to the custom resource, and a copy of the resource from before that write.
     /// </summary>
-    private (ClusterReport Report, CustomObject? Live)? _shown;
+    private (ClusterReport StoreReport, CustomObject? Live)? _lastWrite;
 
     /// <summary>The manual edits to the resource. Any thread may read this property.</summary>
-    public ImmutableArray<DriftEntry> HandEdits => _ledger.Entries;
+    public ImmutableArray<DriftEntry> ManualEdits => _ledger.Entries;
 
     /// <summary>Updates the resource to match the report. Makes no API call if the resource is up to date.</summary>
     /// <param name="live">The cached resource, or null if the resource does not exist.</param>
-    public async Task ShowAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
+    public async Task PublishReportAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
     {
-        if (_shown is var (shown, before) && ReferenceEquals(live, before) && report.EqualsIgnoringFigures(shown) && HandEdits.IsEmpty)
+        if (
+            _lastWrite is var (lastReport, before)
+            && ReferenceEquals(live, before)
+            && report.EqualsIgnoringFigures(lastReport)
+            && ManualEdits.IsEmpty
+        )
         {
             // Skip unchanged clusters, so that a change to one cluster does not trigger a thousand comparisons.
             return;
         }
 
-        var seen = live;
+        var original = live;
         if (CustomResourceRenderer.Render(report, kind, owner, repository) is { } desired)
         {
             live =
-                live is not null && DeliveryTools.Manage(live)
+                live is not null && DeliveryTools.IsManaged(live)
                     ? await ReleaseSpecAsync(desired, live, cancellationToken)
-                    : await ShowSpecAsync(report.Cluster, desired, live, cancellationToken);
+                    : await WriteSpecAsync(report.Cluster, desired, live, cancellationToken);
         }
 
         if (live is not null)
         {
-            await ShowStatusAsync(report, live, cancellationToken);
+            await WriteStatusAsync(report, live, cancellationToken);
         }
 
-        _shown = (report, seen);
+        _lastWrite = (report, original);
     }
 
     /// <summary>
@@ -73,8 +78,8 @@ internal sealed class MirroredObject(
     private async Task<CustomObject> ReleaseSpecAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
     {
         _spec = null;
-        _ledger.Take([]);
-        if (SameMetadata(desired, live) && !HasAppliedSpec(live))
+        _ledger.RecordObservation([]);
+        if (HasSameMetadata(desired, live) && !HasAppliedSpec(live))
         {
             return live;
         }
@@ -95,43 +100,50 @@ internal sealed class MirroredObject(
         }
     }
 
-    private async Task<CustomObject?> ShowSpecAsync(
+    private async Task<CustomObject?> WriteSpecAsync(
         ClusterKey cluster,
         CustomObject desired,
         CustomObject? live,
         CancellationToken cancellationToken
     )
     {
-        var text = desired.Spec!.ToJsonString();
+        var json = desired.Spec!.ToJsonString();
 
         // If a user created the resource before the manifest existed in Git, the operator adopts the resource. The resource's differences
         // from Git are not reported as manual edits.
-        var isHandMade = live is not null && UserCreatedObjects.IsHandMade(live, owner);
-        var ours = isHandMade ? null : live;
-        var facts = ours is null ? [] : _ledger.Take(CustomResourceRenderer.HandEdits(desired, ours, _spec?.AsKept));
-        if (ours is not null && _spec is null && SameMetadata(desired, ours) && JsonNode.DeepEquals(desired.Spec, ours.Spec))
+        var isUserCreated = live is not null && UserCreatedObjects.IsUserCreated(live, owner);
+        var ownedLive = isUserCreated ? null : live;
+        var facts = ownedLive is null
+            ? []
+            : _ledger.RecordObservation(CustomResourceRenderer.FindManualEdits(desired, ownedLive, _spec?.Stored));
+        if (
+            ownedLive is not null
+            && _spec is null
+            && HasSameMetadata(desired, ownedLive)
+            && JsonNode.DeepEquals(desired.Spec, ownedLive.Spec)
+        )
         {
-            _spec = new(text, ours.Spec);
+            _spec = new(json, ownedLive.Spec);
         }
 
-        var asked = _spec is not null && _spec.Desired == text && ours is not null && SameMetadata(desired, ours);
+        var isApplied = _spec is not null && _spec.Desired == json && ownedLive is not null && HasSameMetadata(desired, ownedLive);
 
         // The operator has already applied this spec. Either the resource still matches the spec, or another writer keeps overriding it.
-        if (asked && !facts.Any(fact => fact.Reverts))
+        if (isApplied && !facts.Any(fact => fact.Reverts))
         {
             return live;
         }
 
-        if (isHandMade)
+        if (isUserCreated)
         {
             await calls.ReplaceSpecAsync(desired, cancellationToken);
         }
 
-        var applied = await calls.ApplyAsync(desired, cancellationToken);
-        _spec = new(text, applied.Spec);
+        var response = await calls.ApplyAsync(desired, cancellationToken);
+        _spec = new(json, response.Spec);
         if (facts.FirstOrDefault(fact => fact.Reverts) is { } edit)
         {
-            _ledger.NoteRevert(edit.Target);
+            _ledger.RecordRevert(edit.Target);
             notify(
                 new(
                     cluster,
@@ -144,25 +156,25 @@ internal sealed class MirroredObject(
             );
         }
 
-        return applied;
+        return response;
     }
 
-    private async Task ShowStatusAsync(ClusterReport report, CustomObject live, CancellationToken cancellationToken)
+    private async Task WriteStatusAsync(ClusterReport report, CustomObject live, CancellationToken cancellationToken)
     {
         // Reading a JsonObject expands it into nodes that take several times the memory, so read a copy of the cached status.
         live = new() { Metadata = live.Metadata, Status = live.Status?.DeepClone().AsObject() };
-        var status = JsonNode.Parse(CustomResourceRenderer.Status(report, live, time.GetUtcNow()).ToJsonString())!.AsObject();
-        var text = status.ToJsonString();
+        var status = JsonNode.Parse(CustomResourceRenderer.RenderStatus(report, live, time.GetUtcNow()).ToJsonString())!.AsObject();
+        var json = status.ToJsonString();
         if (
             JsonNode.DeepEquals(status, live.Status)
-            || (_status is { } last && last.Desired == text && JsonNode.DeepEquals(last.AsKept, live.Status))
+            || (_status is { } lastStatus && lastStatus.Desired == json && JsonNode.DeepEquals(lastStatus.Stored, live.Status))
         )
         {
             return;
         }
 
-        var applied = await calls.ApplyStatusAsync(report.Cluster, status, cancellationToken);
-        _status = JsonNode.DeepEquals(status, applied.Status) ? null : new(text, applied.Status);
+        var response = await calls.ApplyStatusAsync(report.Cluster, status, cancellationToken);
+        _status = JsonNode.DeepEquals(status, response.Status) ? null : new(json, response.Status);
     }
 
     private static bool HasAppliedSpec(CustomObject live) =>
@@ -171,7 +183,7 @@ internal sealed class MirroredObject(
             && fields.TryGetProperty("f:spec", out _)
         );
 
-    private static bool SameMetadata(CustomObject desired, CustomObject live) =>
+    private static bool HasSameMetadata(CustomObject desired, CustomObject live) =>
         desired.Metadata.Labels.All(label => live.GetLabel(label.Key) == label.Value)
         && desired.Metadata.Annotations.All(annotation => live.GetAnnotation(annotation.Key) == annotation.Value);
 
@@ -179,5 +191,5 @@ internal sealed class MirroredObject(
     /// The value that the operator applied and the value that the API server stored. The values differ if an outdated CRD causes the API
     /// server to drop fields.
     /// </summary>
-    private sealed record AppliedValue(string Desired, JsonObject? AsKept);
+    private sealed record AppliedValue(string Desired, JsonObject? Stored);
 }

@@ -10,30 +10,30 @@ namespace GitOpsOperator.Operator.Outputs.CustomResources;
 /// <summary>Detects custom resources that a user created, and builds a message that explains why the operator ignores them.</summary>
 /// <param name="kind">The manifest kind that corresponds to the custom resources.</param>
 /// <param name="repositories">The manifest location and the restrictions of each configured repository.</param>
-internal sealed class UserCreatedObjects(DocumentKind kind, ImmutableArray<(string Place, DocumentPolicy Policy)> repositories)
+internal sealed class UserCreatedObjects(DocumentKind kind, ImmutableArray<(string Location, DocumentPolicy Policy)> repositories)
 {
-    private static readonly FieldPath Spec = FieldPath.Root.Below("spec");
+    private static readonly FieldPath Spec = FieldPath.Root.WithField("spec");
 
     /// <summary>
     /// Returns true if the spec was written by a user, Flux or Argo CD. Returns false if another operator owns the resource. The owner
     /// label does not prove that this operator created the resource, because users copy labels along with the rest of an object.
     /// </summary>
-    public static bool IsHandMade(CustomObject live, OwnerId owner) =>
+    public static bool IsUserCreated(CustomObject live, OwnerId owner) =>
         (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label
-        && (DeliveryTools.Manage(live) || !new FieldOwners(live.Metadata).IsOurs(Spec));
+        && (DeliveryTools.IsManaged(live) || !new FieldOwners(live.Metadata).IsOwned(Spec));
 
     /// <summary>Returns a message that explains why a resource in this namespace is ignored and how to fix the problem.</summary>
-    public string MessageFor(string @namespace)
+    public string DescribeRejection(string @namespace)
     {
-        var places = repositories
+        var locations = repositories
             .Where(repository => repository.Policy.Allows(kind.Name, @namespace))
-            .Select(entry => entry.Place)
+            .Select(entry => entry.Location)
             .ToList();
         return "The operator ignores this object. Clusters are defined in Git, and objects of this kind are only a read-only view. "
             + (
-                places.Count > 0
+                locations.Count > 0
                     ? $"To create this cluster, commit a manifest of kind {kind.Name} with the same name, namespace and spec to "
-                        + $"{string.Join(" or ", places)}. Otherwise, delete this object"
+                        + $"{string.Join(" or ", locations)}. Otherwise, delete this object"
                     : $"No repository is allowed to define {kind.Name} manifests in this namespace "
                         + "(see repositories[].allow in the operator's configuration). Delete this object"
             );

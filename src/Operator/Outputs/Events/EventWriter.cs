@@ -16,57 +16,57 @@ namespace GitOpsOperator.Operator.Outputs.Events;
 /// resource does not exist, the Event refers to the manifest's kind and name. Delivery is best effort: an Event that cannot be written is
 /// dropped and never blocks reconciliation.
 /// </summary>
-/// <param name="show">Finds a cluster's custom resource. Returns null if the resource does not exist.</param>
+/// <param name="findReference">Finds a cluster's custom resource. Returns null if the resource does not exist.</param>
 internal sealed partial class EventWriter(
     IKubernetes client,
     ImmutableArray<DocumentKind> kinds,
-    Func<ClusterKey, CancellationToken, Task<V1ObjectReference?>> show,
+    Func<ClusterKey, CancellationToken, Task<V1ObjectReference?>> findReference,
     ILeadership leadership,
     TimeProvider time,
     ILogger<EventWriter> logger
 )
 {
-    private const int Waiting = 500;
+    private const int QueueCapacity = 500;
 
     /// <summary>The maximum length of an Event's note, according to the Kubernetes API reference.</summary>
     private const int MaxNoteLength = 1024;
 
-    private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Channel<ClusterEvent> _pending = Channel.CreateBounded<ClusterEvent>(
-        new BoundedChannelOptions(Waiting) { FullMode = BoundedChannelFullMode.DropOldest }
+        new BoundedChannelOptions(QueueCapacity) { FullMode = BoundedChannelFullMode.DropOldest }
     );
-    private bool _failing;
+    private bool _isFailing;
 
     /// <summary>Queues an event without blocking.</summary>
-    public void Write(ClusterEvent news) => _pending.Writer.TryWrite(news);
+    public void Write(ClusterEvent clusterEvent) => _pending.Writer.TryWrite(clusterEvent);
 
     /// <summary>Closes the queue. <see cref="RunAsync"/> returns after it has written the remaining events.</summary>
     public void Complete() => _pending.Writer.TryComplete();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await foreach (var news in _pending.Reader.ReadAllAsync(cancellationToken))
+        await foreach (var clusterEvent in _pending.Reader.ReadAllAsync(cancellationToken))
         {
             if (leadership.IsLeader)
             {
-                await TryWriteAsync(news, cancellationToken);
+                await TryWriteAsync(clusterEvent, cancellationToken);
             }
         }
     }
 
-    private async Task TryWriteAsync(ClusterEvent news, CancellationToken cancellationToken)
+    private async Task TryWriteAsync(ClusterEvent clusterEvent, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(CallLimit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(CallTimeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             await client.CoreV1.CreateNamespacedEventAsync(
-                EventOf(news, await show(news.Cluster, either.Token)),
-                news.Cluster.Namespace,
-                cancellationToken: either.Token
+                CreateEvent(clusterEvent, await findReference(clusterEvent.Cluster, linkedSource.Token)),
+                clusterEvent.Cluster.Namespace,
+                cancellationToken: linkedSource.Token
             );
-            _failing = false;
+            _isFailing = false;
         }
         catch (Exception error)
             when (error is HttpOperationException or HttpRequestException or IOException
@@ -74,33 +74,36 @@ internal sealed partial class EventWriter(
             )
         {
             // If several writes fail in a row, log only the first failure. An API server that rejects one Event usually rejects all Events.
-            if (!_failing)
+            if (!_isFailing)
             {
-                _failing = true;
-                LogDropped(news.Cluster, (error as HttpOperationException)?.Response.Content ?? error.Message);
+                _isFailing = true;
+                LogDropped(clusterEvent.Cluster, (error as HttpOperationException)?.Response.Content ?? error.Message);
             }
         }
     }
 
-    private Corev1Event EventOf(ClusterEvent news, V1ObjectReference? shown)
+    private Corev1Event CreateEvent(ClusterEvent clusterEvent, V1ObjectReference? reference)
     {
-        var kind = kinds.First(kind => kind.Domain == news.Cluster.Domain);
+        var kind = kinds.First(kind => kind.Domain == clusterEvent.Cluster.Domain);
         var now = time.GetUtcNow().UtcDateTime;
         return new()
         {
-            Metadata = new() { GenerateName = $"{news.Cluster.Name}.", NamespaceProperty = news.Cluster.Namespace },
+            Metadata = new() { GenerateName = $"{clusterEvent.Cluster.Name}.", NamespaceProperty = clusterEvent.Cluster.Namespace },
             InvolvedObject =
-                shown
+                reference
                 ?? new()
                 {
                     ApiVersion = kind.ApiVersion,
                     Kind = kind.Name,
-                    NamespaceProperty = news.Cluster.Namespace,
-                    Name = news.Cluster.Name,
+                    NamespaceProperty = clusterEvent.Cluster.Namespace,
+                    Name = clusterEvent.Cluster.Name,
                 },
-            Type = news.IsWarning ? "Warning" : "Normal",
-            Reason = news.Reason,
-            Message = news.Text.Length <= MaxNoteLength ? news.Text : string.Concat(news.Text.AsSpan(0, MaxNoteLength - 1), "…"),
+            Type = clusterEvent.IsWarning ? "Warning" : "Normal",
+            Reason = clusterEvent.Reason,
+            Message =
+                clusterEvent.Text.Length <= MaxNoteLength
+                    ? clusterEvent.Text
+                    : string.Concat(clusterEvent.Text.AsSpan(0, MaxNoteLength - 1), "…"),
             Source = new() { Component = ObjectLabels.FieldManager },
             ReportingComponent = ObjectLabels.FieldManager,
             ReportingInstance = Environment.MachineName,

@@ -10,17 +10,17 @@ namespace GitOpsOperator.Operator.Outputs.Http;
 /// </summary>
 internal static class ForwardedNames
 {
-    private const string Local = "localhost";
+    private const string Localhost = "localhost";
 
     /// <param name="publicHost">The public host name of the web UI, or null if it is not configured.</param>
-    public static void Refuse(IApplicationBuilder web, string? publicHost) =>
+    public static void RejectUnknownHosts(IApplicationBuilder web, string? publicHost) =>
         web.Use(
             async (context, next) =>
             {
                 if (
                     !HttpMethods.IsGet(context.Request.Method)
                     || !IsForwarded(context.Connection)
-                    || IsKnown(context.Request.Host.Host, publicHost)
+                    || IsKnownHost(context.Request.Host.Host, publicHost)
                 )
                 {
                     await next(context);
@@ -42,9 +42,9 @@ internal static class ForwardedNames
         && (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address) is var caller
         && (caller.Equals(IPAddress.Loopback) || caller.Equals(IPAddress.IPv6Loopback));
 
-    private static bool IsKnown(string host, string? publicHost) =>
+    private static bool IsKnownHost(string host, string? publicHost) =>
         host.Length == 0
         || IPAddress.TryParse(host.Trim('[', ']'), out _)
-        || host.Equals(Local, StringComparison.OrdinalIgnoreCase)
+        || host.Equals(Localhost, StringComparison.OrdinalIgnoreCase)
         || host.Equals(publicHost, StringComparison.OrdinalIgnoreCase);
 }

@@ -15,7 +15,7 @@ internal static class HealthRoutes
 {
     private static readonly HttpMethodMetadata Get = new([HttpMethods.Get]);
 
-    public static void Add(IServiceCollection services, OperatorState state)
+    public static void AddChecks(IServiceCollection services, OperatorState state)
     {
         var checks = services
             .AddHealthChecks()
@@ -30,20 +30,20 @@ internal static class HealthRoutes
     public static void Map(IEndpointRouteBuilder routes)
     {
         // The liveness probe runs no checks, because an unavailable dependency is not a reason to kill the process.
-        routes.MapHealthChecks("/healthz", new() { Predicate = _ => false, ResponseWriter = WriteAsync }).WithMetadata(Get);
-        routes.MapHealthChecks("/readyz", new HealthCheckOptions { ResponseWriter = WriteAsync }).WithMetadata(Get);
+        routes.MapHealthChecks("/healthz", new() { Predicate = _ => false, ResponseWriter = WriteReportAsync }).WithMetadata(Get);
+        routes.MapHealthChecks("/readyz", new HealthCheckOptions { ResponseWriter = WriteReportAsync }).WithMetadata(Get);
     }
 
-    private static Task WriteAsync(HttpContext context, HealthReport report)
+    private static Task WriteReportAsync(HttpContext context, HealthReport report)
     {
         context.Response.ContentType = "text/plain; charset=utf-8";
         context.Response.Headers.XContentTypeOptions = "nosniff";
         return context.Response.WriteAsync(
-            report.Entries.Count == 0 ? "ok\n" : string.Concat(report.Entries.Select(entry => Line(entry.Key, entry.Value))),
+            report.Entries.Count == 0 ? "ok\n" : string.Concat(report.Entries.Select(entry => FormatCheck(entry.Key, entry.Value))),
             context.RequestAborted
         );
     }
 
-    private static string Line(string name, HealthReportEntry entry) =>
+    private static string FormatCheck(string name, HealthReportEntry entry) =>
         $"[{(entry.Status == HealthStatus.Unhealthy ? '-' : '+')}]{name} {entry.Description ?? entry.Exception?.GetType().Name ?? "ok"}\n";
 }

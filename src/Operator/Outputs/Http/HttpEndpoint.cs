@@ -21,7 +21,7 @@ internal sealed class HttpEndpoint(
     OperatorState state,
     IEnumerable<IClusterDomain> domains,
     KubernetesCache cache,
-    IEnumerable<IAdditionalRoutes> others,
+    IEnumerable<IAdditionalRoutes> additionalRoutes,
     ILogger<ViewerFilter> logger,
     TimeProvider time
 ) : IHostedService, IAsyncDisposable
@@ -33,7 +33,7 @@ internal sealed class HttpEndpoint(
     private const int MaxConnections = 100;
 
     private readonly OperatorMetrics _metrics = new(state, options.CommonId, options.Shard, [.. domains], cache, time);
-    private readonly MetricsRoutes _exposition = new(options.Meters);
+    private readonly MetricsRoutes _metricsRoutes = new(options.Meters);
     private readonly PageRoutes? _page = options.HasPage
         ? new(options.OperatorId, options.ConfigMap, state, domains, new(options.Viewers, logger), time, options.Settings)
         : null;
@@ -50,7 +50,7 @@ internal sealed class HttpEndpoint(
     /// The address at which other replicas reach the web UI and webhooks. Null if this replica is not reachable or its listener has not
     /// started.
     /// </summary>
-    public Uri? PageAddress => Address is { } address ? options.PageAt(address) : null;
+    public Uri? PageAddress => Address is { } address ? options.GetPageUrl(address) : null;
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -66,9 +66,9 @@ internal sealed class HttpEndpoint(
             services =>
             {
                 AddHealth(services);
-                PageRoutes.Add(services);
+                PageRoutes.AddServices(services);
             },
-            Map,
+            MapRoutes,
             cancellationToken
         );
     }
@@ -85,24 +85,24 @@ internal sealed class HttpEndpoint(
             await server.DisposeAsync();
         }
 
-        _exposition.Dispose();
+        _metricsRoutes.Dispose();
         _server = null;
         _health = null;
     }
 
-    private void AddHealth(IServiceCollection services) => HealthRoutes.Add(services, state);
+    private void AddHealth(IServiceCollection services) => HealthRoutes.AddChecks(services, state);
 
-    private void Map(WebApplication web)
+    private void MapRoutes(WebApplication web)
     {
         if (options.Viewers.IsEmpty)
         {
-            ForwardedNames.Refuse(web, options.PublicHost);
+            ForwardedNames.RejectUnknownHosts(web, options.PublicHost);
         }
 
         HealthRoutes.Map(web);
-        _exposition.Map(web);
+        _metricsRoutes.Map(web);
         _page?.Map(web);
-        foreach (var routes in others)
+        foreach (var routes in additionalRoutes)
         {
             routes.Map(web);
         }

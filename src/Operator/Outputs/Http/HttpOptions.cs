@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Outputs.Http;
 /// <param name="Listen">The listen address for the web UI and metrics, or null to disable HTTP.</param>
 /// <param name="ListenHealth">The listen address for the probes, or null to disable HTTP.</param>
 /// <param name="HasPage">Whether the web UI is served in addition to the metrics.</param>
-/// <param name="PageAt">
+/// <param name="GetPageUrl">
 /// Maps the bound address to the address at which other replicas reach the web UI and webhooks. Returns null if other replicas cannot reach
 /// this replica.
 /// </param>
@@ -25,7 +25,7 @@ internal sealed record HttpOptions(
     IPEndPoint? Listen,
     IPEndPoint? ListenHealth,
     bool HasPage,
-    Func<Uri, Uri?> PageAt,
+    Func<Uri, Uri?> GetPageUrl,
     ImmutableArray<Viewer> Viewers,
     Func<Predicate<string>, IReadOnlySet<string>?, string> Settings,
     ImmutableArray<string> Meters

@@ -21,16 +21,16 @@ internal sealed class LiveStateCheck(OperatorState state) : IHealthCheck
 internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Check());
+        Task.FromResult(CheckLeadership());
 
-    private HealthCheckResult Check()
+    private HealthCheckResult CheckLeadership()
     {
         if (state.Leadership.IsLeader)
         {
-            return HealthCheckResult.Healthy(state.StoppedBecause is { } stopped ? $"active, but not making changes: {stopped}" : "active");
+            return HealthCheckResult.Healthy(state.StopReason is { } reason ? $"active, but not making changes: {reason}" : "active");
         }
 
-        return state.Leadership.WasAnySeen
+        return state.Leadership.HasSeenLeader
             ? HealthCheckResult.Healthy("standby: another replica is active")
             : HealthCheckResult.Unhealthy("waiting for a replica to become the leader");
     }
@@ -43,17 +43,17 @@ internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 internal sealed class RepositoryCheck(OperatorState state, string repository) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Check());
+        Task.FromResult(CheckRepository());
 
-    private HealthCheckResult Check()
+    private HealthCheckResult CheckRepository()
     {
         if (!state.Leadership.IsLeader)
         {
             return HealthCheckResult.Healthy("the active replica polls this repository");
         }
 
-        return state.Repositories[repository] is { IsPolled: true } polled
-            ? HealthCheckResult.Healthy(polled.Report.Error is null ? null : "sync failed. See the web UI or the log for the cause")
+        return state.Repositories[repository] is { IsPolled: true } snapshot
+            ? HealthCheckResult.Healthy(snapshot.Report.Error is null ? null : "sync failed. See the web UI or the log for the cause")
             : HealthCheckResult.Unhealthy("has not been polled yet");
     }
 }

@@ -5,22 +5,22 @@ internal static class KubernetesCall
 {
     public static (string Verb, string Resource) Classify(string method, Uri? uri)
     {
-        var parts = (uri?.AbsolutePath ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
-        var rest = parts switch
+        var segments = (uri?.AbsolutePath ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
+        var resourcePath = segments switch
         {
-            ["api", _, .. var r] => r,
-            ["apis", _, _, .. var r] => r,
+            ["api", _, .. var tail] => tail,
+            ["apis", _, _, .. var tail] => tail,
             _ => [],
         };
-        if (rest is ["namespaces", _, _, ..])
+        if (resourcePath is ["namespaces", _, _, ..])
         {
-            rest = rest[2..];
+            resourcePath = resourcePath[2..];
         }
 
-        var named = rest.Length > 1;
+        var hasName = resourcePath.Length > 1;
         var verb = method switch
         {
-            "GET" when !named => uri!.Query.Contains("watch=true", StringComparison.OrdinalIgnoreCase) ? "watch" : "list",
+            "GET" when !hasName => uri!.Query.Contains("watch=true", StringComparison.OrdinalIgnoreCase) ? "watch" : "list",
             "GET" => "get",
             "POST" => "create",
             "PUT" => "update",
@@ -28,7 +28,7 @@ internal static class KubernetesCall
             "DELETE" => "delete",
             _ => "other",
         };
-        return rest switch
+        return resourcePath switch
         {
             [] => (verb, "other"),
             [var resource, _, var subresource, ..] => (verb, $"{resource}/{subresource}"),

@@ -18,18 +18,18 @@ internal sealed class KubernetesCallMetrics(TimeProvider time) : DelegatingHandl
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var sent = time.GetTimestamp();
+        var sentAt = time.GetTimestamp();
         var code = "none";
         try
         {
-            var answer = await base.SendAsync(request, cancellationToken);
-            code = ((int)answer.StatusCode).ToString(CultureInfo.InvariantCulture);
-            return answer;
+            var response = await base.SendAsync(request, cancellationToken);
+            code = ((int)response.StatusCode).ToString(CultureInfo.InvariantCulture);
+            return response;
         }
         finally
         {
             var (verb, resource) = KubernetesCall.Classify(request.Method.Method, request.RequestUri);
-            Calls.Record(time.GetElapsedTime(sent).TotalSeconds, new("verb", verb), new("resource", resource), new("code", code));
+            Calls.Record(time.GetElapsedTime(sentAt).TotalSeconds, new("verb", verb), new("resource", resource), new("code", code));
         }
     }
 }

@@ -13,20 +13,20 @@ namespace GitOpsOperator.Operator.Outputs.Metrics;
 /// that limit. This class therefore creates a new exporter before a gauge exceeds its capacity. Replacing the exporter
 /// resets counters to 0, in the same way as a restart.
 /// </summary>
-/// <param name="furtherMeters">
+/// <param name="extraMeters">
 /// The names of additional meters, from the workload modules (etcd, Prometheus and Alertmanager) and the Kubernetes client.
 /// </param>
-internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters) : IDisposable
+internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposable
 {
-    private static readonly double[] Seconds = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
+    private static readonly double[] DurationBuckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
-    private readonly string[] _meters = [OperatorMetrics.MeterName, ReconcileMetrics.MeterName, SyncMetrics.MeterName, .. furtherMeters];
+    private readonly string[] _meters = [OperatorMetrics.MeterName, ReconcileMetrics.MeterName, SyncMetrics.MeterName, .. extraMeters];
     private readonly Lock _gate = new();
     private Exporter? _current;
 
     public void Map(WebApplication web)
     {
-        _current = Create(web, new([]));
+        _current = CreateExporter(web, new([]));
         web.MapGet("/metrics", context => HandleRequestAsync(web, context));
     }
 
@@ -34,26 +34,26 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters) : IDispos
 
     private async Task HandleRequestAsync(IApplicationBuilder web, HttpContext context)
     {
-        var exporter = Enter(web);
+        var exporter = AcquireExporter(web);
         try
         {
-            await exporter.Answer(context);
+            await exporter.Handler(context);
         }
         finally
         {
-            Leave(exporter);
+            ReleaseExporter(exporter);
         }
     }
 
-    private Exporter Enter(IApplicationBuilder web)
+    private Exporter AcquireExporter(IApplicationBuilder web)
     {
         lock (_gate)
         {
-            var series = SeriesCapacity.Measure(_meters);
-            if (!_current!.Capacity.TryUse(series))
+            var series = SeriesCapacity.CollectSeries(_meters);
+            if (!_current!.Capacity.TryReserve(series))
             {
                 var before = _current;
-                _current = Create(web, new(series));
+                _current = CreateExporter(web, new(series));
                 DisposeUnused(before);
             }
 
@@ -62,7 +62,7 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters) : IDispos
         }
     }
 
-    private void Leave(Exporter exporter)
+    private void ReleaseExporter(Exporter exporter)
     {
         lock (_gate)
         {
@@ -80,29 +80,29 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters) : IDispos
         }
     }
 
-    private Exporter Create(IApplicationBuilder web, SeriesCapacity capacity)
+    private Exporter CreateExporter(IApplicationBuilder web, SeriesCapacity capacity)
     {
         var provider = Sdk.CreateMeterProviderBuilder()
             .AddMeter(_meters)
             .AddView(instrument => ConfigureStream(instrument, capacity))
             .AddPrometheusExporter(exporter => (exporter.ScopeInfoEnabled, exporter.TargetInfoEnabled) = (false, false))
             .Build();
-        var answer = web.New().UseOpenTelemetryPrometheusScrapingEndpoint(provider, _ => true, null, null, null).Build();
-        return new(capacity, provider, answer);
+        var handler = web.New().UseOpenTelemetryPrometheusScrapingEndpoint(provider, _ => true, null, null, null).Build();
+        return new(capacity, provider, handler);
     }
 
     private static MetricStreamConfiguration? ConfigureStream(Instrument instrument, SeriesCapacity capacity)
     {
         if (instrument.IsObservable)
         {
-            return new() { CardinalityLimit = capacity.LimitOf(instrument.Name) };
+            return new() { CardinalityLimit = capacity.GetLimit(instrument.Name) };
         }
 
         var isDuration = instrument.Unit == "s" && instrument.Name.EndsWith(".duration", StringComparison.Ordinal);
-        return isDuration ? new ExplicitBucketHistogramConfiguration { Boundaries = Seconds } : null;
+        return isDuration ? new ExplicitBucketHistogramConfiguration { Boundaries = DurationBuckets } : null;
     }
 
-    private sealed record Exporter(SeriesCapacity Capacity, MeterProvider Provider, RequestDelegate Answer)
+    private sealed record Exporter(SeriesCapacity Capacity, MeterProvider Provider, RequestDelegate Handler)
     {
         /// <summary>The number of scrapes in progress.</summary>
         public int Scrapes { get; set; }

@@ -21,7 +21,7 @@ internal sealed class OperatorMetrics : IDisposable
     /// How long a cluster's event metric is exported after the event. The period is long enough for infrequent scrapes. The series is then
     /// dropped, so that idle clusters have no event series.
     /// </summary>
-    private static readonly TimeSpan EventShown = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan EventRetention = TimeSpan.FromMinutes(15);
 
     private readonly Meter _meter = new(MeterName);
     private readonly OperatorState _state;
@@ -39,17 +39,17 @@ internal sealed class OperatorMetrics : IDisposable
         _state = state;
         _time = time;
         (string, string)[] id = operatorId == "default" ? [] : [("operator_id", operatorId)];
-        (string, string)[] part = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
+        (string, string)[] shardTags = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
         _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, id), null, "Number of operator shards");
         _meter.CreateObservableGauge(
             "gitops_operator.leader",
-            () => Measure(state.Leadership.IsLeader ? 1 : 0, part),
+            () => Measure(state.Leadership.IsLeader ? 1 : 0, shardTags),
             null,
             "1 if this replica is the leader, otherwise 0"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.watch.staleness",
-            () => domains.Select(domain => Measure(StalenessOf(domain), ("domain", domain.Domain))),
+            () => domains.Select(domain => Measure(GetStaleness(domain), ("domain", domain.Domain))),
             "s",
             "Age of the cached live state if the cache is too stale to act on, otherwise 0"
         );
@@ -59,37 +59,37 @@ internal sealed class OperatorMetrics : IDisposable
             "s",
             "Maximum age of the cached Kubernetes objects, by kind"
         );
-        _meter.CreateObservableGauge("gitops_operator.sync.age", SyncAges, "s", "Time since the last successful poll of the repository");
-        _meter.CreateObservableGauge("gitops_operator.repository.error", Errors, null, "1 if the repository fails to sync, otherwise 0");
-        _meter.CreateObservableGauge("gitops_operator.repository.fault", Errors, null, "Alias of gitops_operator_repository_error");
+        _meter.CreateObservableGauge("gitops_operator.sync.age", GetSyncAges, "s", "Time since the last successful poll of the repository");
+        _meter.CreateObservableGauge("gitops_operator.repository.error", GetErrors, null, "1 if the repository fails to sync, otherwise 0");
+        _meter.CreateObservableGauge("gitops_operator.repository.fault", GetErrors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
             "gitops_operator.repository.status.error",
             () =>
                 Repositories.Select(repository =>
-                    Measure(state.NotWritten.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
+                    Measure(state.StatusWriteErrors.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
                 ),
             null,
             "1 if the operator cannot write to the repository's status branch, otherwise 0"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.revision.info",
-            Revisions,
+            GetRevisions,
             null,
             "The repository's currently applied revision. The value is always 1"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.findings",
-            Findings,
+            CountFindings,
             null,
             "Number of validation errors and warnings in the repository's manifests, by severity"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.rollout.clusters",
-            Waves,
+            CountWaveClusters,
             null,
             "Number of clusters in the current rollout, by wave and state. Absent if no rollout is in progress"
         );
-        _meter.CreateObservableGauge(PhaseName, Phases, null, "1 for the cluster's current phase, 0 for all other phases");
+        _meter.CreateObservableGauge(PhaseName, GetPhases, null, "1 for the cluster's current phase, 0 for all other phases");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.phase.timestamp",
             () =>
@@ -101,17 +101,17 @@ internal sealed class OperatorMetrics : IDisposable
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.event.timestamp",
-            Events,
+            GetEventTimes,
             "s",
             "Unix time of the cluster's most recent event, by reason. Exported for 15 minutes after the event"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.mirror.size",
-            MirrorSizes,
+            GetMirrorSizes,
             "By",
             "Disk space used by the local mirror of the repository"
         );
-        _meter.CreateObservableGauge("gitops_operator.cluster.members", Members, null, "Number of cluster members, by health");
+        _meter.CreateObservableGauge("gitops_operator.cluster.members", CountMembers, null, "Number of cluster members, by health");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.data.at.risk",
             () => Clusters.Select(cluster => Measure(cluster.DataRisk is null ? 0 : 1, cluster)),
@@ -120,56 +120,56 @@ internal sealed class OperatorMetrics : IDisposable
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.health.info",
-            HealthChecks,
+            GetHealthChecks,
             null,
             "The status and reason of each of the cluster's health checks. The value is always 1"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.health.problems",
-            HealthProblems,
+            CountHealthProblems,
             null,
             "Number of items that fail a health check, such as rules, monitors or receivers. Absent if the result is unknown"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.rejected.resources",
-            RejectedResources,
+            CountRejectedResources,
             null,
             "Number of selected resources whose current manifest is not applied, by kind. Absent if there are none"
         );
-        _meter.CreateObservableGauge("gitops_operator.cluster.drifts", Drifts, null, "Number of live fields that differ from Git");
+        _meter.CreateObservableGauge("gitops_operator.cluster.drifts", CountDrifts, null, "Number of live fields that differ from Git");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.certificate.expiry.timestamp",
-            () => Certificates(certificate => certificate.Expires),
+            () => GetCertificateTimes(certificate => certificate.Expires),
             "s",
             "Unix time when the certificate expires"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.certificate.renewal.timestamp",
-            () => Certificates(certificate => certificate.Renews),
+            () => GetCertificateTimes(certificate => certificate.Renews),
             "s",
             "Unix time when the certificate is due for renewal"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.backup.timestamp",
-            () => Backups(backup => backup.Kept),
+            () => GetBackupTimes(backup => backup.Kept),
             "s",
             "Unix time when the most recent verified backup started"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.backup.due.timestamp",
-            () => Backups(backup => backup.Due),
+            () => GetBackupTimes(backup => backup.Due),
             "s",
             "Unix time when the next backup is due"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.blocked.info",
-            Blockers,
+            GetBlockers,
             null,
             "The rule that blocks the cluster. The value is always 1"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.refusal.info",
-            Blockers,
+            GetBlockers,
             null,
             "Alias of gitops_operator_cluster_blocked_info"
         );
@@ -181,95 +181,95 @@ internal sealed class OperatorMetrics : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    private static double StalenessOf(IClusterDomain domain) => domain.Stale is { } stale ? stale.Age.TotalSeconds : 0;
+    private static double GetStaleness(IClusterDomain domain) => domain.Stale is { } stale ? stale.Age.TotalSeconds : 0;
 
-    private IEnumerable<Measurement<double>> SyncAges() =>
+    private IEnumerable<Measurement<double>> GetSyncAges() =>
         from repository in Repositories
         where repository.LastPolled is not null
         select Measure(_time.GetElapsedTime(repository.LastPolled!.Value).TotalSeconds, ("repository", repository.Name));
 
-    private IEnumerable<Measurement<int>> Errors() =>
+    private IEnumerable<Measurement<int>> GetErrors() =>
         Repositories.Select(repository => Measure(repository.Report.Error is null ? 0 : 1, ("repository", repository.Name)));
 
-    private IEnumerable<Measurement<long>> MirrorSizes() =>
+    private IEnumerable<Measurement<long>> GetMirrorSizes() =>
         Repositories.Select(repository => Measure(repository.MirrorBytes, ("repository", repository.Name)));
 
-    private IEnumerable<Measurement<int>> Revisions() =>
+    private IEnumerable<Measurement<int>> GetRevisions() =>
         from repository in Repositories
         where repository.Applied is not null
         select Measure(1, ("repository", repository.Name), ("revision", repository.Applied!.Revision));
 
-    private IEnumerable<Measurement<int>> Waves() =>
+    private IEnumerable<Measurement<int>> CountWaveClusters() =>
         from repository in Repositories
         where repository.Report.Rollout is not null
         from wave in repository.Report.Rollout!.Waves
-        from part in (IEnumerable<(string State, int Clusters)>)
+        from entry in (IEnumerable<(string State, int Clusters)>)
             [
                 ("waiting", wave.Clusters - wave.Begun),
                 ("changing", wave.Begun - wave.Done - wave.Failed),
                 ("done", wave.Done),
                 ("failed", wave.Failed),
             ]
-        select Measure(part.Clusters, ("repository", repository.Name), ("wave", wave.Name), ("state", part.State));
+        select Measure(entry.Clusters, ("repository", repository.Name), ("wave", wave.Name), ("state", entry.State));
 
-    private IEnumerable<Measurement<int>> Findings() =>
+    private IEnumerable<Measurement<int>> CountFindings() =>
         from repository in Repositories
         from severity in Enum.GetValues<Specs.FindingSeverity>()
         select Measure(
             repository.Report.Findings.Count(finding => finding.Severity == severity),
             ("repository", repository.Name),
-            ("severity", Word(severity))
+            ("severity", ToLabelValue(severity))
         );
 
-    private IEnumerable<Measurement<int>> Phases() =>
+    private IEnumerable<Measurement<int>> GetPhases() =>
         from cluster in Clusters
         from phase in Enum.GetValues<ClusterPhase>()
-        select Measure(cluster.Phase == phase ? 1 : 0, cluster, ("phase", Word(phase)));
+        select Measure(cluster.Phase == phase ? 1 : 0, cluster, ("phase", ToLabelValue(phase)));
 
-    private IEnumerable<Measurement<double>> Events()
+    private IEnumerable<Measurement<double>> GetEventTimes()
     {
-        var since = _time.GetUtcNow() - EventShown;
+        var since = _time.GetUtcNow() - EventRetention;
         return from cluster in Clusters
             from entry in cluster.History.Where(entry => entry.Time > since).GroupBy(entry => entry.Reason)
-            select Measure(entry.Max(one => one.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", entry.Key));
+            select Measure(entry.Max(item => item.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", entry.Key));
     }
 
-    private IEnumerable<Measurement<int>> Members() =>
+    private IEnumerable<Measurement<int>> CountMembers() =>
         from cluster in Clusters
         from healthy in (bool[])[true, false]
         select Measure(cluster.Members.Count(member => member.Healthy == healthy), cluster, ("healthy", healthy ? "true" : "false"));
 
-    private IEnumerable<Measurement<int>> HealthChecks() =>
+    private IEnumerable<Measurement<int>> GetHealthChecks() =>
         from cluster in Clusters
-        from condition in cluster.Checks.Select(one => one.Condition)
+        from condition in cluster.Checks.Select(item => item.Condition)
         select Measure(1, cluster, ("check", condition.Type), ("status", condition.StatusText), ("reason", condition.Reason));
 
-    private IEnumerable<Measurement<int>> HealthProblems() =>
+    private IEnumerable<Measurement<int>> CountHealthProblems() =>
         from cluster in Clusters
         from result in cluster.Health
         let count = result.Confirmed.Count()
         where count > 0 || result is { IsObserved: true, HasVerdict: true }
         select Measure(count, cluster, ("check", result.Check.Type));
 
-    private IEnumerable<Measurement<int>> RejectedResources() =>
+    private IEnumerable<Measurement<int>> CountRejectedResources() =>
         from cluster in Clusters
-        from kind in cluster.LeftOut.CountBy(resource => resource.Name?.Split(' ')[0] ?? "")
+        from kind in cluster.Skipped.CountBy(resource => resource.Name?.Split(' ')[0] ?? "")
         select Measure(kind.Value, cluster, ("kind", kind.Key));
 
-    private IEnumerable<Measurement<int>> Drifts() =>
+    private IEnumerable<Measurement<int>> CountDrifts() =>
         Clusters.Select(cluster => Measure(cluster.Drifts.Count(drift => drift.IsOpen), cluster));
 
-    private IEnumerable<Measurement<long>> Certificates(Func<CertificateReport, DateTimeOffset> time) =>
+    private IEnumerable<Measurement<long>> GetCertificateTimes(Func<CertificateReport, DateTimeOffset> getTime) =>
         from cluster in Clusters
         from certificate in cluster.Certificates
-        select Measure(time(certificate).ToUnixTimeSeconds(), cluster, ("certificate", certificate.Name));
+        select Measure(getTime(certificate).ToUnixTimeSeconds(), cluster, ("certificate", certificate.Name));
 
-    private IEnumerable<Measurement<long>> Backups(Func<BackupReport, DateTimeOffset?> time) =>
+    private IEnumerable<Measurement<long>> GetBackupTimes(Func<BackupReport, DateTimeOffset?> getTime) =>
         from cluster in Clusters
-        where cluster.Backup is not null && time(cluster.Backup) is not null
-        select Measure(time(cluster.Backup!)!.Value.ToUnixTimeSeconds(), cluster);
+        where cluster.Backup is not null && getTime(cluster.Backup) is not null
+        select Measure(getTime(cluster.Backup!)!.Value.ToUnixTimeSeconds(), cluster);
 
-    private IEnumerable<Measurement<int>> Blockers() =>
+    private IEnumerable<Measurement<int>> GetBlockers() =>
         from cluster in Clusters
         where cluster.Blocker is not null
         select Measure(1, cluster, ("rule", cluster.Blocker!.Rule));
@@ -290,7 +290,7 @@ internal sealed class OperatorMetrics : IDisposable
         where T : struct => new(value, tags.Select(tag => new KeyValuePair<string, object?>(tag.Name, tag.Value)));
 
 #pragma warning disable CA1308 // Label values are lower-case words.
-    private static string Word<T>(T value)
+    private static string ToLabelValue<T>(T value)
         where T : struct, Enum => value.ToString().ToLowerInvariant();
 #pragma warning restore CA1308
 }

@@ -7,17 +7,17 @@ namespace GitOpsOperator.Operator.Outputs.Metrics;
 /// Tracks how many series one exporter can hold for each gauge, and how many it has used. An exporter never frees a series. A gauge with
 /// changing labels, such as the applied revision, therefore fills its capacity even if it has only a few series at a time.
 /// </summary>
-/// <param name="initial">The series that exist when the exporter is created, as returned by <see cref="Measure"/>.</param>
+/// <param name="initial">The series that exist when the exporter is created, as returned by <see cref="CollectSeries"/>.</param>
 internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
 {
     /// <summary>The number of clusters that fit into the smallest exporter. An exporter of this size uses about 4 MB.</summary>
     private const int MinClusters = 1_000;
 
     private readonly Dictionary<string, int> _initialCounts = initial.ToDictionary(gauge => gauge.Key, gauge => gauge.Value.Count);
-    private readonly Dictionary<string, HashSet<int>> _used = initial;
+    private readonly Dictionary<string, HashSet<int>> _usedSeries = initial;
 
     /// <summary>Evaluates all gauges of the given meters. Returns a hash of each series' labels, keyed by the name of the gauge.</summary>
-    public static Dictionary<string, HashSet<int>> Measure(IReadOnlyCollection<string> meters)
+    public static Dictionary<string, HashSet<int>> CollectSeries(IReadOnlyCollection<string> meters)
     {
         var series = new Dictionary<string, HashSet<int>>();
         using var listener = new MeterListener();
@@ -28,14 +28,14 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
                 self.EnableMeasurementEvents(instrument);
             }
         };
-        listener.SetMeasurementEventCallback<int>((instrument, _, labels, _) => Add(instrument, labels));
-        listener.SetMeasurementEventCallback<long>((instrument, _, labels, _) => Add(instrument, labels));
-        listener.SetMeasurementEventCallback<double>((instrument, _, labels, _) => Add(instrument, labels));
+        listener.SetMeasurementEventCallback<int>((instrument, _, labels, _) => AddSeries(instrument, labels));
+        listener.SetMeasurementEventCallback<long>((instrument, _, labels, _) => AddSeries(instrument, labels));
+        listener.SetMeasurementEventCallback<double>((instrument, _, labels, _) => AddSeries(instrument, labels));
         listener.Start();
         listener.RecordObservableInstruments();
         return series;
 
-        void Add(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> labels)
+        void AddSeries(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> labels)
         {
             var hash = new HashCode();
             foreach (var label in labels)
@@ -43,28 +43,28 @@ internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
                 hash.Add(label.Value);
             }
 
-            SeriesOf(series, instrument.Name).Add(hash.ToHashCode());
+            GetOrAddSeries(series, instrument.Name).Add(hash.ToHashCode());
         }
     }
 
     /// <summary>Returns the exporter's limit for a gauge. The limit includes 10% for series that appear during a scrape.</summary>
-    public int LimitOf(string gauge) => CapacityOf(gauge) / 10 * 11;
+    public int GetLimit(string gauge) => GetCapacity(gauge) / 10 * 11;
 
     /// <summary>Marks the given series as used. Returns false if a gauge exceeds its capacity.</summary>
-    public bool TryUse(Dictionary<string, HashSet<int>> current)
+    public bool TryReserve(Dictionary<string, HashSet<int>> current)
     {
         foreach (var (gauge, series) in current)
         {
-            SeriesOf(_used, gauge).UnionWith(series);
+            GetOrAddSeries(_usedSeries, gauge).UnionWith(series);
         }
 
-        return _used.All(gauge => gauge.Value.Count <= CapacityOf(gauge.Key));
+        return _usedSeries.All(gauge => gauge.Value.Count <= GetCapacity(gauge.Key));
     }
 
-    private static HashSet<int> SeriesOf(Dictionary<string, HashSet<int>> all, string gauge) =>
-        all.TryGetValue(gauge, out var series) ? series : all[gauge] = [];
+    private static HashSet<int> GetOrAddSeries(Dictionary<string, HashSet<int>> seriesByGauge, string gauge) =>
+        seriesByGauge.TryGetValue(gauge, out var series) ? series : seriesByGauge[gauge] = [];
 
-    private int CapacityOf(string gauge)
+    private int GetCapacity(string gauge)
     {
         var seriesPerCluster = gauge == OperatorMetrics.PhaseName ? Enum.GetValues<ClusterPhase>().Length : 2;
         return Math.Max(MinClusters * seriesPerCluster, 2 * _initialCounts.GetValueOrDefault(gauge));

@@ -10,11 +10,11 @@ namespace GitOpsOperator.Operator.Outputs.Page;
 /// </summary>
 /// <param name="Total">The number of clusters before filtering.</param>
 /// <param name="Phases">The number of clusters in each phase before filtering. Phases without clusters are omitted.</param>
-/// <param name="Shown">The number of clusters in <paramref name="Rows"/>.</param>
+/// <param name="MatchCount">The number of clusters in <paramref name="Rows"/>.</param>
 public sealed record ClusterList(
     int Total,
     ImmutableArray<(ClusterPhase Phase, int Count)> Phases,
-    int Shown,
+    int MatchCount,
     ImmutableArray<ClusterRow> Rows,
     OverviewFilter Filter
 )
@@ -23,11 +23,11 @@ public sealed record ClusterList(
     private const int MaxSingleRows = 30;
 
     /// <summary>The minimum size of a group. A smaller group would be no easier to read than separate rows.</summary>
-    private const int LeastGroup = 3;
+    private const int MinGroupSize = 3;
 
     public static ClusterList Create(ImmutableArray<ReportedCluster> clusters, OverviewFilter filter)
     {
-        var shown = clusters.Where(filter.Takes).OrderBy(cluster => cluster.Report, ReportOrder.ByTrouble).ToList();
+        var matches = clusters.Where(filter.Matches).OrderBy(cluster => cluster.Report, ReportOrder.BySeverity).ToList();
         return new(
             clusters.Length,
             [
@@ -35,16 +35,16 @@ public sealed record ClusterList(
                     .Phases.Select(phase => (phase, clusters.Count(cluster => cluster.Report.Phase == phase)))
                     .Where(entry => entry.Item2 > 0),
             ],
-            shown.Count,
-            shown.Count <= MaxSingleRows
-                ? [.. shown.Select(cluster => new ClusterRow([cluster]))]
+            matches.Count,
+            matches.Count <= MaxSingleRows
+                ? [.. matches.Select(cluster => new ClusterRow([cluster]))]
                 :
                 [
                     // The position of a group in the table is determined by the group's first cluster.
-                    .. shown
-                        .GroupBy(Likeness)
+                    .. matches
+                        .GroupBy(GetGroupKey)
                         .SelectMany(group =>
-                            group.Count() < LeastGroup ? group.Select(cluster => new ClusterRow([cluster])) : [new ClusterRow([.. group])]
+                            group.Count() < MinGroupSize ? group.Select(cluster => new ClusterRow([cluster])) : [new ClusterRow([.. group])]
                         ),
                 ],
             filter
@@ -54,13 +54,13 @@ public sealed record ClusterList(
     /// <summary>
     /// Returns the key for grouping clusters into one row. The key contains every column except the name, timestamps and commit.
     /// </summary>
-    private static (string, ClusterPhase, string, string, string, int?, int) Likeness(ReportedCluster cluster) =>
+    private static (string, ClusterPhase, string, string, string, int?, int) GetGroupKey(ReportedCluster cluster) =>
         (
             cluster.Report.Cluster.Domain,
             cluster.Report.Phase,
             cluster.Report.Summary,
             cluster.Report.Desired,
-            cluster.Report.Doing,
+            cluster.Report.Activity,
             cluster.Report.CountDrift(),
             cluster.Report.Findings.Length
         );
@@ -88,16 +88,16 @@ public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
             Enum.TryParse<ClusterPhase>(phase, ignoreCase: true, out var parsed) && Enum.IsDefined(parsed) ? parsed : null
         );
 
-    public bool Takes(ReportedCluster cluster) =>
+    public bool Matches(ReportedCluster cluster) =>
         (Phase is null || cluster.Report.Phase == Phase)
         && Array.TrueForAll(
             Text.Split(' ', StringSplitOptions.RemoveEmptyEntries),
             word =>
                 GetSearchTexts(cluster.Report)
                     .Append(cluster.Repository)
-                    .Any(said => said.Contains(word, StringComparison.OrdinalIgnoreCase))
+                    .Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase))
         );
 
     private static IEnumerable<string> GetSearchTexts(ClusterReport report) =>
-        [$"{report.Cluster}", $"{report.Phase}", report.PhaseText, report.Summary, report.Desired, report.Doing, report.Path ?? ""];
+        [$"{report.Cluster}", $"{report.Phase}", report.PhaseText, report.Summary, report.Desired, report.Activity, report.Path ?? ""];
 }

@@ -10,7 +10,7 @@ internal static class PageLinks
     public const string Style = "/page.css";
     public const string Script = "/page.js";
 
-    public static string OverviewOf(OverviewFilter filter) =>
+    public static string ToOverview(OverviewFilter filter) =>
         (filter.Text, filter.Phase) switch
         {
             ("", null) => Overview,
@@ -19,8 +19,8 @@ internal static class PageLinks
             var (text, phase) => $"{Overview}?phase={phase}&q={Uri.EscapeDataString(text)}",
         };
 
-    public static string To(ClusterKey cluster) =>
+    public static string ToCluster(ClusterKey cluster) =>
         $"/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/{Uri.EscapeDataString(cluster.Name)}";
 
-    public static string To(OpenPull pull) => $"/pulls/{Uri.EscapeDataString(pull.Repository)}/{pull.Number}";
+    public static string ToPullRequest(OpenPull pull) => $"/pulls/{Uri.EscapeDataString(pull.Repository)}/{pull.Number}";
 }

@@ -42,27 +42,27 @@ internal sealed class PageRoutes(
     internal static readonly string Version =
         typeof(PageRoutes).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
 
-    private static readonly Lazy<byte[]> Style = new(() => Resource("page.css"));
-    private static readonly Lazy<byte[]> Script = new(() => Resource("page.js"));
+    private static readonly Lazy<byte[]> Style = new(() => ReadResource("page.css"));
+    private static readonly Lazy<byte[]> Script = new(() => ReadResource("page.js"));
 
     private readonly FigureHistory _figures = new();
     private readonly LeaderClient _leader = new(time);
     private readonly ReportRoutes _reports = new(operatorId, Version, configMap, state, time);
-    private readonly CommandRoutes _answers = new(state, domains, settings);
-    private ITimer? _sampling;
+    private readonly CommandRoutes _commands = new(state, domains, settings);
+    private ITimer? _sampleTimer;
 
-    public static void Add(IServiceCollection services) => services.AddScoped<HtmlRenderer>();
+    public static void AddServices(IServiceCollection services) => services.AddScoped<HtmlRenderer>();
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        _sampling = time.CreateTimer(_ => _figures.Record(state.Clusters.All), null, TimeSpan.Zero, FigureHistory.Interval);
-        var pages = routes.MapGroup("").AddEndpointFilter(HardenAsync);
+        _sampleTimer = time.CreateTimer(_ => _figures.RecordSamples(state.Clusters.All), null, TimeSpan.Zero, FigureHistory.Interval);
+        var pages = routes.MapGroup("").AddEndpointFilter(AddSecurityHeadersAsync);
         pages.MapGet(PageLinks.Style, () => Results.Bytes(Style.Value, "text/css; charset=utf-8"));
         pages.MapGet(PageLinks.Script, () => Results.Bytes(Script.Value, "text/javascript; charset=utf-8"));
-        var known = pages.MapGroup("").AddEndpointFilter(viewers).AddEndpointFilter(ForwardToLeaderAsync);
-        _reports.Map(known);
-        _answers.Map(known);
-        known.MapGet(
+        var viewerRoutes = pages.MapGroup("").AddEndpointFilter(viewers).AddEndpointFilter(ForwardToLeaderAsync);
+        _reports.Map(viewerRoutes);
+        _commands.Map(viewerRoutes);
+        viewerRoutes.MapGet(
             PageLinks.Overview,
             (HttpContext context, HtmlRenderer renderer, string? q, string? phase) =>
                 RenderAsync<Overview>(
@@ -70,30 +70,30 @@ internal sealed class PageRoutes(
                     new()
                     {
                         [nameof(Overview.Clusters)] = ClusterList.Create(
-                            [.. ReportedCluster.All(state).Where(cluster => Sees(context, cluster.Repository))],
+                            [.. ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster.Repository))],
                             OverviewFilter.Parse(q, phase)
                         ),
-                        [nameof(Overview.Pulls)] = PullsOf(context).ToImmutableArray(),
+                        [nameof(Overview.Pulls)] = ListPulls(context).ToImmutableArray(),
                         [nameof(Overview.Repositories)] = Repositories
-                            .Where(repository => Sees(context, repository.Name))
+                            .Where(repository => CanView(context, repository.Name))
                             .ToImmutableArray(),
                     }
                 )
         );
-        known.MapGet(
+        viewerRoutes.MapGet(
             "/clusters/{domain}/{namespace}/{name}",
             (HttpContext context, HtmlRenderer renderer, string domain, string @namespace, string name) =>
-                ReportedCluster.Find(state, new(domain, @namespace, name)) is { } cluster && Sees(context, cluster.Repository)
+                ReportedCluster.Find(state, new(domain, @namespace, name)) is { } cluster && CanView(context, cluster.Repository)
                     ? RenderAsync<ClusterPage>(
                         renderer,
                         new() { [nameof(ClusterPage.Cluster)] = cluster, [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report) }
                     )
                     : NotFound
         );
-        known.MapGet(
+        viewerRoutes.MapGet(
             "/pulls/{repository}/{number}",
             (HttpContext context, HtmlRenderer renderer, string repository, string number) =>
-                PullsOf(context).FirstOrDefault(view => view.Pull.Repository == repository && $"{view.Pull.Number}" == number) is { } pull
+                ListPulls(context).FirstOrDefault(view => view.Pull.Repository == repository && $"{view.Pull.Number}" == number) is { } pull
                     ? RenderAsync<PullPage>(renderer, new() { [nameof(PullPage.View)] = pull })
                     : NotFound
         );
@@ -101,11 +101,11 @@ internal sealed class PageRoutes(
 
     public void Dispose()
     {
-        _sampling?.Dispose();
+        _sampleTimer?.Dispose();
         _leader.Dispose();
     }
 
-    private static byte[] Resource(string name)
+    private static byte[] ReadResource(string name)
     {
         using var stream = typeof(PageRoutes).Assembly.GetManifestResourceStream(name)!;
         using var copy = new MemoryStream();
@@ -115,11 +115,11 @@ internal sealed class PageRoutes(
 
     private static Task<IResult> NotFound => Task.FromResult(Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound));
 
-    private static bool Sees(HttpContext context, string repository) => ViewerFilter.GetViewer(context).Sees(repository);
+    private static bool CanView(HttpContext context, string repository) => ViewerFilter.GetViewer(context).CanView(repository);
 
-    private IEnumerable<PullView> PullsOf(HttpContext context) =>
+    private IEnumerable<PullView> ListPulls(HttpContext context) =>
         state
-            .PullRequests.All.Where(pull => Sees(context, pull.Repository))
+            .PullRequests.All.Where(pull => CanView(context, pull.Repository))
             .Select(pull => new PullView(pull, state.Repositories[pull.Repository].Links));
 
     private IEnumerable<RepositoryView> Repositories =>
@@ -128,8 +128,8 @@ internal sealed class PageRoutes(
             repository.Links,
             repository.Report.Revision,
             repository.Report.Error,
-            state.NotWritten.GetValueOrDefault(repository.Name),
-            repository.LastPolled is { } at ? time.GetElapsedTime(at) : null,
+            state.StatusWriteErrors.GetValueOrDefault(repository.Name),
+            repository.LastPolled is { } polledAt ? time.GetElapsedTime(polledAt) : null,
             [.. repository.Report.ListedFindings]
         )
         {
@@ -140,18 +140,18 @@ internal sealed class PageRoutes(
     private async ValueTask<object?> ForwardToLeaderAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var context = invocation.HttpContext;
-        if (state.Leadership.HolderPage is { } leader && !LeaderClient.IsForwardedByReplica(context.Request))
+        if (state.Leadership.HolderUrl is { } leader && !LeaderClient.IsForwardedByReplica(context.Request))
         {
-            using var question = new HttpRequestMessage(
+            using var request = new HttpRequestMessage(
                 HttpMethod.Get,
                 new Uri(leader, context.Request.Path.ToUriComponent() + context.Request.QueryString.ToUriComponent())
             );
             if (context.Request.Headers.Authorization is [{ } token])
             {
-                question.Headers.TryAddWithoutValidation("Authorization", token);
+                request.Headers.TryAddWithoutValidation("Authorization", token);
             }
 
-            switch (await _leader.QueryAsync(question, context.RequestAborted))
+            switch (await _leader.ForwardRequestAsync(request, context.RequestAborted))
             {
                 case (HttpStatusCode.OK, var page, var type):
                     return Results.Bytes(page, type);
@@ -163,7 +163,7 @@ internal sealed class PageRoutes(
         return await next(invocation);
     }
 
-    private static ValueTask<object?> HardenAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    private static ValueTask<object?> AddSecurityHeadersAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var headers = invocation.HttpContext.Response.Headers;
         headers.ContentSecurityPolicy = Policy;
@@ -181,7 +181,7 @@ internal sealed class PageRoutes(
             Version,
             state.Leadership.IsLeader,
             state.Leadership.Holder,
-            state.StoppedBecause,
+            state.StopReason,
             time.GetUtcNow()
         );
         return Results.Text(

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Outputs.Reports;
 /// format. The operator also reads it after a restart.
 /// </summary>
 /// <remarks>
-/// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are aliases of <c>summary</c> and <c>blocked</c>. Both sets of names are always
+/// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are aliases of <c>summary</c> and <c>blocker</c>. Both sets of names are always
 /// written, because scripts may read either set.
 /// </remarks>
 internal sealed class ClusterReportDto
@@ -85,7 +85,7 @@ internal sealed class ClusterReportDto
             Uid = report.Uid,
             NextMember = report.NextMember,
             Phase = report.Phase.ToString(),
-            Since = DriftTime.Shown(report.Since),
+            Since = DriftTime.ToText(report.Since),
             Summary = report.Summary,
             Headline = report.Summary,
             Revision = report.Revision,
@@ -99,7 +99,7 @@ internal sealed class ClusterReportDto
                     Status = condition.StatusText,
                     Reason = condition.Reason,
                     Message = condition.Message,
-                    Since = DriftTime.Shown(condition.Since),
+                    Since = DriftTime.ToText(condition.Since),
                 }),
             ],
             Members =
@@ -111,8 +111,8 @@ internal sealed class ClusterReportDto
                     Version = member.Version,
                     Healthy = member.Healthy,
                     Detail = member.Detail,
-                    Since = DriftTime.Shown(member.Since),
-                    FirstSeen = DriftTime.Shown(member.FirstSeen),
+                    Since = DriftTime.ToText(member.Since),
+                    FirstSeen = DriftTime.ToText(member.FirstSeen),
                 }),
             ],
             Certificates =
@@ -120,11 +120,11 @@ internal sealed class ClusterReportDto
                 .. report.Certificates.Select(certificate => new CertificateReportDto
                 {
                     Name = certificate.Name,
-                    Expires = DriftTime.Shown(certificate.Expires),
+                    Expires = DriftTime.ToText(certificate.Expires),
                 }),
             ],
             CurrentStep = report.CurrentStep,
-            CurrentStepSince = DriftTime.Shown(report.StepSince),
+            CurrentStepSince = DriftTime.ToText(report.StepSince),
             Remaining = [.. report.Remaining],
             Progress = report.Progress is { } progress ? new() { Done = progress.Done, Total = progress.Total } : null,
             Blocked = report.Blocker is { } blocker
@@ -134,7 +134,7 @@ internal sealed class ClusterReportDto
                     Reason = blocker.Reason,
                     Remediation = blocker.Remediation,
                     Approval = blocker.Approval,
-                    Since = DriftTime.Shown(report.BlockedSince),
+                    Since = DriftTime.ToText(report.BlockedSince),
                 }
                 : null,
             Refusal = report.Blocker is { } refusal
@@ -150,9 +150,9 @@ internal sealed class ClusterReportDto
                 ? new()
                 {
                     Member = incident.Member,
-                    Lost = DriftTime.Shown(incident.Lost),
+                    Lost = DriftTime.ToText(incident.Lost),
                     Because = incident.Because,
-                    Ended = DriftTime.Shown(incident.Ended),
+                    Ended = DriftTime.ToText(incident.Ended),
                     Outcome = incident.Outcome,
                 }
                 : null,
@@ -160,7 +160,7 @@ internal sealed class ClusterReportDto
             [
                 .. report.History.Select(entry => new HistoryEntryDto
                 {
-                    Time = DriftTime.Shown(entry.Time),
+                    Time = DriftTime.ToText(entry.Time),
                     Type = entry.IsWarning ? "Warning" : "Normal",
                     Reason = entry.Reason,
                     Message = entry.Text,
@@ -172,14 +172,14 @@ internal sealed class ClusterReportDto
     /// Returns the full report for the API. Unlike the cluster's status file, the full report includes frequently changing values and the
     /// data that the status branch stores in separate files.
     /// </summary>
-    public static ClusterReportDto Complete(ClusterReport report)
+    public static ClusterReportDto FromFullReport(ClusterReport report)
     {
-        var written = FromReport(report);
-        written.LeftOut = report.LeftOut.IsEmpty ? null : [.. report.LeftOut.Select(resource => resource.Message)];
-        written.Backup = report.Backup is { } backup
-            ? new() { Kept = DriftTime.Shown(backup.Kept), Due = DriftTime.Shown(backup.Due) }
+        var dto = FromReport(report);
+        dto.LeftOut = report.Skipped.IsEmpty ? null : [.. report.Skipped.Select(resource => resource.Message)];
+        dto.Backup = report.Backup is { } backup
+            ? new() { Kept = DriftTime.ToText(backup.Kept), Due = DriftTime.ToText(backup.Due) }
             : null;
-        written.Drifts =
+        dto.Drifts =
         [
             .. report.Drifts.Select(drift => new DriftEntryDto
             {
@@ -188,17 +188,17 @@ internal sealed class ClusterReportDto
                 Git = drift.Fact.Git,
                 Live = drift.Fact.Live,
                 ChangedBy = drift.ChangedBy,
-                FirstSeen = DriftTime.Shown(drift.FirstSeen),
+                FirstSeen = DriftTime.ToText(drift.FirstSeen),
                 IsOpen = drift.IsOpen,
                 IsNotChecked = drift.Fact.IsNotChecked,
                 Action = drift.Action,
             }),
         ];
-        foreach (var (member, known) in written.Members!.Zip(report.Members))
+        foreach (var (member, memberReport) in dto.Members!.Zip(report.Members))
         {
             member.Figures =
             [
-                .. known.Figures.Select(figure => new FigureDto
+                .. memberReport.Figures.Select(figure => new FigureDto
                 {
                     Name = figure.Name,
                     Value = figure.Value,
@@ -208,11 +208,11 @@ internal sealed class ClusterReportDto
             ];
         }
 
-        return written;
+        return dto;
     }
 
     /// <summary>Converts the serialized fields back to a report. Returns null if the cluster name or phase is missing or invalid.</summary>
-    public ClusterReport? Read() =>
+    public ClusterReport? ToReport() =>
         ClusterKey.TryParse(Cluster, out var cluster) && Enum.TryParse<ClusterPhase>(Phase, out var phase)
             ? new()
             {
@@ -220,7 +220,7 @@ internal sealed class ClusterReportDto
                 Uid = Uid,
                 NextMember = NextMember,
                 Phase = phase,
-                Since = DriftTime.Read(Since),
+                Since = DriftTime.Parse(Since),
                 Summary = Summary ?? "",
                 Revision = Revision,
                 Path = Path,
@@ -234,7 +234,7 @@ internal sealed class ClusterReportDto
                         condition.Message ?? ""
                     )
                     {
-                        Since = DriftTime.Read(condition.Since),
+                        Since = DriftTime.Parse(condition.Since),
                     }),
                 ],
                 Members =
@@ -247,8 +247,8 @@ internal sealed class ClusterReportDto
                         member.Detail ?? ""
                     )
                     {
-                        Since = DriftTime.Read(member.Since),
-                        FirstSeen = DriftTime.Read(member.FirstSeen),
+                        Since = DriftTime.Parse(member.Since),
+                        FirstSeen = DriftTime.Parse(member.FirstSeen),
                         Figures =
                         [
                             .. (member.Figures ?? []).Select(figure => new Figure(
@@ -260,31 +260,31 @@ internal sealed class ClusterReportDto
                         ],
                     }),
                 ],
-                Backup = Backup is { } backup ? new(DriftTime.Read(backup.Kept), DriftTime.Read(backup.Due)) : null,
+                Backup = Backup is { } backup ? new(DriftTime.Parse(backup.Kept), DriftTime.Parse(backup.Due)) : null,
                 Drifts = [.. (Drifts ?? []).Where(drift => drift.IsOpen || drift.IsNotChecked).Select(ReadDrift)],
                 CurrentStep = CurrentStep,
-                StepSince = DriftTime.Read(CurrentStepSince),
+                StepSince = DriftTime.Parse(CurrentStepSince),
                 Remaining = [.. Remaining ?? []],
                 Progress = Progress is { } progress ? new(progress.Done, progress.Total) : null,
-                Blocker = Blocked is { } blocked
-                    ? new(new BlockerRule(blocked.Rule ?? ""), blocked.Reason ?? "", blocked.Remediation ?? "")
+                Blocker = Blocked is { } blocker
+                    ? new(new BlockerRule(blocker.Rule ?? ""), blocker.Reason ?? "", blocker.Remediation ?? "")
                     {
-                        Approval = blocked.Approval,
+                        Approval = blocker.Approval,
                     }
                     : null,
-                BlockedSince = DriftTime.Read(Blocked?.Since),
+                BlockedSince = DriftTime.Parse(Blocked?.Since),
                 Findings = [.. Findings ?? []],
-                LeftOut = [.. (LeftOut ?? []).Select(message => new SkippedResource(message))],
+                Skipped = [.. (LeftOut ?? []).Select(message => new SkippedResource(message))],
                 LastIncident =
-                    LastIncident is { Member: { } member, Because: { } because } incident && DriftTime.Read(incident.Lost) is { } lost
-                        ? new(member, lost, because, DriftTime.Read(incident.Ended), incident.Outcome)
+                    LastIncident is { Member: { } member, Because: { } reason } incident && DriftTime.Parse(incident.Lost) is { } lostAt
+                        ? new(member, lostAt, reason, DriftTime.Parse(incident.Ended), incident.Outcome)
                         : null,
                 History =
                 [
                     .. (History ?? [])
-                        .Where(entry => DriftTime.Read(entry.Time) is not null)
+                        .Where(entry => DriftTime.Parse(entry.Time) is not null)
                         .Select(entry => new HistoryEntry(
-                            DriftTime.Read(entry.Time)!.Value,
+                            DriftTime.Parse(entry.Time)!.Value,
                             entry.Type == "Warning",
                             entry.Reason ?? "",
                             entry.Message ?? ""
@@ -299,6 +299,6 @@ internal sealed class ClusterReportDto
         var action = drift.Action ?? "";
         var driftClass = drift.IsNotChecked ? DriftClass.NotChecked : DriftClass.Drift;
         var fact = new DriftFact(drift.Object ?? "", drift.Path ?? "", driftClass, drift.Git, drift.Live, null, false, action);
-        return new(fact, DriftTime.Read(drift.FirstSeen).GetValueOrDefault(), CuredAt: null, action, When: null);
+        return new(fact, DriftTime.Parse(drift.FirstSeen).GetValueOrDefault(), ResolvedAt: null, action, When: null);
     }
 }

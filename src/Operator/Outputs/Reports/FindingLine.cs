@@ -13,23 +13,29 @@ internal static partial class FindingLine
     /// </summary>
     public static Finding Parse(string line)
     {
-        if (Format().Match(line) is not { Success: true, Groups: var parts })
+        if (LineRegex().Match(line) is not { Success: true, Groups: var groups })
         {
             return new(FindingSeverity.Warning, default, "", line, "");
         }
 
-        var severity = Enum.Parse<FindingSeverity>(parts["severity"].Value, ignoreCase: true);
-        return new(severity, new(parts["path"].Value, Number("line"), Number("column")), "", parts["message"].Value, parts["rule"].Value);
+        var severity = Enum.Parse<FindingSeverity>(groups["severity"].Value, ignoreCase: true);
+        return new(
+            severity,
+            new(groups["path"].Value, GetInt("line"), GetInt("column")),
+            "",
+            groups["message"].Value,
+            groups["rule"].Value
+        );
 
-        int Number(string part) => int.Parse(parts[part].ValueSpan, CultureInfo.InvariantCulture);
+        int GetInt(string name) => int.Parse(groups[name].ValueSpan, CultureInfo.InvariantCulture);
     }
 
-    public static bool IsNote(string line) => !Format().IsMatch(line);
+    public static bool IsNote(string line) => !LineRegex().IsMatch(line);
 
     [GeneratedRegex(
         @"^(?<path>.*?):(?<line>[0-9]{1,9}):(?<column>[0-9]{1,9}): (?<severity>error|warning): "
             + @"(?<message>.*?)( \[(?<rule>[^\] ]*)\])?$",
         RegexOptions.Singleline
     )]
-    private static partial Regex Format();
+    private static partial Regex LineRegex();
 }

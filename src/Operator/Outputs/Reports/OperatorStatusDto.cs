@@ -33,13 +33,13 @@ internal sealed class OperatorStatusDto
     public List<ClusterReportDto>? Clusters { get; set; }
 
     [JsonIgnore, YamlIgnore]
-    public IEnumerable<ClusterReport> Reports => (Clusters ?? []).Select(cluster => cluster.Read()).OfType<ClusterReport>();
+    public IEnumerable<ClusterReport> Reports => (Clusters ?? []).Select(cluster => cluster.ToReport()).OfType<ClusterReport>();
 
     /// <summary>
     /// The parsed <see cref="Time"/>. Clients calculate ages from this value, because their clocks may differ from the operator's clock.
     /// </summary>
     [JsonIgnore, YamlIgnore]
-    public DateTimeOffset At => DriftTime.Read(Time) ?? DateTimeOffset.UnixEpoch;
+    public DateTimeOffset Timestamp => DriftTime.Parse(Time) ?? DateTimeOffset.UnixEpoch;
 }
 
 internal sealed class OperatorReplicaDto

@@ -18,47 +18,47 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
     /// </summary>
     public const string Revision = "revision";
 
-    private readonly DateTimeOffset _started = time.GetUtcNow();
+    private readonly DateTimeOffset _startedAt = time.GetUtcNow();
 
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet(
             Status,
             (HttpContext context, string? revision) =>
-                Results.Json(Written(ViewerFilter.GetViewer(context), revision), OperatorStatusDto.Json)
+                Results.Json(CreateStatus(ViewerFilter.GetViewer(context), revision), OperatorStatusDto.Json)
         );
     }
 
-    private OperatorStatusDto Written(Viewer viewer, string? revision)
+    private OperatorStatusDto CreateStatus(Viewer viewer, string? revision)
     {
         var now = time.GetUtcNow();
         return new()
         {
-            Time = DriftTime.Shown(now),
+            Time = DriftTime.ToText(now),
             Operator = new()
             {
                 Id = operatorId,
                 Version = version,
-                Started = DriftTime.Shown(_started),
+                Started = DriftTime.ToText(_startedAt),
                 IsActive = state.Leadership.IsLeader,
                 Leader = state.Leadership.Holder,
-                Stopped = state.StoppedBecause,
+                Stopped = state.StopReason,
                 ConfigMap = configMap,
                 Request =
-                    state.HandledRequest is { } request && (viewer.SeesAll || request.Repositories.Any(viewer.Sees))
+                    state.HandledRequest is { } request && (viewer.CanViewAll || request.Repositories.Any(viewer.CanView))
                         ? new()
                         {
                             Value = request.Value,
-                            Repositories = [.. request.Repositories.Where(viewer.Sees)],
+                            Repositories = [.. request.Repositories.Where(viewer.CanView)],
                             Error = request.Error,
-                            GoesOn = request.GoesOn ? true : null,
+                            GoesOn = request.IsInProgress ? true : null,
                         }
                         : null,
             },
             Repositories =
             [
                 .. state
-                    .Repositories.All.Where(repository => viewer.Sees(repository.Name))
+                    .Repositories.All.Where(repository => viewer.CanView(repository.Name))
                     .Select(repository => new RepositoryStatusDto
                     {
                         Name = repository.Name,
@@ -67,25 +67,25 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                         HasRevision = revision is null
                             ? null
                             : repository.Commits.Any(commit => commit.StartsWith(revision, StringComparison.OrdinalIgnoreCase)),
-                        Polled = repository.LastPolled is { } polled ? DriftTime.Shown(now - time.GetElapsedTime(polled)) : null,
+                        Polled = repository.LastPolled is { } polledAt ? DriftTime.ToText(now - time.GetElapsedTime(polledAt)) : null,
                         Error = repository.Report.Error,
                         ReadPlain = repository.Report.IsReadPlain ? true : null,
                         ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
-                        StatusError = state.NotWritten.GetValueOrDefault(repository.Name),
+                        StatusError = state.StatusWriteErrors.GetValueOrDefault(repository.Name),
                         Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
                         Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],
                     }),
             ],
             // Read the clusters after the repositories. A revision is published only after its clusters have been marked as pending.
-            Clusters = [.. ReportedCluster.All(state).Where(cluster => viewer.Sees(cluster.Repository)).Select(Written)],
+            Clusters = [.. ReportedCluster.ListAll(state).Where(cluster => viewer.CanView(cluster.Repository)).Select(ToDto)],
         };
     }
 
-    private static ClusterReportDto Written(ReportedCluster cluster)
+    private static ClusterReportDto ToDto(ReportedCluster cluster)
     {
-        var written = ClusterReportDto.Complete(cluster.Report);
-        written.Repository = cluster.Repository;
-        written.Pending = cluster.IsPending ? true : null;
-        return written;
+        var dto = ClusterReportDto.FromFullReport(cluster.Report);
+        dto.Repository = cluster.Repository;
+        dto.Pending = cluster.IsPending ? true : null;
+        return dto;
     }
 }

@@ -24,7 +24,7 @@ internal static class StatusYaml
     /// </summary>
     public static string Write(object status)
     {
-        var yaml = CreateBuilder().WithEventEmitter(next => new QuotingEmitter(next), where => where.OnBottom()).Build().Serialize(status);
+        var yaml = CreateBuilder().WithEventEmitter(next => new QuotingEmitter(next), order => order.OnBottom()).Build().Serialize(status);
         return string.Join('\n', yaml.Split(Environment.NewLine).Select(Escape));
     }
 

@@ -22,40 +22,41 @@ internal static class DriftFiles
     };
 
     /// <summary>Returns a cluster's drift files by path. The result is empty if the cluster has no drift entries.</summary>
-    /// <param name="file">The base path that <see cref="StatusFiles.FileOf"/> returns.</param>
+    /// <param name="file">The base path that <see cref="StatusFiles.GetBasePath"/> returns.</param>
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file)
     {
-        var none = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
+        var noFiles = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
         return report.Drifts.IsEmpty
-            ? none
-            : none.Add(PathOf(file, "yaml"), StatusFiles.Yaml.Serialize(ForMachines(report.Cluster, report.Drifts)))
-                .Add(PathOf(file, "md"), Markdown(report.Cluster, report.Drifts));
+            ? noFiles
+            : noFiles
+                .Add(GetPath(file, "yaml"), StatusFiles.Yaml.Serialize(ToSerializable(report.Cluster, report.Drifts)))
+                .Add(GetPath(file, "md"), RenderMarkdown(report.Cluster, report.Drifts));
     }
 
     /// <summary>Returns a cluster's row in the drift summary, or null if the cluster has no drift entries.</summary>
-    public static string? Row(ClusterReport report, string file) =>
+    public static string? RenderRow(ClusterReport report, string file) =>
         report.Drifts.IsEmpty
             ? null
             : $"| [{MarkdownText.Escape(report.Cluster.ToString())}]({file}.md) "
-                + $"| {report.Drifts.Count(entry => entry.IsOpen)} | {report.Drifts.Count(entry => entry.CuredAt is not null)} "
+                + $"| {report.Drifts.Count(entry => entry.IsOpen)} | {report.Drifts.Count(entry => entry.ResolvedAt is not null)} "
                 + $"| {report.Drifts.Count(entry => entry.Fact is { IsDrift: false, IsNotChecked: false })} "
                 + $"| {report.Drifts.Count(entry => entry.Fact.IsNotChecked)} |\n";
 
-    public static string PathOf(string file, string extension) => $"drift/{file}.{extension}";
+    public static string GetPath(string file, string extension) => $"drift/{file}.{extension}";
 
     /// <summary>
     /// Returns a suffix for the subject of a status commit. The suffix describes the cluster's drift. Differences that result from a change
     /// in Git are not counted, because the cluster's summary already describes them.
     /// </summary>
-    public static string Suffix(ClusterReport report) =>
+    public static string FormatSubjectSuffix(ClusterReport report) =>
         report.Drifts.Count(entry => entry.IsOpen) switch
         {
-            0 => report.Drifts.Any(entry => entry.CuredAt is not null) ? ", drift corrected" : "",
+            0 => report.Drifts.Any(entry => entry.ResolvedAt is not null) ? ", drift corrected" : "",
             var count => $", {count} {(count == 1 ? "difference" : "differences")} from Git",
         };
 
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
-    public static string Markdown(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
+    public static string RenderMarkdown(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
         var text = new StringBuilder($"# Drift in {MarkdownText.Escape(cluster.ToString())}\n\n");
         if (drifts.IsEmpty)
@@ -64,20 +65,22 @@ internal static class DriftFiles
         }
 
         text.Append("| field | class | Git | live | changed by | action |\n|---|---|---|---|---|---|\n");
-        foreach (var entry in Ordered(drifts))
+        foreach (var entry in SortEntries(drifts))
         {
             var fact = entry.Fact;
             var details = fact.IsNotChecked
                 ? "| unknown |"
-                : $"{Value(fact.Git)} | {Value(fact.Live)} | {MarkdownText.Escape(entry.ChangedBy)}";
-            text.Append($"| {MarkdownText.Escape(fact.Location)} | {Class(fact)} | {details} | {MarkdownText.Escape(Done(entry))} |\n");
+                : $"{FormatValue(fact.Git)} | {FormatValue(fact.Live)} | {MarkdownText.Escape(entry.ChangedBy)}";
+            text.Append(
+                $"| {MarkdownText.Escape(fact.Location)} | {FormatClass(fact)} | {details} | {MarkdownText.Escape(DescribeAction(entry))} |\n"
+            );
         }
 
         return text.ToString();
     }
 
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
-    public static string Text(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
+    public static string RenderText(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
         var text = new StringBuilder($"{cluster}: ");
         text.Append(
@@ -87,47 +90,47 @@ internal static class DriftFiles
                 0 when isConverged => "matches the desired state\n",
                 0 => "no changes were made outside Git\n",
                 1 => "1 difference from Git\n",
-                var open => $"{open} differences from Git\n",
+                var openCount => $"{openCount} differences from Git\n",
             }
         );
-        foreach (var entry in Ordered(drifts))
+        foreach (var entry in SortEntries(drifts))
         {
             var fact = entry.Fact;
-            text.Append($"► {Printable(fact.Location)} ({Class(fact)})\n");
+            text.Append($"► {ToPrintable(fact.Location)} ({FormatClass(fact)})\n");
             if (!fact.IsNotChecked)
             {
-                text.Append($"  - Git:  {Printable(fact.Git)}\n  + live: {Printable(fact.Live)}\n")
-                    .Append($"  changed by {Printable(entry.ChangedBy)}\n");
+                text.Append($"  - Git:  {ToPrintable(fact.Git)}\n  + live: {ToPrintable(fact.Live)}\n")
+                    .Append($"  changed by {ToPrintable(entry.ChangedBy)}\n");
             }
 
-            text.Append($"  {Printable(Done(entry))}\n");
+            text.Append($"  {ToPrintable(DescribeAction(entry))}\n");
         }
 
         return text.ToString();
     }
 
-    public static string Json(ClusterKey cluster, ImmutableArray<DriftEntry> drifts) =>
-        JsonSerializer.Serialize(ForMachines(cluster, drifts), Indented);
+    public static string RenderJson(ClusterKey cluster, ImmutableArray<DriftEntry> drifts) =>
+        JsonSerializer.Serialize(ToSerializable(cluster, drifts), Indented);
 
-    private static Dictionary<string, object?> ForMachines(ClusterKey cluster, ImmutableArray<DriftEntry> drifts) =>
+    private static Dictionary<string, object?> ToSerializable(ClusterKey cluster, ImmutableArray<DriftEntry> drifts) =>
         new()
         {
             ["cluster"] = cluster.ToString(),
-            ["drifts"] = Ordered(drifts)
+            ["drifts"] = SortEntries(drifts)
                 .Select(entry =>
                     new Dictionary<string, object?>
                     {
                         ["object"] = entry.Fact.Target,
                         ["path"] = entry.Fact.Path,
-                        ["class"] = Class(entry.Fact),
+                        ["class"] = FormatClass(entry.Fact),
                         ["git"] = entry.Fact.Git,
                         ["live"] = entry.Fact.Live,
                         ["changedBy"] = entry.Fact.IsNotChecked ? null : entry.ChangedBy,
                         ["manager"] = entry.Fact.Actor?.Manager,
                         ["operation"] = entry.Fact.Actor?.Operation,
-                        ["time"] = entry.Fact.Actor?.Time is { } time ? DriftTime.Shown(time) : null,
-                        ["firstSeen"] = DriftTime.Shown(entry.FirstSeen),
-                        ["curedAt"] = entry.CuredAt is { } cured ? DriftTime.Shown(cured) : null,
+                        ["time"] = entry.Fact.Actor?.Time is { } time ? DriftTime.ToText(time) : null,
+                        ["firstSeen"] = DriftTime.ToText(entry.FirstSeen),
+                        ["curedAt"] = entry.ResolvedAt is { } repairedAt ? DriftTime.ToText(repairedAt) : null,
                         ["action"] = entry.Action,
                         ["when"] = entry.When,
                     }
@@ -138,7 +141,7 @@ internal static class DriftFiles
         };
 
     /// <param name="rows">The table rows of the clusters that have drift entries.</param>
-    public static string Summary(IReadOnlyCollection<string> rows)
+    public static string RenderSummary(IReadOnlyCollection<string> rows)
     {
         var text = new StringBuilder(
             "# Drift\n\nWritten by GitOps Operator. The operator reads back only the time when each difference was first seen.\n\n"
@@ -150,25 +153,25 @@ internal static class DriftFiles
                 .ToString();
     }
 
-    private static IEnumerable<DriftEntry> Ordered(ImmutableArray<DriftEntry> drifts) =>
+    private static IEnumerable<DriftEntry> SortEntries(ImmutableArray<DriftEntry> drifts) =>
         drifts
             .OrderBy(entry => entry.Fact.Target, StringComparer.Ordinal)
             .ThenBy(entry => entry.Fact.Path, StringComparer.Ordinal)
             .ThenBy(entry => entry.ChangedBy, StringComparer.Ordinal);
 
-    private static string Class(DriftFact fact) => JsonNamingPolicy.KebabCaseLower.ConvertName(fact.Class.ToString());
+    private static string FormatClass(DriftFact fact) => JsonNamingPolicy.KebabCaseLower.ConvertName(fact.Class.ToString());
 
-    private static string Value(string? value) => value is null ? "absent" : MarkdownText.Escape(value);
+    private static string FormatValue(string? value) => value is null ? "absent" : MarkdownText.Escape(value);
 
-    private static string Done(DriftEntry entry)
+    private static string DescribeAction(DriftEntry entry)
     {
-        if (entry.CuredAt is { } cured)
+        if (entry.ResolvedAt is { } repairedAt)
         {
-            return $"corrected at {DriftTime.Shown(cured)}";
+            return $"corrected at {DriftTime.ToText(repairedAt)}";
         }
 
-        return entry.When is { } when ? $"{entry.Action}, {when}" : entry.Action;
+        return entry.When is { } timing ? $"{entry.Action}, {timing}" : entry.Action;
     }
 
-    private static string Printable(string? value) => value is null ? "absent" : MarkdownText.Printable(value);
+    private static string ToPrintable(string? value) => value is null ? "absent" : MarkdownText.ToPrintable(value);
 }

@@ -12,60 +12,60 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
 {
     public static readonly EarlierFiles None = new(ImmutableDictionary<string, string>.Empty);
 
-    /// <summary>The base path of each cluster's files, as returned by <see cref="StatusFiles.FileOf"/>.</summary>
-    private readonly SortedDictionary<ClusterKey, string> _places = FindStatusPaths(files);
+    /// <summary>The base path of each cluster's files, as returned by <see cref="StatusFiles.GetBasePath"/>.</summary>
+    private readonly SortedDictionary<ClusterKey, string> _basePaths = FindStatusPaths(files);
 
-    private readonly string[] _statusRows = RowsOf(files, StatusFiles.SummaryPath);
-    private readonly string[] _driftRows = RowsOf(files, "drift/README.md");
+    private readonly string[] _statusRows = ReadRows(files, StatusFiles.SummaryPath);
+    private readonly string[] _driftRows = ReadRows(files, "drift/README.md");
 
     /// <summary>The content of <c>status/README.md</c>, or null if the file does not exist.</summary>
     public string? Summary => files.GetValueOrDefault(StatusFiles.SummaryPath);
 
     /// <summary>Returns a sorted list of the clusters whose files from before the restart must be kept.</summary>
-    /// <param name="isUnseen">Returns true for a cluster that this process has not observed yet.</param>
-    public ImmutableArray<ClusterKey> Where(Func<ClusterKey, bool> isUnseen) => [.. _places.Keys.Where(isUnseen)];
+    /// <param name="isUnobserved">Returns true for a cluster that this process has not observed yet.</param>
+    public ImmutableArray<ClusterKey> ListUnobserved(Func<ClusterKey, bool> isUnobserved) => [.. _basePaths.Keys.Where(isUnobserved)];
 
     /// <summary>Returns the previously written files and summary rows of a cluster.</summary>
-    public RenderedCluster Get(ClusterKey cluster)
+    public RenderedCluster GetCluster(ClusterKey cluster)
     {
-        var place = _places[cluster];
+        var basePath = _basePaths[cluster];
         string[] paths =
         [
-            $"status/{place}.yaml",
-            SelectedResourceFiles.PathOf(place),
-            DriftFiles.PathOf(place, "yaml"),
-            DriftFiles.PathOf(place, "md"),
+            $"status/{basePath}.yaml",
+            SelectedResourceFiles.GetPath(basePath),
+            DriftFiles.GetPath(basePath, "yaml"),
+            DriftFiles.GetPath(basePath, "md"),
         ];
         return new(
-            Reconcile.Reporting.ClusterReport.Unseen(cluster, revision: null),
-            place,
+            Reconcile.Reporting.ClusterReport.CreateUnobserved(cluster, revision: null),
+            basePath,
             paths.Where(files.ContainsKey).ToImmutableSortedDictionary(path => path, path => files[path], StringComparer.Ordinal),
-            Row(_statusRows, $"]({place}.yaml) ") ?? "",
-            Row(_driftRows, $"]({place}.md) ")
+            FindRow(_statusRows, $"]({basePath}.yaml) ") ?? "",
+            FindRow(_driftRows, $"]({basePath}.md) ")
         );
     }
 
     private static SortedDictionary<ClusterKey, string> FindStatusPaths(IReadOnlyDictionary<string, string> files)
     {
-        var places = new SortedDictionary<ClusterKey, string>();
+        var basePaths = new SortedDictionary<ClusterKey, string>();
         foreach (var (path, content) in files)
         {
             if (
                 path.StartsWith("status/", StringComparison.Ordinal)
                 && path.EndsWith(".yaml", StringComparison.Ordinal)
-                && ClusterKey.TryParse(RecordedStatusReader.ClusterOf(content), out var cluster)
+                && ClusterKey.TryParse(RecordedStatusReader.ReadClusterKey(content), out var cluster)
             )
             {
-                places[cluster] = path["status/".Length..^".yaml".Length];
+                basePaths[cluster] = path["status/".Length..^".yaml".Length];
             }
         }
 
-        return places;
+        return basePaths;
     }
 
-    private static string[] RowsOf(IReadOnlyDictionary<string, string> files, string summary) =>
+    private static string[] ReadRows(IReadOnlyDictionary<string, string> files, string summary) =>
         files.TryGetValue(summary, out var text) ? text.Split('\n') : [];
 
-    private static string? Row(string[] rows, string link) =>
+    private static string? FindRow(string[] rows, string link) =>
         rows.FirstOrDefault(row => row.Contains(link, StringComparison.Ordinal)) is { } row ? $"{row}\n" : null;
 }

@@ -19,55 +19,58 @@ internal sealed class FirstSeen
         .Build();
 
     private readonly Dictionary<Difference, DateTimeOffset> _times = [];
-    private readonly HashSet<Difference> _cured = [];
+    private readonly HashSet<Difference> _repairedDrifts = [];
 
     /// <param name="files">The file contents of the branch's <c>drift</c> folder, keyed by path.</param>
-    public static FirstSeen In(IEnumerable<KeyValuePair<string, string>> files)
+    public static FirstSeen FromFiles(IEnumerable<KeyValuePair<string, string>> files)
     {
-        var seen = new FirstSeen();
+        var firstSeen = new FirstSeen();
         foreach (var (_, content) in files.Where(file => file.Key.EndsWith(".yaml", StringComparison.Ordinal)))
         {
-            seen.Take(content);
+            firstSeen.LoadFile(content);
         }
 
-        return seen;
+        return firstSeen;
     }
 
     /// <summary>
     /// Returns a copy of the report in which each drift entry has its earliest known <c>FirstSeen</c> time. Discards the stored times of
     /// entries that no longer exist.
     /// </summary>
-    public ClusterReport Apply(ClusterReport report)
+    public ClusterReport RestoreTimes(ClusterReport report)
     {
-        Forget(report);
-        return report with { Drifts = [.. report.Drifts.Select(entry => Earliest(report, entry))] };
+        RemoveStaleTimes(report);
+        return report with { Drifts = [.. report.Drifts.Select(entry => WithEarliestTime(report, entry))] };
     }
 
     /// <summary>
     /// Discards the stored times of drift entries that are no longer in the report. If corrected drift recurs, it counts as a new entry.
     /// </summary>
-    private void Forget(ClusterReport report)
+    private void RemoveStaleTimes(ClusterReport report)
     {
-        var open = report.Drifts.Where(entry => entry.CuredAt is null).Select(entry => Difference.FromDrift(report, entry)).ToHashSet();
-        var cured = report
-            .Drifts.Where(entry => entry.CuredAt is not null)
+        var openKeys = report
+            .Drifts.Where(entry => entry.ResolvedAt is null)
             .Select(entry => Difference.FromDrift(report, entry))
-            .Except(open)
             .ToHashSet();
-        foreach (var known in _times.Keys.Where(known => known.Cluster == report.Cluster.ToString()).ToList())
+        var repairedKeys = report
+            .Drifts.Where(entry => entry.ResolvedAt is not null)
+            .Select(entry => Difference.FromDrift(report, entry))
+            .Except(openKeys)
+            .ToHashSet();
+        foreach (var key in _times.Keys.Where(key => key.Cluster == report.Cluster.ToString()).ToList())
         {
-            if (cured.Contains(known))
+            if (repairedKeys.Contains(key))
             {
-                _cured.Add(known);
+                _repairedDrifts.Add(key);
             }
-            else if (!open.Contains(known) || _cured.Remove(known))
+            else if (!openKeys.Contains(key) || _repairedDrifts.Remove(key))
             {
-                _times.Remove(known);
+                _times.Remove(key);
             }
         }
     }
 
-    private DriftEntry Earliest(ClusterReport report, DriftEntry entry) =>
+    private DriftEntry WithEarliestTime(ClusterReport report, DriftEntry entry) =>
         _times.TryGetValue(Difference.FromDrift(report, entry), out var before) && before < entry.FirstSeen
             ? entry with
             {
@@ -75,7 +78,7 @@ internal sealed class FirstSeen
             }
             : entry;
 
-    private void Take(string content)
+    private void LoadFile(string content)
     {
         try
         {
@@ -83,7 +86,7 @@ internal sealed class FirstSeen
             {
                 foreach (var drift in drifts.Where(drift => drift is { CuredAt: null, Object: not null, Path: not null }))
                 {
-                    if (DriftTime.Read(drift.FirstSeen) is { } time)
+                    if (DriftTime.Parse(drift.FirstSeen) is { } time)
                     {
                         _times[new(cluster, drift.Object!, drift.Path!, drift.Live)] = time;
                     }

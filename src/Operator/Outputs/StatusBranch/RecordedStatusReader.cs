@@ -25,30 +25,30 @@ internal static class RecordedStatusReader
         // Identify the cluster by the file's content, because a cluster's file name can change.
         var contents = files
             .Where(file => file.Key.EndsWith(".yaml", StringComparison.Ordinal))
-            .Select(file => (Cluster: Value(file.Value, Cluster), Content: file.Value))
-            .Where(written => written.Cluster is not null)
-            .DistinctBy(written => written.Cluster)
-            .ToDictionary(written => written.Cluster!, written => written.Content, StringComparer.Ordinal);
+            .Select(file => (Cluster: ReadValue(file.Value, Cluster), Content: file.Value))
+            .Where(entry => entry.Cluster is not null)
+            .DistinctBy(entry => entry.Cluster)
+            .ToDictionary(entry => entry.Cluster!, entry => entry.Content, StringComparer.Ordinal);
         return new(
             contents
-                .Select(written => (written.Key, Status: StatusOf(written.Value)))
-                .Where(written => written.Status is not null)
-                .ToImmutableDictionary(written => written.Key, written => written.Status!, StringComparer.Ordinal)
+                .Select(entry => (entry.Key, Status: ParseStatus(entry.Value)))
+                .Where(entry => entry.Status is not null)
+                .ToImmutableDictionary(entry => entry.Key, entry => entry.Status!, StringComparer.Ordinal)
         )
         {
-            ReportOf = cluster => contents.TryGetValue(cluster.ToString(), out var content) ? StatusFiles.Read(content) : null,
+            FindReport = cluster => contents.TryGetValue(cluster.ToString(), out var content) ? StatusFiles.ParseReport(content) : null,
         };
     }
 
     /// <summary>Returns the cluster that a status file describes, or null if the file does not name a cluster.</summary>
-    public static string? ClusterOf(string content) => Value(content, Cluster);
+    public static string? ReadClusterKey(string content) => ReadValue(content, Cluster);
 
-    private static RecordedClusterStatus? StatusOf(string content) =>
-        Value(content, Uid) is { } uid
-            ? new(uid, Value(content, NextMember))
+    private static RecordedClusterStatus? ParseStatus(string content) =>
+        ReadValue(content, Uid) is { } uid
+            ? new(uid, ReadValue(content, NextMember))
             {
-                Revision = Value(content, Revision),
-                IsSuspended = Value(content, Phase) == nameof(ClusterPhase.Suspended),
+                Revision = ReadValue(content, Revision),
+                IsSuspended = ReadValue(content, Phase) == nameof(ClusterPhase.Suspended),
             }
             : null;
 
@@ -56,7 +56,7 @@ internal static class RecordedStatusReader
     /// Returns the value of a top-level YAML key. A YAML parser is not needed, because the keys that this class reads have simple
     /// single-line values.
     /// </summary>
-    private static string? Value(string content, string key)
+    private static string? ReadValue(string content, string key)
     {
         foreach (var line in content.AsSpan().EnumerateLines())
         {

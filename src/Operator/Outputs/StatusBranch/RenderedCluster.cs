@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>The rendered content of the status branch for one cluster. The same report always produces the same bytes.</summary>
-/// <param name="File">The base path that <see cref="StatusFiles.FileOf"/> returns.</param>
+/// <param name="File">The base path that <see cref="StatusFiles.GetBasePath"/> returns.</param>
 /// <param name="Files">The file contents, keyed by path.</param>
 /// <param name="StatusRow">The cluster's row in <c>status/README.md</c>.</param>
 /// <param name="DriftRow">The cluster's row in <c>drift/README.md</c>, or null if the cluster has no drift entries.</param>
@@ -21,7 +21,7 @@ internal sealed record RenderedCluster(
             report,
             file,
             StatusFiles.Render(report, file).AddRange(SelectedResourceFiles.Render(report, file)).AddRange(DriftFiles.Render(report, file)),
-            StatusFiles.Row(report, file),
-            DriftFiles.Row(report, file)
+            StatusFiles.RenderRow(report, file),
+            DriftFiles.RenderRow(report, file)
         );
 }

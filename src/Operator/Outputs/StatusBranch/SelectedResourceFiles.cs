@@ -17,30 +17,37 @@ internal static class SelectedResourceFiles
     /// </summary>
     private const int MaxRows = 1000;
 
-    public static string PathOf(string file) => $"status/{file}-parts.md";
+    public static string GetPath(string file) => $"status/{file}-parts.md";
 
     /// <summary>Returns the file for a cluster's selected resources. The result is empty if the cluster selects no resources.</summary>
-    /// <param name="file">The base path that <see cref="StatusFiles.FileOf"/> returns.</param>
+    /// <param name="file">The base path that <see cref="StatusFiles.GetBasePath"/> returns.</param>
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file)
     {
-        var none = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
-        return report.Parts.IsEmpty ? none : none.Add(PathOf(file), Markdown(report));
+        var noFiles = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
+        return report.SelectedResources.IsEmpty ? noFiles : noFiles.Add(GetPath(file), RenderMarkdown(report));
     }
 
     /// <summary>
     /// Renders the table of selected resources. Inactive resources are listed first, so that they remain visible if the table is truncated.
     /// </summary>
-    private static string Markdown(ClusterReport report)
+    private static string RenderMarkdown(ClusterReport report)
     {
-        var atWork = report.Parts.Count(part => part.IsAtWork);
+        var activeCount = report.SelectedResources.Count(resource => resource.IsActive);
         var text = new StringBuilder($"# Resources selected by {Escape(report.Cluster.ToString())}\n\n")
-            .Append($"Active and up to date with Git: {atWork} of {report.Parts.Length}.\n\n")
+            .Append($"Active and up to date with Git: {activeCount} of {report.SelectedResources.Length}.\n\n")
             .Append("| resource | state | manifest |\n|---|---|---|\n");
-        foreach (var part in report.Parts.OrderBy(part => part.IsAtWork).ThenBy(part => part.Name, StringComparer.Ordinal).Take(MaxRows))
+        foreach (
+            var resource in report
+                .SelectedResources.OrderBy(resource => resource.IsActive)
+                .ThenBy(resource => resource.Name, StringComparer.Ordinal)
+                .Take(MaxRows)
+        )
         {
-            text.Append($"| {Escape(part.Name)} | {Escape(part.State)} | {Escape(part.Place)} |\n");
+            text.Append($"| {Escape(resource.Name)} | {Escape(resource.State)} | {Escape(resource.Location)} |\n");
         }
 
-        return report.Parts.Length > MaxRows ? text.Append($"\nAnd {report.Parts.Length - MaxRows} more.\n").ToString() : text.ToString();
+        return report.SelectedResources.Length > MaxRows
+            ? text.Append($"\nAnd {report.SelectedResources.Length - MaxRows} more.\n").ToString()
+            : text.ToString();
     }
 }

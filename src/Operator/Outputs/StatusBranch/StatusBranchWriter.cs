@@ -17,11 +17,11 @@ internal sealed partial class StatusBranchWriter
     private readonly OperatorState _state;
     private readonly StatusTree _tree;
     private readonly Branch _branch;
-    private readonly Func<CancellationToken, Task<string?>> _identify;
+    private readonly Func<CancellationToken, Task<string?>> _getWriterId;
     private readonly ILogger _logger;
     private readonly ClusterDebouncer _debouncer;
-    private ImmutableSortedDictionary<string, string> _written = ImmutableSortedDictionary<string, string>.Empty;
-    private readonly Dictionary<ClusterKey, ClusterReport> _reported = [];
+    private ImmutableSortedDictionary<string, string> _writtenFiles = ImmutableSortedDictionary<string, string>.Empty;
+    private readonly Dictionary<ClusterKey, ClusterReport> _writtenReports = [];
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _slots;
     private FirstSeen? _firstSeen;
@@ -29,14 +29,14 @@ internal sealed partial class StatusBranchWriter
 
     /// <param name="repository">The repository's name in the configuration.</param>
     /// <param name="slots">Limits the number of concurrent writes across all repositories, because each write starts a Git process.</param>
-    /// <param name="identify">Returns the identity of the Kubernetes cluster, or null if it cannot be determined.</param>
+    /// <param name="getWriterId">Returns the identity of the Kubernetes cluster, or null if it cannot be determined.</param>
     public StatusBranchWriter(
         string repository,
         OperatorState state,
         StatusTree tree,
         Branch branch,
         SemaphoreSlim slots,
-        Func<CancellationToken, Task<string?>> identify,
+        Func<CancellationToken, Task<string?>> getWriterId,
         TimeSpan window,
         TimeProvider time,
         ILogger<StatusBranchWriter> logger
@@ -47,15 +47,15 @@ internal sealed partial class StatusBranchWriter
         _tree = tree;
         _branch = branch;
         _slots = slots;
-        _identify = identify;
+        _getWriterId = getWriterId;
         _time = time;
         _logger = logger;
         _debouncer = new(window, time);
         state.Clusters.Changed += Notify;
-        state.Repositories.Polled += polled =>
+        state.Repositories.Polled += polledName =>
         {
             // Check the status branch after every poll, because a user may have modified the branch.
-            if (polled == repository)
+            if (polledName == repository)
             {
                 _debouncer.Notify();
             }
@@ -69,11 +69,11 @@ internal sealed partial class StatusBranchWriter
     public Func<Func<Action<long>, Task>, Task> WithinBudget { get; init; } = read => read(_ => { });
 
     /// <summary>Schedules a write because a cluster's status may have changed.</summary>
-    public void Notify(ClusterChangeNotice news)
+    public void Notify(ClusterChangeNotice change)
     {
-        if (news.Repository == _repository)
+        if (change.Repository == _repository)
         {
-            _debouncer.Notify(news.Cluster);
+            _debouncer.Notify(change.Cluster);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed partial class StatusBranchWriter
         await _slots.WaitAsync(cancellationToken);
         try
         {
-            await WriteInTurnAsync(cancellationToken);
+            await CommitStatusAsync(cancellationToken);
         }
         finally
         {
@@ -108,11 +108,11 @@ internal sealed partial class StatusBranchWriter
         }
     }
 
-    private async Task WriteInTurnAsync(CancellationToken cancellationToken)
+    private async Task CommitStatusAsync(CancellationToken cancellationToken)
     {
         var repository = _state.Repositories[_repository];
-        var hasNothingToSay = repository is { Applied: null, Report.Error: null };
-        if (!_state.Leadership.IsLeader || hasNothingToSay || await FirstSeenAsync(cancellationToken) is not { } seen)
+        var hasNoStatus = repository is { Applied: null, Report.Error: null };
+        if (!_state.Leadership.IsLeader || hasNoStatus || await LoadFirstSeenAsync(cancellationToken) is not { } firstSeen)
         {
             return;
         }
@@ -132,15 +132,15 @@ internal sealed partial class StatusBranchWriter
             return;
         }
 
-        _tree.Update(_debouncer.Take().Clusters, seen);
-        var files = _tree.Files(repository.Report);
-        List<ClusterReport> changed = ReferenceEquals(files, _written)
+        _tree.Update(_debouncer.TakeBatch().Clusters, firstSeen);
+        var files = _tree.GetFiles(repository.Report);
+        List<ClusterReport> changedReports = ReferenceEquals(files, _writtenFiles)
             ? []
             :
             [
                 .. _tree
                     .Clusters.Where(cluster =>
-                        cluster.Files.Keys.Append(DriftFiles.PathOf(cluster.File, "yaml")).Any(path => IsNew(files, path))
+                        cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.File, "yaml")).Any(path => HasChanged(files, path))
                     )
                     .Select(cluster => cluster.Report),
             ];
@@ -149,18 +149,18 @@ internal sealed partial class StatusBranchWriter
             Files = files,
             SourceCommit = revision.Revision,
             Time = _time.GetUtcNow(),
-            Subject = StatusFiles.Subject(changed, _reported.GetValueOrDefault),
-            Owned = ["status", "drift"],
+            Subject = StatusFiles.FormatSubject(changedReports, _writtenReports.GetValueOrDefault),
+            OwnedFolders = ["status", "drift"],
         };
         if (!await TryPushAsync(commit, cancellationToken))
         {
             return;
         }
 
-        _written = files;
-        foreach (var report in changed)
+        _writtenFiles = files;
+        foreach (var report in changedReports)
         {
-            _reported[report.Cluster] = report;
+            _writtenReports[report.Cluster] = report;
         }
     }
 
@@ -193,10 +193,10 @@ internal sealed partial class StatusBranchWriter
     /// </summary>
     private async Task<bool> TryPushAsync(StatusCommit commit, CancellationToken cancellationToken)
     {
-        string? kubernetes;
+        string? writerId;
         try
         {
-            kubernetes = await _identify(cancellationToken);
+            writerId = await _getWriterId(cancellationToken);
         }
         catch (IOException error)
         {
@@ -204,16 +204,16 @@ internal sealed partial class StatusBranchWriter
             return false;
         }
 
-        var result = await _branch.WriteAsync(commit with { KubernetesCluster = kubernetes }, cancellationToken);
-        if (result is StatusWriteResult.Failed failed)
+        var result = await _branch.WriteAsync(commit with { KubernetesCluster = writerId }, cancellationToken);
+        if (result is StatusWriteResult.Failed failure)
         {
-            ReportError(failed.Error.ToString());
+            ReportError(failure.Error.ToString());
             return false;
         }
 
-        if (result is StatusWriteResult.Written { Replaced: { } replaced })
+        if (result is StatusWriteResult.Written { Replaced: { } reason })
         {
-            LogReplaced(_repository, _branch.Name, replaced);
+            LogReplaced(_repository, _branch.Name, reason);
         }
 
         ClearError();
@@ -225,7 +225,7 @@ internal sealed partial class StatusBranchWriter
     /// The time when each drift entry was first seen. Null if the branch cannot be read, in which case the caller must not write the
     /// branch.
     /// </returns>
-    private async Task<FirstSeen?> FirstSeenAsync(CancellationToken cancellationToken)
+    private async Task<FirstSeen?> LoadFirstSeenAsync(CancellationToken cancellationToken)
     {
         if (_firstSeen is not null)
         {
@@ -234,19 +234,19 @@ internal sealed partial class StatusBranchWriter
 
         try
         {
-            await WithinBudget(async spend =>
+            await WithinBudget(async chargeBytes =>
             {
-                var drift = await _branch.ReadAsync("drift", spend, cancellationToken);
-                var status = await _branch.ReadAsync("status", spend, cancellationToken);
-                _tree.Continue(new(drift.Concat(status).ToDictionary(StringComparer.Ordinal)));
-                _firstSeen = FirstSeen.In(drift);
+                var drift = await _branch.ReadAsync("drift", chargeBytes, cancellationToken);
+                var status = await _branch.ReadAsync("status", chargeBytes, cancellationToken);
+                _tree.SetEarlierFiles(new(drift.Concat(status).ToDictionary(StringComparer.Ordinal)));
+                _firstSeen = FirstSeen.FromFiles(drift);
             });
             return _firstSeen;
         }
         catch (UnreadableTipException)
         {
             // The newest commit of the status branch is unreadable. The next write replaces that commit and logs a warning.
-            return _firstSeen = FirstSeen.In([]);
+            return _firstSeen = FirstSeen.FromFiles([]);
         }
         catch (IOException error)
         {
@@ -259,7 +259,7 @@ internal sealed partial class StatusBranchWriter
     {
         if (error != _error)
         {
-            _state.NotWritten[_repository] = _error = error;
+            _state.StatusWriteErrors[_repository] = _error = error;
             LogNotWritten(_repository, error);
         }
     }
@@ -267,11 +267,11 @@ internal sealed partial class StatusBranchWriter
     private void ClearError()
     {
         _error = null;
-        _state.NotWritten.TryRemove(_repository, out _);
+        _state.StatusWriteErrors.TryRemove(_repository, out _);
     }
 
-    private bool IsNew(ImmutableSortedDictionary<string, string> files, string path) =>
-        _written.GetValueOrDefault(path) != files.GetValueOrDefault(path);
+    private bool HasChanged(ImmutableSortedDictionary<string, string> files, string path) =>
+        _writtenFiles.GetValueOrDefault(path) != files.GetValueOrDefault(path);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -24,7 +24,7 @@ public static class StatusFiles
     /// The maximum number of skipped resources, such as invalid monitors and rules, to list in <c>status/README.md</c>. Git providers do
     /// not render longer lists. Each cluster's own status file has the full list for that cluster.
     /// </summary>
-    private const int MaxLeftOut = 1000;
+    private const int MaxSkipped = 1000;
 
     internal static readonly ISerializer Yaml = StatusYaml.CreateBuilder().Build();
 
@@ -34,7 +34,7 @@ public static class StatusFiles
         .Build();
 
     /// <summary>Renders a cluster's status file.</summary>
-    /// <param name="file">The base path that <see cref="FileOf"/> returns.</param>
+    /// <param name="file">The base path that <see cref="GetBasePath"/> returns.</param>
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file) =>
         ImmutableSortedDictionary<string, string>
             .Empty.WithComparers(StringComparer.Ordinal)
@@ -44,11 +44,11 @@ public static class StatusFiles
     /// Parses a file that <see cref="Render"/> wrote. Returns null if the file is unreadable, for example because a user edited it or
     /// another operator version wrote it.
     /// </summary>
-    public static ClusterReport? Read(string content)
+    public static ClusterReport? ParseReport(string content)
     {
         try
         {
-            return Reader.Deserialize<ClusterReportDto?>(content)?.Read();
+            return Reader.Deserialize<ClusterReportDto?>(content)?.ToReport();
         }
         catch (YamlException)
         {
@@ -57,18 +57,18 @@ public static class StatusFiles
     }
 
     /// <summary>Returns a cluster's row in the summary table.</summary>
-    public static string Row(ClusterReport report, string file) =>
-        $"| [{report.Cluster}]({file}.yaml) | {report.PhaseText} | {DriftTime.Shown(report.PhaseTextSince)} "
-        + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.DoingInTable)} |\n";
+    public static string RenderRow(ClusterReport report, string file) =>
+        $"| [{report.Cluster}]({file}.yaml) | {report.PhaseText} | {DriftTime.ToText(report.PhaseTextSince)} "
+        + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.ActivityInTable)} |\n";
 
     /// <summary>
     /// Returns the base path of a cluster's status files, without the top-level folder and extension. The path of an etcd cluster normally
     /// has no <c>etcd</c> prefix, because users and scripts depend on that format. If the path collides with another cluster's path (see
-    /// <see cref="Namesake"/>), an alternative path is used. The alternative path cannot collide, because it contains a dot and cluster
+    /// <see cref="GetCollidingKey"/>), an alternative path is used. The alternative path cannot collide, because it contains a dot and cluster
     /// names cannot contain dots.
     /// </summary>
-    internal static string FileOf(ClusterKey cluster, bool hasNamesake = false) =>
-        (cluster.Domain, hasNamesake) switch
+    internal static string GetBasePath(ClusterKey cluster, bool hasCollision = false) =>
+        (cluster.Domain, hasCollision) switch
         {
             ("etcd", false) => $"{cluster.Namespace}/{cluster.Name}",
             ("etcd", true) => $"{cluster.Namespace}/{cluster.Domain}.{cluster.Name}",
@@ -80,7 +80,7 @@ public static class StatusFiles
     /// workload types. Returns null if no collision is possible. For example, the Prometheus <c>main</c> collides with the etcd cluster
     /// <c>prometheus-main</c>.
     /// </summary>
-    internal static ClusterKey? Namesake(ClusterKey cluster)
+    internal static ClusterKey? GetCollidingKey(ClusterKey cluster)
     {
         if (cluster.Domain != "etcd")
         {
@@ -94,21 +94,25 @@ public static class StatusFiles
     /// Returns the subject for a commit on the status branch. If one cluster changed, the subject contains the cluster's name and summary
     /// and describes the change. Otherwise, the subject contains the number of changed clusters.
     /// </summary>
-    /// <param name="before">Returns the last written report of a cluster, or null if no report was written.</param>
-    public static string Subject(IReadOnlyCollection<ClusterReport> changed, Func<ClusterKey, ClusterReport?> before) =>
-        changed.Count switch
+    /// <param name="findPrevious">Returns the last written report of a cluster, or null if no report was written.</param>
+    public static string FormatSubject(IReadOnlyCollection<ClusterReport> reports, Func<ClusterKey, ClusterReport?> findPrevious) =>
+        reports.Count switch
         {
             0 => "status: repository",
-            1 when changed.First() is var one => $"status({one.Cluster}): {one.Summary}{DriftFiles.Suffix(one)}"
-                + (ReportChange.Describe(before(one.Cluster), one) is { } news ? $"; {news}" : ""),
-            _ => $"status: {changed.Count} clusters, {changed.Count(report => report.Phase == ClusterPhase.Converged)} converged",
+            1 when reports.First() is var first => $"status({first.Cluster}): {first.Summary}{DriftFiles.FormatSubjectSuffix(first)}"
+                + (ReportChange.Describe(findPrevious(first.Cluster), first) is { } change ? $"; {change}" : ""),
+            _ => $"status: {reports.Count} clusters, {reports.Count(report => report.Phase == ClusterPhase.Converged)} converged",
         };
 
     /// <summary>
     /// Renders <c>status/README.md</c>, which contains a row for each cluster and the repository's sync error and validation messages.
     /// </summary>
-    /// <param name="leftOut">The skipped resources, such as invalid monitors, each with its cluster and validation error.</param>
-    public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository, IReadOnlyCollection<string> leftOut)
+    /// <param name="skipErrors">The skipped resources, such as invalid monitors, each with its cluster and validation error.</param>
+    public static string RenderSummary(
+        IReadOnlyCollection<string> rows,
+        RepositoryReport repository,
+        IReadOnlyCollection<string> skipErrors
+    )
     {
         var text = new StringBuilder(
             "# Status\n\nWritten by GitOps Operator. The operator reads back only each cluster's uid, nextMember, revision, phase, "
@@ -121,8 +125,8 @@ public static class StatusFiles
 
         if (repository.Rollout is { } rollout)
         {
-            text.Append($"**Rollout of {PlanText.ShortCommit(rollout.Revision)}**, ").Append(Escape(rollout.Summary)).Append("\n\n");
-            text.Append(rollout.Stopped is { } stopped ? $"**Stopped:** {Escape(stopped)}\n\n" : "");
+            text.Append($"**Rollout of {PlanText.ShortenCommit(rollout.Revision)}**, ").Append(Escape(rollout.Summary)).Append("\n\n");
+            text.Append(rollout.Stopped is { } stopReason ? $"**Stopped:** {Escape(stopReason)}\n\n" : "");
         }
 
         if (rows.Count == 0)
@@ -134,10 +138,10 @@ public static class StatusFiles
             text.Append("| cluster | phase | since | current | desired | activity |\n|---|---|---|---|---|---|\n").AppendJoin("", rows);
         }
 
-        List<string> findings = [.. repository.ListedFindings.Select(finding => finding.ToString()), .. leftOut.Take(MaxLeftOut)];
-        if (leftOut.Count > MaxLeftOut)
+        List<string> findings = [.. repository.ListedFindings.Select(finding => finding.ToString()), .. skipErrors.Take(MaxSkipped)];
+        if (skipErrors.Count > MaxSkipped)
         {
-            findings.Add($"and {leftOut.Count - MaxLeftOut} more (see each cluster's status file)");
+            findings.Add($"and {skipErrors.Count - MaxSkipped} more (see each cluster's status file)");
         }
 
         if (findings.Count > 0)

@@ -11,55 +11,58 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// class is not thread-safe.
 /// </summary>
 /// <param name="repository">The repository's name in the configuration.</param>
-/// <param name="furtherDrifts">
+/// <param name="getExtraDrifts">
 /// Returns drift that the cluster's reconcile loop does not detect, such as edits to the custom resource.
 /// </param>
-internal sealed class StatusTree(string repository, ClusterReportStore known, Func<ClusterKey, ImmutableArray<DriftEntry>> furtherDrifts)
+internal sealed class StatusTree(string repository, ClusterReportStore reports, Func<ClusterKey, ImmutableArray<DriftEntry>> getExtraDrifts)
 {
-    private readonly SortedDictionary<ClusterKey, RenderedCluster> _rendered = [];
-    private (RepositoryReport Report, ImmutableArray<ClusterKey> Unseen, ImmutableSortedDictionary<string, string> Files)? _files;
-    private EarlierFiles _earlier = EarlierFiles.None;
+    private readonly SortedDictionary<ClusterKey, RenderedCluster> _clusters = [];
+    private (RepositoryReport StoreReport, ImmutableArray<ClusterKey> Unseen, ImmutableSortedDictionary<string, string> Files)? _files;
+    private EarlierFiles _earlierFiles = EarlierFiles.None;
 
     /// <summary>The most recently rendered content of each cluster, in sorted order.</summary>
-    public IReadOnlyCollection<RenderedCluster> Clusters => _rendered.Values;
+    public IReadOnlyCollection<RenderedCluster> Clusters => _clusters.Values;
 
     /// <summary>
     /// The content of <c>status/README.md</c> from before the operator restarted, or null if the branch has no such file.
     /// </summary>
-    public string? EarlierSummary => _earlier.Summary;
+    public string? EarlierSummary => _earlierFiles.Summary;
 
     /// <summary>Keeps each cluster's status files from before the restart until this process has a report for that cluster.</summary>
-    public void Continue(EarlierFiles earlier) => _earlier = earlier;
+    public void SetEarlierFiles(EarlierFiles files) => _earlierFiles = files;
 
     /// <summary>Renders the changed clusters.</summary>
-    public void Update(IEnumerable<ClusterKey> news, FirstSeen seen)
+    public void Update(IEnumerable<ClusterKey> changedClusters, FirstSeen firstSeen)
     {
-        foreach (var cluster in WithNamesakes(news))
+        foreach (var cluster in WithCollidingClusters(changedClusters))
         {
             _files = null;
-            if (known.Find(repository, cluster) is not { } report)
+            if (reports.Find(repository, cluster) is not { } report)
             {
-                _rendered.Remove(cluster);
+                _clusters.Remove(cluster);
                 continue;
             }
 
             // Each step of a change skips other comparisons, which would add commits without information.
             var drifts = report.Drifts.Where(entry => !entry.Fact.IsNotChecked || report.Phase != ClusterPhase.Progressing);
-            _rendered[cluster] = RenderedCluster.Render(
-                seen.Apply(report with { Drifts = [.. drifts, .. furtherDrifts(cluster)] }),
-                StatusFiles.FileOf(cluster, IsKnown(StatusFiles.Namesake(cluster)))
+            _clusters[cluster] = RenderedCluster.Render(
+                firstSeen.RestoreTimes(report with { Drifts = [.. drifts, .. getExtraDrifts(cluster)] }),
+                StatusFiles.GetBasePath(cluster, HasReport(StatusFiles.GetCollidingKey(cluster)))
             );
         }
     }
 
     /// <summary>Returns all files of the branch. Returns the same instance until the content changes.</summary>
-    public ImmutableSortedDictionary<string, string> Files(RepositoryReport report)
+    public ImmutableSortedDictionary<string, string> GetFiles(RepositoryReport report)
     {
-        var unseen = _earlier.Where(IsUnseen);
-        if (_files is not var (of, without, files) || of != report || !without.SequenceEqual(unseen))
+        var unobservedKeys = _earlierFiles.ListUnobserved(IsUnobserved);
+        if (_files is not var (cachedReport, cachedKeys, files) || cachedReport != report || !cachedKeys.SequenceEqual(unobservedKeys))
         {
-            files = Files([.. _rendered.Values.Concat(unseen.Select(_earlier.Get)).OrderBy(cluster => cluster.Report.Cluster)], report);
-            _files = (report, unseen, files);
+            files = RenderFiles(
+                [.. _clusters.Values.Concat(unobservedKeys.Select(_earlierFiles.GetCluster)).OrderBy(cluster => cluster.Report.Cluster)],
+                report
+            );
+            _files = (report, unobservedKeys, files);
         }
 
         return files;
@@ -69,11 +72,14 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
     /// Returns true if the cluster has no report yet but may still be defined in the repository. If the repository could not be read
     /// completely, the unread files could define any cluster.
     /// </summary>
-    private bool IsUnseen(ClusterKey cluster) =>
-        !_rendered.ContainsKey(cluster) && (known.RepositoryOf(cluster) == repository || !known.IsCertain(repository));
+    private bool IsUnobserved(ClusterKey cluster) =>
+        !_clusters.ContainsKey(cluster) && (reports.FindRepository(cluster) == repository || !reports.IsFullyListed(repository));
 
     /// <param name="clusters">The rendered clusters, in sorted order.</param>
-    public static ImmutableSortedDictionary<string, string> Files(IReadOnlyCollection<RenderedCluster> clusters, RepositoryReport report)
+    public static ImmutableSortedDictionary<string, string> RenderFiles(
+        IReadOnlyCollection<RenderedCluster> clusters,
+        RepositoryReport report
+    )
     {
         var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (path, content) in clusters.SelectMany(cluster => cluster.Files))
@@ -81,12 +87,12 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
             files[path] = content;
         }
 
-        files[StatusFiles.SummaryPath] = StatusFiles.Summary(
+        files[StatusFiles.SummaryPath] = StatusFiles.RenderSummary(
             [.. clusters.Select(cluster => cluster.StatusRow)],
             report,
-            [.. clusters.SelectMany(cluster => cluster.Report.LeftOut.Select(fault => $"{cluster.Report.Cluster}: {fault}"))]
+            [.. clusters.SelectMany(cluster => cluster.Report.Skipped.Select(error => $"{cluster.Report.Cluster}: {error}"))]
         );
-        files["drift/README.md"] = DriftFiles.Summary([.. clusters.Select(cluster => cluster.DriftRow).OfType<string>()]);
+        files["drift/README.md"] = DriftFiles.RenderSummary([.. clusters.Select(cluster => cluster.DriftRow).OfType<string>()]);
         return files.ToImmutable();
     }
 
@@ -94,12 +100,14 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
     /// Returns the given clusters and any other clusters that would have the same status file names. A cluster's files are renamed when a
     /// cluster with colliding file names is added or removed.
     /// </summary>
-    private List<ClusterKey> WithNamesakes(IEnumerable<ClusterKey> clusters) =>
+    private List<ClusterKey> WithCollidingClusters(IEnumerable<ClusterKey> clusters) =>
         [
             .. clusters
-                .SelectMany(cluster => StatusFiles.Namesake(cluster) is { } other && IsKnown(other) ? [cluster, other] : new[] { cluster })
+                .SelectMany(cluster =>
+                    StatusFiles.GetCollidingKey(cluster) is { } other && HasReport(other) ? [cluster, other] : new[] { cluster }
+                )
                 .Distinct(),
         ];
 
-    private bool IsKnown(ClusterKey? cluster) => cluster is { } key && known.Find(repository, key) is not null;
+    private bool HasReport(ClusterKey? cluster) => cluster is { } key && reports.Find(repository, key) is not null;
 }

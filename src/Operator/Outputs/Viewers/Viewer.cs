@@ -12,9 +12,9 @@ namespace GitOpsOperator.Operator.Outputs.Viewers;
 internal sealed record Viewer(string TokenFile, ImmutableArray<string>? Repositories)
 {
     /// <summary>A viewer with access to all repositories. Every request uses this viewer if no viewers are configured.</summary>
-    public static Viewer Everybody { get; } = new("", null);
+    public static Viewer Unrestricted { get; } = new("", null);
 
-    public bool SeesAll => Repositories is null;
+    public bool CanViewAll => Repositories is null;
 
-    public bool Sees(string repository) => Repositories is not { } some || some.Contains(repository);
+    public bool CanView(string repository) => Repositories is not { } names || names.Contains(repository);
 }

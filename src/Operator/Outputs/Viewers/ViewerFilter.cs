@@ -21,7 +21,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         var http = context.HttpContext;
-        var viewer = viewers.IsEmpty ? Viewer.Everybody : await FindAsync(TokenOf(http.Request), http.RequestAborted);
+        var viewer = viewers.IsEmpty ? Viewer.Unrestricted : await FindViewerAsync(ReadToken(http.Request), http.RequestAborted);
         if (viewer is null)
         {
             http.Response.Headers.WWWAuthenticate = "Basic realm=\"GitOps Operator\", charset=\"UTF-8\"";
@@ -36,21 +36,21 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
         return await next(context);
     }
 
-    private static string? TokenOf(HttpRequest request)
+    private static string? ReadToken(HttpRequest request)
     {
-        if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var said) || said.Parameter is not { } parameter)
+        if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var header) || header.Parameter is not { } parameter)
         {
             return null;
         }
 
-        if (said.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase))
+        if (header.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase))
         {
             return parameter;
         }
 
         var bytes = new byte[parameter.Length];
         return
-            said.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase)
+            header.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase)
             && Convert.TryFromBase64String(parameter, bytes, out var length)
             && Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2) is [_, var password]
             ? password
@@ -61,31 +61,31 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
     /// Finds the viewer for a token. The method compares the digests of all tokens in constant time, so that the response time does not
     /// reveal any part of a token or its length.
     /// </summary>
-    private async Task<Viewer?> FindAsync(string? token, CancellationToken cancellationToken)
+    private async Task<Viewer?> FindViewerAsync(string? token, CancellationToken cancellationToken)
     {
         if (token is null)
         {
             return null;
         }
 
-        var digest = Digest(token);
-        Viewer? found = null;
+        var digest = ComputeDigest(token);
+        Viewer? match = null;
         foreach (var viewer in viewers)
         {
-            foreach (var line in await ReadAsync(viewer.TokenFile, cancellationToken))
+            foreach (var line in await ReadTokensAsync(viewer.TokenFile, cancellationToken))
             {
-                if (CryptographicOperations.FixedTimeEquals(Digest(line), digest))
+                if (CryptographicOperations.FixedTimeEquals(ComputeDigest(line), digest))
                 {
-                    found ??= viewer;
+                    match ??= viewer;
                 }
             }
         }
 
-        return found;
+        return match;
     }
 
     /// <returns>The tokens in the file. If the file cannot be read, the result is empty and the viewer cannot authenticate.</returns>
-    private async Task<IEnumerable<string>> ReadAsync(string file, CancellationToken cancellationToken)
+    private async Task<IEnumerable<string>> ReadTokensAsync(string file, CancellationToken cancellationToken)
     {
         try
         {
@@ -98,7 +98,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
         }
     }
 
-    private static byte[] Digest(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
+    private static byte[] ComputeDigest(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
     [LoggerMessage(
         Level = LogLevel.Warning,

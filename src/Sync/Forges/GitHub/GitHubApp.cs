@@ -17,10 +17,10 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     /// <summary>The lifetime of the JWT. GitHub allows at most ten minutes, and one minute is reserved for clock skew.</summary>
     private static readonly TimeSpan JwtLifetime = TimeSpan.FromMinutes(9);
 
-    private static readonly TimeSpan ClockDifference = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
 
     /// <summary>A token is renewed when its remaining lifetime is shorter than this duration.</summary>
-    private static readonly TimeSpan Reserve = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RenewalMargin = TimeSpan.FromMinutes(5);
 
     /// <summary>GitHub may reject a new token for this long, until the token has been replicated to all of its servers.</summary>
     private static readonly TimeSpan ReplicationDelay = TimeSpan.FromSeconds(5);
@@ -34,10 +34,10 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     public ForgeCredentials InstallationCredentials => new("Token ", GetTokenAsync, OnRejected);
 
     /// <summary>The client for the endpoints that require the App's JWT instead of an installation token.</summary>
-    private ForgeApi AsApp => field ??= new(api, new("Bearer ", CreateJwtAsync, OnRejected));
+    private ForgeApi AppApi => field ??= new(api, new("Bearer ", CreateJwtAsync, OnRejected));
 
     /// <summary>Discards a rejected token, so that the next call requests a new token.</summary>
-    public void Forget() => _token = null;
+    public void DiscardToken() => _token = null;
 
     /// <inheritdoc cref="Git.ITokenSource.WaitIfNewAsync"/>
     public async Task<bool> WaitIfNewAsync(CancellationToken cancellationToken)
@@ -52,8 +52,8 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     }
 
     /// <summary>Returns the username under which the GitHub App posts comments.</summary>
-    public async Task<string> LoginAsync(CancellationToken cancellationToken) =>
-        (await AsApp.SendRequestAsync<GitHubIntegration>(HttpMethod.Get, "app", null, cancellationToken)).Login;
+    public async Task<string> GetLoginAsync(CancellationToken cancellationToken) =>
+        (await AppApi.SendRequestAsync<GitHubIntegration>(HttpMethod.Get, "app", null, cancellationToken)).Login;
 
     /// <exception cref="ForgeException">GitHub did not issue a token.</exception>
     public async Task<string?> GetTokenAsync(CancellationToken cancellationToken)
@@ -61,7 +61,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
         await _lock.WaitAsync(cancellationToken);
         try
         {
-            if (_token is not { } token || token.ExpiresAt - time.GetUtcNow() < Reserve)
+            if (_token is not { } token || token.ExpiresAt - time.GetUtcNow() < RenewalMargin)
             {
                 token = await CreateTokenAsync(cancellationToken);
                 Volatile.Write(ref _issuedAt, time.GetTimestamp());
@@ -79,18 +79,18 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     private async Task<GitHubToken> CreateTokenAsync(CancellationToken cancellationToken)
     {
         var path = $"app/installations/{app.Installation}/access_tokens";
-        var response = await AsApp.SendRequestAsync(HttpMethod.Post, path, null, cancellationToken);
+        var response = await AppApi.SendRequestAsync(HttpMethod.Post, path, null, cancellationToken);
         return response.Status == HttpStatusCode.NotFound
             ? throw new ForgeException(
                 ForgeErrorKind.NotFound,
                 $"{host} cannot find installation {app.Installation} of the GitHub App. Check pullRequests.app.installation."
             )
-            : AsApp.Read<GitHubToken>(response);
+            : AppApi.ReadBody<GitHubToken>(response);
     }
 
     private ForgeException OnRejected(ForgeException error)
     {
-        Forget();
+        DiscardToken();
         return new(
             error.Kind,
             $"{host} rejected the GitHub App's credentials. "
@@ -107,8 +107,8 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
         var now = time.GetUtcNow();
         var claims = string.Create(
             CultureInfo.InvariantCulture,
-            $$"""{"iat":{{(now - ClockDifference).ToUnixTimeSeconds()}},"exp":"""
-                + $$"""{{(now + JwtLifetime - ClockDifference).ToUnixTimeSeconds()}},"iss":"{{app.Id}}"}"""
+            $$"""{"iat":{{(now - ClockSkew).ToUnixTimeSeconds()}},"exp":"""
+                + $$"""{{(now + JwtLifetime - ClockSkew).ToUnixTimeSeconds()}},"iss":"{{app.Id}}"}"""
         );
         var unsigned = $"{Encode("""{"alg":"RS256","typ":"JWT"}""")}.{Encode(claims)}";
         try
@@ -118,11 +118,11 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
             var signature = rsa.SignData(Encoding.ASCII.GetBytes(unsigned), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
             return $"{unsigned}.{Base64Url.EncodeToString(signature)}";
         }
-        catch (Exception e) when (e is ArgumentException or CryptographicException)
+        catch (Exception exception) when (exception is ArgumentException or CryptographicException)
         {
             throw new UnusableTokenException(
                 $"{app.PrivateKeyFile} does not contain an RSA key in PEM format. Use the private key that GitHub generated for the App.",
-                e
+                exception
             );
         }
     }

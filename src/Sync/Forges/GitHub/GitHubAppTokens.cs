@@ -18,17 +18,17 @@ internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubApp tokens) : I
         {
             return (await tokens.GetTokenAsync(cancellationToken), null);
         }
-        catch (ForgeException e)
+        catch (ForgeException exception)
         {
-            return (null, new(KindOf(e), $"cannot obtain a token for {Name}: {e.Message}"));
+            return (null, new(ClassifyError(exception), $"cannot obtain a token for {Name}: {exception.Message}"));
         }
     }
 
     public Task<bool> WaitIfNewAsync(CancellationToken cancellationToken) => tokens.WaitIfNewAsync(cancellationToken);
 
-    public void Forget() => tokens.Forget();
+    public void DiscardToken() => tokens.DiscardToken();
 
-    private static SyncErrorKind KindOf(ForgeException error) =>
+    private static SyncErrorKind ClassifyError(ForgeException error) =>
         error.Kind switch
         {
             ForgeErrorKind.Unreachable => SyncErrorKind.Unreachable,

@@ -13,17 +13,17 @@ internal sealed record GitHubCheckOutput(string Title, string Summary, Immutable
     /// The maximum number of annotations for one check run. If there are more findings, the check run's summary reports how many were
     /// omitted.
     /// </summary>
-    public const int MaxLines = 200;
+    public const int MaxAnnotations = 200;
 
     private const int MaxMessageLength = 500;
     private const int MaxTitleLength = 140;
 
     /// <summary>Returns an annotation for each finding, with errors first. GitHub displays annotation messages as plain text.</summary>
-    public static ImmutableArray<GitHubAnnotation> Lines(ImmutableArray<Finding> findings) =>
+    public static ImmutableArray<GitHubAnnotation> CreateAnnotations(ImmutableArray<Finding> findings) =>
         [
             .. findings
                 .OrderByDescending(finding => finding.Severity)
-                .Take(MaxLines)
+                .Take(MaxAnnotations)
                 .Select(finding => new GitHubAnnotation(
                     finding.Location.Path,
                     finding.Location.Line,
@@ -38,19 +38,19 @@ internal sealed record GitHubCheckOutput(string Title, string Summary, Immutable
                 )),
         ];
 
-    /// <param name="lines">The annotations to send in this request.</param>
-    public static GitHubCheckOutput Create(CommitStatus status, ImmutableArray<GitHubAnnotation> lines) =>
-        new(DisplayText.Shorten(status.DescriptionWithin(MaxTitleLength), MaxTitleLength), Summarize(status), lines);
+    /// <param name="annotations">The annotations to send in this request.</param>
+    public static GitHubCheckOutput Create(CommitStatus status, ImmutableArray<GitHubAnnotation> annotations) =>
+        new(DisplayText.Shorten(status.TruncateDescription(MaxTitleLength), MaxTitleLength), Summarize(status), annotations);
 
     private static string Summarize(CommitStatus status)
     {
         var errors = status.Findings.Count(finding => finding.Severity == FindingSeverity.Error);
         var counts = $"Errors: {errors}, warnings: {status.Findings.Length - errors}.";
         var comment = status.Url is { } url ? $" See the operator's [comment]({url}) for details." : "";
-        var rest = status.Findings.Length - MaxLines;
-        return rest <= 0
+        var omitted = status.Findings.Length - MaxAnnotations;
+        return omitted <= 0
             ? counts + comment
-            : $"{counts}{comment}\n\nShowing {MaxLines} annotations ({rest} omitted). Run `gitops-operator validate` for the full list.";
+            : $"{counts}{comment}\n\nShowing {MaxAnnotations} annotations ({omitted} omitted). Run `gitops-operator validate` for the full list.";
     }
 }
 

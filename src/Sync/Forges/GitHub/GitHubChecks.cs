@@ -23,49 +23,49 @@ internal sealed class GitHubChecks(GitHubConnection connection, string repositor
     /// </returns>
     public async Task<bool> TrySetAsync(string commit, CommitStatus status, CancellationToken cancellationToken)
     {
-        var lines = GitHubCheckOutput.Lines(status.Findings);
-        var isThere = false;
+        var annotations = GitHubCheckOutput.CreateAnnotations(status.Findings);
+        var runExists = false;
         try
         {
-            var newest = await FindAsync(commit, status.Context, cancellationToken);
-            isThere = newest is not null;
-            if (!isThere && await HasStatusAsync(commit, status.Context, cancellationToken))
+            var latestRun = await FindLatestRunAsync(commit, status.Context, cancellationToken);
+            runExists = latestRun is not null;
+            if (!runExists && await HasStatusAsync(commit, status.Context, cancellationToken))
             {
                 return false;
             }
 
             // GitHub cannot remove annotations or restart a completed check run, so create a new check run in those cases. If several check
             // runs have the same name, GitHub uses the newest.
-            var digest = DigestOf(lines);
-            var begins = status.State == CommitState.Pending && newest?.Status == "completed";
-            var run = newest?.ExternalId == digest && !begins ? newest : null;
+            var digest = ComputeDigest(annotations);
+            var isRestart = status.State == CommitState.Pending && latestRun?.Status == "completed";
+            var run = latestRun?.ExternalId == digest && !isRestart ? latestRun : null;
 
             // A previous request may have succeeded although its response was lost, so skip the annotations that GitHub already has.
-            var sent = run?.Output?.AnnotationsCount ?? 0;
+            var sentCount = run?.Output?.AnnotationsCount ?? 0;
             do
             {
-                var output = GitHubCheckOutput.Create(status, [.. lines.Skip(sent).Take(PageSize)]);
-                run = await SetAsync(run, commit, digest, status, output, cancellationToken);
-                isThere = true;
-                sent += PageSize;
-            } while (sent < lines.Length);
+                var output = GitHubCheckOutput.Create(status, [.. annotations.Skip(sentCount).Take(PageSize)]);
+                run = await UpsertRunAsync(run, commit, digest, status, output, cancellationToken);
+                runExists = true;
+                sentCount += PageSize;
+            } while (sentCount < annotations.Length);
 
             return true;
         }
-        catch (ForgeException error) when (!isThere && error.Kind == ForgeErrorKind.Forbidden)
+        catch (ForgeException error) when (!runExists && error.Kind == ForgeErrorKind.Forbidden)
         {
             return false;
         }
     }
 
     /// <summary>Returns a digest of the annotations, which is stored as the check run's external ID.</summary>
-    private static string DigestOf(ImmutableArray<GitHubAnnotation> lines)
+    private static string ComputeDigest(ImmutableArray<GitHubAnnotation> annotations)
     {
-        var text = string.Join('\n', lines.Select(line => $"{line.Path}:{line.StartLine}:{line.AnnotationLevel}:{line.Message}"));
+        var text = string.Join('\n', annotations.Select(line => $"{line.Path}:{line.StartLine}:{line.AnnotationLevel}:{line.Message}"));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
     }
 
-    private Task<GitHubCheckRun> SetAsync(
+    private Task<GitHubCheckRun> UpsertRunAsync(
         GitHubCheckRun? run,
         string commit,
         string digest,
@@ -97,9 +97,9 @@ internal sealed class GitHubChecks(GitHubConnection connection, string repositor
     }
 
     /// <returns>The newest check run that this App created with the given name, or null if no such run exists.</returns>
-    private async Task<GitHubCheckRun?> FindAsync(string commit, string context, CancellationToken cancellationToken)
+    private async Task<GitHubCheckRun?> FindLatestRunAsync(string commit, string context, CancellationToken cancellationToken)
     {
-        var login = await connection.LoginAsync(cancellationToken);
+        var login = await connection.GetLoginAsync(cancellationToken);
         var path = $"{repository}/commits/{commit}/check-runs?check_name={Uri.EscapeDataString(context)}&per_page=100";
         var list = await connection.Api.SendRequestAsync<GitHubCheckRunList>(HttpMethod.Get, path, null, cancellationToken);
         return list.CheckRuns!.Where(run => string.Equals(run?.App?.Login, login, StringComparison.OrdinalIgnoreCase))

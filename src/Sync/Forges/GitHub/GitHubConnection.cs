@@ -22,7 +22,7 @@ internal sealed class GitHubConnection
         {
             FollowsRedirects = true,
         };
-        var api = new ForgeApi(options, conventions, time, new GitHubHandler(this, network ?? ForgeHttp.Network(options)));
+        var api = new ForgeApi(options, conventions, time, new GitHubHandler(this, network ?? ForgeHttp.CreateNetworkHandler(options)));
         App = options.App is { } app ? new(app, options.Api.Host, api, time) : null;
         Api = App is null ? api : new(api, App.InstallationCredentials);
     }
@@ -35,10 +35,10 @@ internal sealed class GitHubConnection
     /// <summary>
     /// Returns the username of the account that posts comments. If no username is configured, queries GitHub and caches the result.
     /// </summary>
-    public async Task<string> LoginAsync(CancellationToken cancellationToken) =>
+    public async Task<string> GetLoginAsync(CancellationToken cancellationToken) =>
         App is null
             ? await Api.ReadLoginAsync<GitHubUser>(user => user.Login!, cancellationToken)
-            : _login ??= await App.LoginAsync(cancellationToken);
+            : _login ??= await App.GetLoginAsync(cancellationToken);
 
     /// <summary>
     /// Pins the GitHub API version, because newer API versions do not report a pull request's merge commit. Also repeats a request if

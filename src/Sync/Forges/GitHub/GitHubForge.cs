@@ -4,7 +4,7 @@ namespace GitOpsOperator.Sync.Forges.GitHub;
 internal sealed class GitHubForge : IForge
 {
     private const int PageSize = 100;
-    private const int RecentlyClosed = 30;
+    private const int MaxRecentlyClosed = 30;
     private const int MaxDescriptionLength = 140;
 
     /// <summary>
@@ -24,7 +24,7 @@ internal sealed class GitHubForge : IForge
         if (options.Repository.Split('/') is not [{ Length: > 0 } owner, { Length: > 0 } name])
         {
             throw new ArgumentException(
-                $"Invalid repository name '{Redaction.Printable(options.Repository)}'. Use the format OWNER/NAME.",
+                $"Invalid repository name '{Redaction.Sanitize(options.Repository)}'. Use the format OWNER/NAME.",
                 nameof(options)
             );
         }
@@ -40,26 +40,29 @@ internal sealed class GitHubForge : IForge
 
     public bool ShowsFindings => _checks is not null;
 
-    public string HeadRef(int number) => $"refs/pull/{number}/head";
+    public string GetHeadRef(int number) => $"refs/pull/{number}/head";
 
     public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
         // Sort pull requests from oldest to newest, so that opening a pull request changes only the last page.
         var query = $"state=open&base={Uri.EscapeDataString(target)}&sort=created&direction=asc&per_page={PageSize}";
-        var found = new OpenPulls();
+        var openPulls = new OpenPulls();
         for (var page = 1; ; page++)
         {
             var pulls = await ListPullsAsync($"{query}&page={page}", cancellationToken);
-            if (!found.Add(pulls.Select(pull => (pull.Number, pull.ToPullRequest()))) || pulls.Count < PageSize)
+            if (!openPulls.AddPage(pulls.Select(pull => (pull.Number, pull.ToPullRequest()))) || pulls.Count < PageSize)
             {
-                return found;
+                return openPulls;
             }
         }
     }
 
-    public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken)
     {
-        var pulls = await ListPullsAsync($"state=closed&sort=updated&direction=desc&per_page={RecentlyClosed}&page=1", cancellationToken);
+        var pulls = await ListPullsAsync(
+            $"state=closed&sort=updated&direction=desc&per_page={MaxRecentlyClosed}&page=1",
+            cancellationToken
+        );
         return [.. pulls.Select(pull => pull.ToPullRequest()).OfType<PullRequest>()];
     }
 
@@ -67,7 +70,7 @@ internal sealed class GitHubForge : IForge
     /// Returns the entries of the merge queue. GitHub stores each entry in a branch that is named after the target branch, the pull request
     /// and the preceding commit.
     /// </summary>
-    public async Task<IReadOnlyList<QueuedMerge>> QueuedAsync(string target, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string target, CancellationToken cancellationToken)
     {
         var branch = string.Join('/', target.Split('/').Select(Uri.EscapeDataString));
         var path = $"{_repository}/git/matching-refs/heads/gh-readonly-queue/{branch}/pr-";
@@ -78,40 +81,40 @@ internal sealed class GitHubForge : IForge
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
         (await _api.FindAsync<GitHubPull>(HttpMethod.Get, $"{_repository}/pulls/{number}", null, cancellationToken))?.ToPullRequest();
 
-    public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
+    public async Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken)
     {
-        var login = await _connection.LoginAsync(cancellationToken);
-        var (found, last) = await SearchAsync(1);
-        for (var page = last; found is null && page > Math.Max(1, last - MaxCommentPages + 1); page--)
+        var login = await _connection.GetLoginAsync(cancellationToken);
+        var (match, lastPage) = await SearchPageAsync(1);
+        for (var page = lastPage; match is null && page > Math.Max(1, lastPage - MaxCommentPages + 1); page--)
         {
-            (found, _) = await SearchAsync(page);
+            (match, _) = await SearchPageAsync(page);
         }
 
-        return found?.ToComment();
+        return match?.ToComment();
 
-        async Task<(GitHubComment? Found, int LastPage)> SearchAsync(int page)
+        async Task<(GitHubComment? Found, int LastPage)> SearchPageAsync(int page)
         {
             var path = $"{_repository}/issues/{number}/comments?per_page={PageSize}&page={page}";
             var response = await _api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
-            return (_api.Read<List<GitHubComment>>(response).Find(IsOurs), response.LastPage ?? page);
+            return (_api.ReadBody<List<GitHubComment>>(response).Find(IsOperatorComment), response.LastPage ?? page);
         }
 
-        bool IsOurs(GitHubComment comment) =>
+        bool IsOperatorComment(GitHubComment comment) =>
             string.Equals(comment.User?.Login, login, StringComparison.OrdinalIgnoreCase)
-            && (comment.Body ?? "").StartsWith(start, StringComparison.Ordinal);
+            && (comment.Body ?? "").StartsWith(prefix, StringComparison.Ordinal);
     }
 
-    public async Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken)
+    public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken)
     {
         var path = $"{_repository}/issues/{number}/comments";
         return (await _api.SendRequestAsync<GitHubComment>(HttpMethod.Post, path, new { body }, cancellationToken)).ToComment();
     }
 
     public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GitHubComment>(HttpMethod.Get, CommentPath(comment), null, cancellationToken))?.ToComment();
+        (await _api.FindAsync<GitHubComment>(HttpMethod.Get, GetCommentPath(comment), null, cancellationToken))?.ToComment();
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GitHubComment>(HttpMethod.Patch, CommentPath(comment), new { body }, cancellationToken))?.ToComment();
+        (await _api.FindAsync<GitHubComment>(HttpMethod.Patch, GetCommentPath(comment), new { body }, cancellationToken))?.ToComment();
 
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
@@ -129,14 +132,14 @@ internal sealed class GitHubForge : IForge
                 CommitState.Failure => "failure",
                 _ => "pending",
             },
-            Description = status.DescriptionWithin(MaxDescriptionLength),
+            Description = status.TruncateDescription(MaxDescriptionLength),
             TargetUrl = status.Url,
         };
         await _api.SendRequestAsync<GitHubStatus>(HttpMethod.Post, $"{_repository}/statuses/{pull.Head}", body, cancellationToken);
         return true;
     }
 
-    private string CommentPath(long comment) => $"{_repository}/issues/comments/{comment}";
+    private string GetCommentPath(long comment) => $"{_repository}/issues/comments/{comment}";
 
     private Task<List<GitHubPull>> ListPullsAsync(string query, CancellationToken cancellationToken) =>
         _api.SendRequestAsync<List<GitHubPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);

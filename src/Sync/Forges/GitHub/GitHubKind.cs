@@ -15,7 +15,7 @@ internal sealed class GitHubKind : IForgeKind
 
     public ForgePages Pages { get; } = new("commit", "blob", "pull");
 
-    public (Uri Api, string Repository)? Implied(Uri repositoryUrl)
+    public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl)
     {
         if (repositoryUrl.Scheme != Uri.UriSchemeHttps)
         {
@@ -24,12 +24,12 @@ internal sealed class GitHubKind : IForgeKind
 
         var path = repositoryUrl.AbsolutePath.Trim('/');
         path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
-        return IsRepository(path) ? (ApiOf(repositoryUrl), path) : null;
+        return IsRepository(path) ? (GetApiUrl(repositoryUrl), path) : null;
     }
 
     public bool IsRepository(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];
 
-    public IEnumerable<string> AppErrors(ForgeAppOptions app)
+    public IEnumerable<string> ValidateApp(ForgeAppOptions app)
     {
         if (app.Id.Length == 0 || !app.Id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '.'))
         {
@@ -53,7 +53,7 @@ internal sealed class GitHubKind : IForgeKind
     public ITokenSource? OpenAppTokens(ForgeOptions options, TimeProvider time) =>
         options.App is { } app ? new GitHubAppTokens(app, new GitHubConnection(options, time, network: null).App!) : null;
 
-    private Uri ApiOf(Uri repositoryUrl)
+    private Uri GetApiUrl(Uri repositoryUrl)
     {
         if (repositoryUrl.Host == "github.com")
         {

@@ -25,10 +25,10 @@ internal sealed record GitHubPull(
             return null;
         }
 
-        var closed = Merged == true || MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
+        var closedState = Merged == true || MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
         return new(
             Number,
-            State == "open" ? PullRequestState.Open : closed,
+            State == "open" ? PullRequestState.Open : closedState,
             head,
             target,
             User?.Login ?? "",
@@ -63,8 +63,8 @@ internal sealed record GitHubReference(string? Ref, GitHubObject? Object)
 {
     /// <summary>Parses a merge queue ref. Returns null if the ref has a different format.</summary>
     public QueuedMerge? ToQueuedMerge(string target) =>
-        Ref?.Split("/pr-") is [.., var last]
-        && int.TryParse(last.Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        Ref?.Split("/pr-") is [.., var suffix]
+        && int.TryParse(suffix.Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && Object?.Sha is { } commit
         && RefSelector.IsCommit(commit)
             ? new(Ref, new(number, PullRequestState.Open, commit, target, "", FromFork: false, MergeCommit: null, IsLocked: false))

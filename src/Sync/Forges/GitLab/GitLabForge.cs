@@ -4,7 +4,7 @@ namespace GitOpsOperator.Sync.Forges.GitLab;
 internal sealed class GitLabForge : IForge
 {
     private const int PageSize = 100;
-    private const int RecentlyMerged = 30;
+    private const int MaxRecentlyMerged = 30;
 
     /// <summary>
     /// The maximum number of pages to search for the operator's comment, which GitLab calls a note. The search reads the oldest page and
@@ -39,108 +39,113 @@ internal sealed class GitLabForge : IForge
     /// </summary>
     public int MaxCommentLength => 65_536;
 
-    public string HeadRef(int number) => $"refs/merge-requests/{number}/head";
+    public string GetHeadRef(int number) => $"refs/merge-requests/{number}/head";
 
     public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
-        var found = new OpenPulls();
+        var openPulls = new OpenPulls();
         var query = $"state=opened&target_branch={Uri.EscapeDataString(target)}&order_by=created_at&sort=asc&per_page={PageSize}";
         while (query is not null)
         {
-            var (rows, next) = await RowsAsync(query, cancellationToken);
-            query = found.Add(rows.Select(row => (row.Iid, row.ToPullRequest()))) ? next : null;
+            var (rows, nextQuery) = await ListPageAsync(query, cancellationToken);
+            query = openPulls.AddPage(rows.Select(row => (row.Iid, row.ToPullRequest()))) ? nextQuery : null;
         }
 
-        return found;
+        return openPulls;
     }
 
-    public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken)
     {
-        var (rows, _) = await RowsAsync($"state=merged&order_by=updated_at&sort=desc&per_page={RecentlyMerged}", cancellationToken);
+        var (rows, _) = await ListPageAsync($"state=merged&order_by=updated_at&sort=desc&per_page={MaxRecentlyMerged}", cancellationToken);
         return [.. rows.Select(row => row.ToPullRequest()).OfType<PullRequest>()];
     }
 
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
         (
-            await _api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, await RequestAsync(number, cancellationToken), null, cancellationToken)
+            await _api.FindAsync<GitLabMergeRequest>(
+                HttpMethod.Get,
+                await GetRequestPathAsync(number, cancellationToken),
+                null,
+                cancellationToken
+            )
         )?.ToPullRequest();
 
-    public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
+    public async Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken)
     {
         var login = await _api.ReadLoginAsync<GitLabUser>(user => user.Username!, cancellationToken);
-        var path = await NotesAsync(number, cancellationToken);
+        var path = await GetNotesPathAsync(number, cancellationToken);
         string? query = $"sort=asc&order_by=created_at&per_page={PageSize}";
         for (var page = 0; query is not null && page < MaxNotePages; page++)
         {
-            var answer = await _api.SendRequestAsync(HttpMethod.Get, $"{path}?{query}", null, cancellationToken);
-            if (_api.Read<List<GitLabNote>>(answer).Find(IsOurs) is { } ours)
+            var response = await _api.SendRequestAsync(HttpMethod.Get, $"{path}?{query}", null, cancellationToken);
+            if (_api.ReadBody<List<GitLabNote>>(response).Find(IsOperatorNote) is { } operatorNote)
             {
-                return Comment(number, ours);
+                return ToComment(number, operatorNote);
             }
 
-            var continuesFromNewest = page == 0 && answer.NextQuery is not null;
-            query = continuesFromNewest ? $"sort=desc&order_by=created_at&per_page={PageSize}" : answer.NextQuery;
+            var continuesFromNewest = page == 0 && response.NextQuery is not null;
+            query = continuesFromNewest ? $"sort=desc&order_by=created_at&per_page={PageSize}" : response.NextQuery;
         }
 
         return null;
 
-        bool IsOurs(GitLabNote note) =>
+        bool IsOperatorNote(GitLabNote note) =>
             !note.System
             && string.Equals(note.Author?.Username, login, StringComparison.OrdinalIgnoreCase)
-            && (note.Body ?? "").StartsWith(start, StringComparison.Ordinal);
+            && (note.Body ?? "").StartsWith(prefix, StringComparison.Ordinal);
     }
 
-    public async Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken)
+    public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken)
     {
-        var answer = await _api.SendRequestAsync(
+        var response = await _api.SendRequestAsync(
             HttpMethod.Post,
-            await NotesAsync(number, cancellationToken),
-            new { body = QuickActions.Disarm(body) },
+            await GetNotesPathAsync(number, cancellationToken),
+            new { body = QuickActions.Escape(body) },
             cancellationToken
         );
-        return Comment(number, _api.Read<GitLabNote>(await JudgeAsync(number, answer, cancellationToken)));
+        return ToComment(number, _api.ReadBody<GitLabNote>(await EnsureUnlockedAsync(number, response, cancellationToken)));
     }
 
     public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
         await _api.FindAsync<GitLabNote>(
             HttpMethod.Get,
-            $"{await NotesAsync(number, cancellationToken)}/{comment}",
+            $"{await GetNotesPathAsync(number, cancellationToken)}/{comment}",
             null,
             cancellationToken
         )
             is { } note
-            ? Comment(number, note)
+            ? ToComment(number, note)
             : null;
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken)
     {
-        var answer = await _api.SendRequestAsync(
+        var response = await _api.SendRequestAsync(
             HttpMethod.Put,
-            $"{await NotesAsync(number, cancellationToken)}/{comment}",
-            new { body = QuickActions.Disarm(body) },
+            $"{await GetNotesPathAsync(number, cancellationToken)}/{comment}",
+            new { body = QuickActions.Escape(body) },
             cancellationToken
         );
-        return answer.Status == System.Net.HttpStatusCode.NotFound
+        return response.Status == System.Net.HttpStatusCode.NotFound
             ? null
-            : Comment(number, _api.Read<GitLabNote>(await JudgeAsync(number, answer, cancellationToken)));
+            : ToComment(number, _api.ReadBody<GitLabNote>(await EnsureUnlockedAsync(number, response, cancellationToken)));
     }
 
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken) =>
-        await _statuses.SetAsync((await ProjectAsync(cancellationToken)).Id, pull, status, cancellationToken);
+        await _statuses.SetAsync((await GetProjectAsync(cancellationToken)).Id, pull, status, cancellationToken);
 
     public async Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken) =>
-        (await GitLabMergeGate.ReadAsync(_api, (await ProjectAsync(cancellationToken)).Id, number, cancellationToken))?.Version;
+        (await GitLabMergeGate.ReadAsync(_api, (await GetProjectAsync(cancellationToken)).Id, number, cancellationToken))?.Version;
 
     public async Task<Dictionary<int, string>> ReadStatusActivityAsync(
         IReadOnlyList<PullRequest> pulls,
         CancellationToken cancellationToken
     )
     {
-        var path = $"projects/{(await ProjectAsync(cancellationToken)).Id}/pipelines?order_by=updated_at&sort=desc&per_page={PageSize}";
-        var recent = pulls.Count == 0 ? [] : await GitLabMergeGate.ListPipelinesAsync(_api, path, cancellationToken);
+        var path = $"projects/{(await GetProjectAsync(cancellationToken)).Id}/pipelines?order_by=updated_at&sort=desc&per_page={PageSize}";
+        var pipelines = pulls.Count == 0 ? [] : await GitLabMergeGate.ListPipelinesAsync(_api, path, cancellationToken);
         return pulls.ToDictionary(
             pull => pull.Number,
-            pull => pull.Head + string.Concat(recent.Where(pipeline => BelongsTo(pipeline, pull)))
+            pull => pull.Head + string.Concat(pipelines.Where(pipeline => BelongsTo(pipeline, pull)))
         );
 
         static bool BelongsTo(GitLabPipeline pipeline, PullRequest pull) =>
@@ -151,9 +156,9 @@ internal sealed class GitLabForge : IForge
     /// Throws an exception if a 403 response was caused by a locked merge request discussion. A separate check is needed, because the
     /// response does not state the cause.
     /// </summary>
-    private async Task<ForgeResponse> JudgeAsync(int number, ForgeResponse answer, CancellationToken cancellationToken)
+    private async Task<ForgeResponse> EnsureUnlockedAsync(int number, ForgeResponse response, CancellationToken cancellationToken)
     {
-        if (answer.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })
+        if (response.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })
         {
             throw new ForgeException(
                 ForgeErrorKind.Locked,
@@ -162,34 +167,39 @@ internal sealed class GitLabForge : IForge
             );
         }
 
-        return answer;
+        return response;
     }
 
-    private ForgeComment Comment(int number, GitLabNote note) =>
+    private ForgeComment ToComment(int number, GitLabNote note) =>
         new(
             note.Id,
             QuickActions.Restore(note.Body ?? ""),
             _project?.WebUrl is { } url ? $"{url}/-/merge_requests/{number}#note_{note.Id}" : null
         );
 
-    private async Task<(List<GitLabMergeRequest> Rows, string? Next)> RowsAsync(string query, CancellationToken cancellationToken)
+    private async Task<(List<GitLabMergeRequest> Rows, string? Next)> ListPageAsync(string query, CancellationToken cancellationToken)
     {
-        var project = await ProjectAsync(cancellationToken);
-        var answer = await _api.SendRequestAsync(HttpMethod.Get, $"projects/{project.Id}/merge_requests?{query}", null, cancellationToken);
-        return (_api.Read<List<GitLabMergeRequest>>(answer), answer.NextQuery);
+        var project = await GetProjectAsync(cancellationToken);
+        var response = await _api.SendRequestAsync(
+            HttpMethod.Get,
+            $"projects/{project.Id}/merge_requests?{query}",
+            null,
+            cancellationToken
+        );
+        return (_api.ReadBody<List<GitLabMergeRequest>>(response), response.NextQuery);
     }
 
-    private async Task<string> RequestAsync(int number, CancellationToken cancellationToken) =>
-        $"projects/{(await ProjectAsync(cancellationToken)).Id}/merge_requests/{number}";
+    private async Task<string> GetRequestPathAsync(int number, CancellationToken cancellationToken) =>
+        $"projects/{(await GetProjectAsync(cancellationToken)).Id}/merge_requests/{number}";
 
-    private async Task<string> NotesAsync(int number, CancellationToken cancellationToken) =>
-        await RequestAsync(number, cancellationToken) + "/notes";
+    private async Task<string> GetNotesPathAsync(int number, CancellationToken cancellationToken) =>
+        await GetRequestPathAsync(number, cancellationToken) + "/notes";
 
     /// <summary>
     /// Looks up the project once and caches the result. Later requests use the project's numeric ID, which remains valid if the project is
     /// moved. Unlike the project path, the ID contains no escaped slashes, which some proxies decode.
     /// </summary>
-    private async Task<GitLabProject> ProjectAsync(CancellationToken cancellationToken) =>
+    private async Task<GitLabProject> GetProjectAsync(CancellationToken cancellationToken) =>
         _project ??= await _api.SendRequestAsync<GitLabProject>(
             HttpMethod.Get,
             $"projects/{Uri.EscapeDataString(_path)}",

@@ -16,7 +16,7 @@ internal sealed class GitLabKind : IForgeKind
 
     public ForgePages Pages { get; } = new("-/commit", "-/blob", "-/merge_requests");
 
-    public (Uri Api, string Repository)? Implied(Uri repositoryUrl) =>
+    public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl) =>
         repositoryUrl.Scheme == Uri.UriSchemeHttps && IsRepository(ForgePath.FromUrl(repositoryUrl))
             ? (new($"https://{repositoryUrl.Authority}/api/v4/"), ForgePath.FromUrl(repositoryUrl))
             : null;

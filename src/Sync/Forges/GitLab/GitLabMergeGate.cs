@@ -6,18 +6,18 @@ namespace GitOpsOperator.Sync.Forges.GitLab;
 /// Describes the pipelines that decide whether a merge request can be merged. GitLab's "Pipelines must succeed" setting checks only the
 /// head pipeline. Each new pipeline replaces the head pipeline, and does not inherit its commit statuses.
 /// </summary>
-/// <param name="Hidden">
+/// <param name="HiddenPipeline">
 /// The CI pipeline that GitLab would normally use, if the head pipeline is missing or external. Null in all other cases.
 /// </param>
-internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipeline? Hidden)
+internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipeline? HiddenPipeline)
 {
     public GitLabPipeline? Head => Request.HeadPipeline;
 
     /// <summary>True if GitLab CI has created a pipeline for any commit of the merge request.</summary>
-    public bool UsesCi => Head is { IsExternal: false } || Hidden is not null;
+    public bool UsesCi => Head is { IsExternal: false } || HiddenPipeline is not null;
 
     /// <summary>A value that changes whenever the operator may have to set its status again.</summary>
-    public string Version => $"{Head?.Id} {Head?.IsSkipped} {Head?.HasFailedToStart} {Hidden?.Id} {Hidden?.HasSucceeded}";
+    public string Version => $"{Head?.Id} {Head?.IsSkipped} {Head?.HasFailedToStart} {HiddenPipeline?.Id} {HiddenPipeline?.HasSucceeded}";
 
     /// <returns>The gate, or null if the merge request does not exist.</returns>
     public static async Task<GitLabMergeGate?> ReadAsync(ForgeApi api, long project, int number, CancellationToken cancellationToken)
@@ -30,7 +30,7 @@ internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipelin
 
         if (request.HeadPipeline is { IsExternal: false })
         {
-            return new(request, Hidden: null);
+            return new(request, HiddenPipeline: null);
         }
 
         var pipelines = await ListPipelinesAsync(api, $"{path}/pipelines?per_page=100", cancellationToken);
@@ -43,6 +43,6 @@ internal sealed record GitLabMergeGate(GitLabMergeRequest Request, GitLabPipelin
     public static async Task<List<GitLabPipeline>> ListPipelinesAsync(ForgeApi api, string path, CancellationToken cancellationToken)
     {
         var response = await api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
-        return response.Status is HttpStatusCode.Forbidden or HttpStatusCode.NotFound ? [] : api.Read<List<GitLabPipeline>>(response);
+        return response.Status is HttpStatusCode.Forbidden or HttpStatusCode.NotFound ? [] : api.ReadBody<List<GitLabPipeline>>(response);
     }
 }

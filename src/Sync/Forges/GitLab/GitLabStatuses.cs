@@ -17,7 +17,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     /// </summary>
     private const int MaxTries = 3;
 
-    private static readonly TimeSpan BetweenTries = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     /// <param name="project">The ID of the merge request's target project.</param>
     /// <returns>False if this account cannot set the status, for example on a fork.</returns>
@@ -35,8 +35,8 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return false;
         }
 
-        var job = new Job(status.Context, StateOf(status.State), status.DescriptionWithin(MaxDescriptionLength), status.Url);
-        if (gate.Head is not { } head || !await TestsCommitAsync(project, head, pull.Head, cancellationToken))
+        var job = new Job(status.Context, FormatState(status.State), status.TruncateDescription(MaxDescriptionLength), status.Url);
+        if (gate.Head is not { } head || !await IsForCommitAsync(project, head, pull.Head, cancellationToken))
         {
             // A status without a pipeline creates an external pipeline, which would satisfy "Pipelines must succeed" in place of CI. If
             // the merge request uses CI, GitLab blocks the merge until it has created a pipeline, and the status is set at that time.
@@ -48,11 +48,15 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         // Older GitLab versions make an external pipeline the head pipeline even if a merge request pipeline was created a moment earlier.
         if (
             job.State == "success"
-            && gate.Hidden is { HasSucceeded: false } hidden
-            && await TestsCommitAsync(project, hidden, pull.Head, cancellationToken)
+            && gate.HiddenPipeline is { HasSucceeded: false } pipeline
+            && await IsForCommitAsync(project, pipeline, pull.Head, cancellationToken)
         )
         {
-            job = job with { State = "pending", Description = $"Pipeline #{hidden.Id} has not succeeded. Retry it, or run a new pipeline" };
+            job = job with
+            {
+                State = "pending",
+                Description = $"Pipeline #{pipeline.Id} has not succeeded. Retry it, or run a new pipeline",
+            };
         }
 
         // The pipelines of a fork usually belong to the fork's project, but a maintainer can also run them in the target project.
@@ -81,7 +85,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     /// Returns true if a pipeline runs for the given commit. Merged results pipelines and merge trains run on a temporary merge commit, and
     /// the API reveals their source commit only as a parent of that merge commit.
     /// </summary>
-    private async Task<bool> TestsCommitAsync(long project, GitLabPipeline pipeline, string commit, CancellationToken cancellationToken)
+    private async Task<bool> IsForCommitAsync(long project, GitLabPipeline pipeline, string commit, CancellationToken cancellationToken)
     {
         if (pipeline.Sha == commit || !pipeline.IsForMergeResult)
         {
@@ -111,7 +115,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         }
 
         // GitLab ignores the pipeline_id parameter before version 17.8.
-        var current = api.Read<List<GitLabStatus>>(response)
+        var current = api.ReadBody<List<GitLabStatus>>(response)
             .Where(status => status.Name == job.Name && status.PipelineId == pipeline.Id)
             .MaxBy(status => status.Id);
 
@@ -149,31 +153,31 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         var response = await api.SendRequestAsync(HttpMethod.Post, path, job, cancellationToken);
         for (var attempt = 1; response.Status == HttpStatusCode.Conflict && attempt < MaxTries; attempt++)
         {
-            await Task.Delay(BetweenTries, time, cancellationToken);
+            await Task.Delay(RetryInterval, time, cancellationToken);
             response = await api.SendRequestAsync(HttpMethod.Post, path, job, cancellationToken);
         }
 
         return response.Status switch
         {
             < HttpStatusCode.MultipleChoices => true,
-            HttpStatusCode.BadRequest when response.Said.Contains("Cannot transition", StringComparison.OrdinalIgnoreCase) => true,
+            HttpStatusCode.BadRequest when response.ErrorMessage.Contains("Cannot transition", StringComparison.OrdinalIgnoreCase) => true,
             HttpStatusCode.Forbidden or HttpStatusCode.NotFound when owner != project => false,
             HttpStatusCode.Forbidden => throw new ForgeException(
                 ForgeErrorKind.Forbidden,
-                $"Cannot set a commit status on {Redaction.Printable(job.Ref ?? "")}: GitLab returned HTTP 403. If the source branch is "
+                $"Cannot set a commit status on {Redaction.Sanitize(job.Ref ?? "")}: GitLab returned HTTP 403. If the source branch is "
                     + "protected, allow the token's user to merge into that branch. Otherwise, grant the token the api scope and at least "
                     + "the Developer role."
             ),
             HttpStatusCode.NotFound => throw new ForgeException(
                 ForgeErrorKind.NotFound,
-                $"Cannot set a commit status on {Redaction.Printable(job.Ref ?? "")}: GitLab cannot find the commit or its pipeline. "
+                $"Cannot set a commit status on {Redaction.Sanitize(job.Ref ?? "")}: GitLab cannot find the commit or its pipeline. "
                     + "The operator retries automatically. If the error persists, run a new pipeline."
             ),
-            _ => throw api.Error(response),
+            _ => throw api.CreateException(response),
         };
     }
 
-    private static string StateOf(CommitState state) =>
+    private static string FormatState(CommitState state) =>
         state switch
         {
             CommitState.Success or CommitState.Notice => "success",

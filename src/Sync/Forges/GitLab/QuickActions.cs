@@ -9,14 +9,14 @@ namespace GitOpsOperator.Sync.Forges.GitLab;
 internal static partial class QuickActions
 {
     /// <summary>Inserts a zero-width space before each leading slash, which disables quick actions without a visible change.</summary>
-    public static string Disarm(string text) => Action().Replace(text, "$1\u200b");
+    public static string Escape(string text) => ActionPattern().Replace(text, "$1\u200b");
 
-    /// <summary>Reverses <c>Disarm</c> and returns the original text.</summary>
-    public static string Restore(string text) => Disarmed().Replace(text, "$1");
+    /// <summary>Reverses <c>Escape</c> and returns the original text.</summary>
+    public static string Restore(string text) => EscapedPattern().Replace(text, "$1");
 
     [GeneratedRegex(@"^([ \t]*)(?=/)", RegexOptions.Multiline | RegexOptions.CultureInvariant)]
-    private static partial Regex Action();
+    private static partial Regex ActionPattern();
 
     [GeneratedRegex("^([ \\t]*)\u200b(?=/)", RegexOptions.Multiline | RegexOptions.CultureInvariant)]
-    private static partial Regex Disarmed();
+    private static partial Regex EscapedPattern();
 }

@@ -6,7 +6,7 @@ internal sealed class GiteaForge : IForge
     /// <summary>The requested page size. A server may return smaller pages, so only an empty page marks the end of a list.</summary>
     private const int PageSize = 50;
 
-    private const int RecentlyClosed = 30;
+    private const int MaxRecentlyClosed = 30;
 
     private static readonly ForgeApiConventions ApiConventions = new(
         "Gitea",
@@ -29,25 +29,25 @@ internal sealed class GiteaForge : IForge
     /// <summary>Gitea documents no limit. This value matches the other providers and is enough for a readable comment.</summary>
     public int MaxCommentLength => 65_536;
 
-    public string HeadRef(int number) => $"refs/pull/{number}/head";
+    public string GetHeadRef(int number) => $"refs/pull/{number}/head";
 
     /// <summary>Lists the open pull requests for all target branches, because no branch filter works on both Gitea and Forgejo.</summary>
     public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
-        var found = new OpenPulls();
+        var openPulls = new OpenPulls();
         for (var page = 1; ; page++)
         {
-            var rows = await RowsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
-            if (!found.Add(rows.Select((row, index) => (row?.Number ?? -index, row?.ToPullRequest()))))
+            var rows = await ListPullsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
+            if (!openPulls.AddPage(rows.Select((row, index) => (row?.Number ?? -index, row?.ToPullRequest()))))
             {
-                return found;
+                return openPulls;
             }
         }
     }
 
-    public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken)
     {
-        var rows = await RowsAsync($"state=closed&sort=recentupdate&limit={RecentlyClosed}&page=1", cancellationToken);
+        var rows = await ListPullsAsync($"state=closed&sort=recentupdate&limit={MaxRecentlyClosed}&page=1", cancellationToken);
         return [.. rows.Select(row => row?.ToPullRequest()).OfType<PullRequest>()];
     }
 
@@ -55,26 +55,26 @@ internal sealed class GiteaForge : IForge
         (await _api.FindAsync<GiteaPull>(HttpMethod.Get, $"{_repository}/pulls/{number}", null, cancellationToken))?.ToPullRequest();
 
     /// <summary>Searches for the operator's comment. Gitea returns all comments in a single response.</summary>
-    public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
+    public async Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken)
     {
         var login = await _api.ReadLoginAsync<GiteaUser>(user => user.Login!, cancellationToken);
-        var comments = await _api.SendRequestAsync<List<GiteaComment>>(HttpMethod.Get, CommentsOf(number), null, cancellationToken);
+        var comments = await _api.SendRequestAsync<List<GiteaComment>>(HttpMethod.Get, GetCommentsPath(number), null, cancellationToken);
         return comments
             .Find(comment =>
                 string.Equals(comment.User?.Login, login, StringComparison.OrdinalIgnoreCase)
-                && (comment.Body ?? "").StartsWith(start, StringComparison.Ordinal)
+                && (comment.Body ?? "").StartsWith(prefix, StringComparison.Ordinal)
             )
             ?.ToComment();
     }
 
-    public async Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken) =>
-        (await _api.SendRequestAsync<GiteaComment>(HttpMethod.Post, CommentsOf(number), new { body }, cancellationToken)).ToComment();
+    public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken) =>
+        (await _api.SendRequestAsync<GiteaComment>(HttpMethod.Post, GetCommentsPath(number), new { body }, cancellationToken)).ToComment();
 
     public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GiteaComment>(HttpMethod.Get, Comment(comment), null, cancellationToken))?.ToComment();
+        (await _api.FindAsync<GiteaComment>(HttpMethod.Get, GetCommentPath(comment), null, cancellationToken))?.ToComment();
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GiteaComment>(HttpMethod.Patch, Comment(comment), new { body }, cancellationToken))?.ToComment();
+        (await _api.FindAsync<GiteaComment>(HttpMethod.Patch, GetCommentPath(comment), new { body }, cancellationToken))?.ToComment();
 
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
@@ -84,7 +84,7 @@ internal sealed class GiteaForge : IForge
             CommitState.Failure => "failure",
             _ => "pending",
         };
-        var answer = await _api.SendRequestAsync(
+        var response = await _api.SendRequestAsync(
             HttpMethod.Post,
             $"{_repository}/statuses/{pull.Head}",
             new
@@ -96,13 +96,13 @@ internal sealed class GiteaForge : IForge
             },
             cancellationToken
         );
-        return (int)answer.Status < 300 ? true : throw _api.Error(answer);
+        return (int)response.Status < 300 ? true : throw _api.CreateException(response);
     }
 
-    private string CommentsOf(int number) => $"{_repository}/issues/{number}/comments";
+    private string GetCommentsPath(int number) => $"{_repository}/issues/{number}/comments";
 
-    private string Comment(long id) => $"{_repository}/issues/comments/{id}";
+    private string GetCommentPath(long id) => $"{_repository}/issues/comments/{id}";
 
-    private Task<GiteaPullPage> RowsAsync(string query, CancellationToken cancellationToken) =>
+    private Task<GiteaPullPage> ListPullsAsync(string query, CancellationToken cancellationToken) =>
         _api.SendRequestAsync<GiteaPullPage>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
 }

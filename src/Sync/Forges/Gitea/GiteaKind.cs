@@ -13,9 +13,9 @@ internal sealed class GiteaKind : IForgeKind
 
     public ForgePages Pages { get; } = new("commit", "src/commit", "pulls");
 
-    public (Uri Api, string Repository)? Implied(Uri repositoryUrl) =>
-        repositoryUrl.Scheme == Uri.UriSchemeHttps && ForgePath.FromUrl(repositoryUrl).Split('/') is [.. var below, var owner, var name]
-            ? (new($"https://{repositoryUrl.Authority}/{string.Concat(below.Select(part => part + "/"))}api/v1/"), $"{owner}/{name}")
+    public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl) =>
+        repositoryUrl.Scheme == Uri.UriSchemeHttps && ForgePath.FromUrl(repositoryUrl).Split('/') is [.. var subpath, var owner, var name]
+            ? (new($"https://{repositoryUrl.Authority}/{string.Concat(subpath.Select(part => part + "/"))}api/v1/"), $"{owner}/{name}")
             : null;
 
     public bool IsRepository(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];

@@ -18,13 +18,13 @@ internal sealed class AcceptedRevision(string directory, string source)
         {
             return
                 File.Exists(_file)
-                && File.ReadAllText(_file).Split(' ', 2) is [var revision, var of]
-                && of == source
+                && File.ReadAllText(_file).Split(' ', 2) is [var revision, var storedSource]
+                && storedSource == source
                 && RefSelector.IsCommit(revision)
                 ? revision
                 : null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             // The caller falls back to the mirror's ref, which records the same revision.
             return null;
@@ -34,8 +34,8 @@ internal sealed class AcceptedRevision(string directory, string source)
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Write(string revision)
     {
-        var half = _file + ".half";
-        File.WriteAllText(half, $"{revision} {source}");
-        File.Move(half, _file, overwrite: true);
+        var temporaryFile = _file + ".half";
+        File.WriteAllText(temporaryFile, $"{revision} {source}");
+        File.Move(temporaryFile, _file, overwrite: true);
     }
 }

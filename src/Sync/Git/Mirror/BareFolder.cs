@@ -16,40 +16,43 @@ internal sealed class BareFolder : IDisposable
     private const string SourceKey = "gitops-operator.source";
 
     /// <summary>The Linux error code EWOULDBLOCK, which means that another process holds the lock file.</summary>
-    private const int HeldByAnother = 11;
+    private const int WouldBlock = 11;
 
     private readonly string _path;
-    private readonly FileStream _exclusive;
+    private readonly FileStream _lockFile;
 
-    private BareFolder(string path, FileStream exclusive)
+    private BareFolder(string path, FileStream lockFile)
     {
         _path = path;
-        _exclusive = exclusive;
+        _lockFile = lockFile;
     }
 
     /// <exception cref="IOException">Another process has locked the folder, or the folder is not writable.</exception>
-    public static BareFolder Occupy(string path)
+    public static BareFolder Acquire(string path)
     {
         try
         {
             Directory.CreateDirectory(path);
 
             // The kernel releases the lock when the file is closed, so a crashed process cannot leave a stale lock.
-            var exclusive = new FileStream(Path.Combine(path, LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            var folder = new BareFolder(path, exclusive);
+            var lockFile = new FileStream(Path.Combine(path, LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            var folder = new BareFolder(path, lockFile);
             RemoveLeftovers(path);
             return folder;
         }
-        catch (IOException e) when (e.HResult == HeldByAnother)
-        {
-            throw new IOException($"The folder {path} is in use by another process. Use a separate stateDirectory for each operator.", e);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (IOException exception) when (exception.HResult == WouldBlock)
         {
             throw new IOException(
-                $"Cannot use the folder {path}: {e.Message.TrimEnd('.')}. Check that the disk is not full and that stateDirectory is "
+                $"The folder {path} is in use by another process. Use a separate stateDirectory for each operator.",
+                exception
+            );
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException(
+                $"Cannot use the folder {path}: {exception.Message.TrimEnd('.')}. Check that the disk is not full and that stateDirectory is "
                     + "writable.",
-                e
+                exception
             );
         }
     }
@@ -58,14 +61,14 @@ internal sealed class BareFolder : IDisposable
     /// Initializes a bare repository in the folder if necessary. If the folder already has a repository that mirrors a different URL or
     /// different refs, removes all refs from that repository.
     /// </summary>
-    /// <param name="purpose">
+    /// <param name="refsKey">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the repository, all refs are removed.
     /// </param>
-    public static void Prepare(string path, string url, string purpose)
+    public static void Prepare(string path, string url, string refsKey)
     {
         Repository.Init(path, isBare: true);
         using var repository = new Repository(path);
-        var source = $"{url} {purpose}";
+        var source = $"{url} {refsKey}";
         if (repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local)?.Value == source)
         {
             return;
@@ -90,10 +93,10 @@ internal sealed class BareFolder : IDisposable
     /// Replaces this folder's repository with the repository from another folder. An interrupted replacement leaves a corrupt repository.
     /// The next operation detects that corruption.
     /// </summary>
-    public void ReplaceBy(string other)
+    public void ReplaceWith(string sourceFolder)
     {
         Clear();
-        foreach (var entry in new DirectoryInfo(other).EnumerateFileSystemInfos())
+        foreach (var entry in new DirectoryInfo(sourceFolder).EnumerateFileSystemInfos())
         {
             var target = Path.Combine(_path, entry.Name);
             if (entry is DirectoryInfo folder)
@@ -106,14 +109,14 @@ internal sealed class BareFolder : IDisposable
             }
         }
 
-        Delete(other);
+        Delete(sourceFolder);
     }
 
     /// <summary>Removes the Git repository but keeps the operator's own files, whose names start with <c>OwnPrefix</c>.</summary>
     public void Clear()
     {
         Directory.CreateDirectory(_path);
-        foreach (var entry in new DirectoryInfo(_path).EnumerateFileSystemInfos().Where(entry => !IsOwn(entry.Name)).ToList())
+        foreach (var entry in new DirectoryInfo(_path).EnumerateFileSystemInfos().Where(entry => !IsOperatorFile(entry.Name)).ToList())
         {
             if (entry is DirectoryInfo { LinkTarget: null } folder)
             {
@@ -132,8 +135,8 @@ internal sealed class BareFolder : IDisposable
     /// </summary>
     public static void RemoveLeftovers(string path)
     {
-        var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-        foreach (var file in Directory.EnumerateFiles(path, "*.lock", everywhere).Where(file => !IsOwn(Path.GetFileName(file))))
+        var recursive = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        foreach (var file in Directory.EnumerateFiles(path, "*.lock", recursive).Where(file => !IsOperatorFile(Path.GetFileName(file))))
         {
             File.Delete(file);
         }
@@ -169,13 +172,13 @@ internal sealed class BareFolder : IDisposable
     /// <summary>
     /// Removes all pack files except the named pack. Also removes all loose objects that were written before the given time.
     /// </summary>
-    public void KeepPack(string name, DateTime before)
+    public void RemoveAllExceptPack(string name, DateTime cutoff)
     {
         var objects = new DirectoryInfo(Path.Combine(_path, "objects"));
-        var kept = Path.Combine(objects.FullName, "pack", $"pack-{name}.pack");
-        if (!File.Exists(kept))
+        var packFile = Path.Combine(objects.FullName, "pack", $"pack-{name}.pack");
+        if (!File.Exists(packFile))
         {
-            throw new CorruptMirrorException($"The local Git mirror in {_path} is corrupt: the new pack file {kept} is missing.");
+            throw new CorruptMirrorException($"The local Git mirror in {_path} is corrupt: the new pack file {packFile} is missing.");
         }
 
         // Delete the index files first, because Git ignores a pack that has no index.
@@ -189,7 +192,7 @@ internal sealed class BareFolder : IDisposable
 
         foreach (var folder in objects.EnumerateDirectories("??"))
         {
-            foreach (var file in folder.EnumerateFiles().Where(file => file.LastWriteTimeUtc < before).ToList())
+            foreach (var file in folder.EnumerateFiles().Where(file => file.LastWriteTimeUtc < cutoff).ToList())
             {
                 file.Delete();
             }
@@ -204,7 +207,7 @@ internal sealed class BareFolder : IDisposable
         }
     }
 
-    public void Dispose() => _exclusive.Dispose();
+    public void Dispose() => _lockFile.Dispose();
 
-    private static bool IsOwn(string name) => name.StartsWith(OwnPrefix, StringComparison.Ordinal);
+    private static bool IsOperatorFile(string name) => name.StartsWith(OwnPrefix, StringComparison.Ordinal);
 }

@@ -14,10 +14,10 @@ internal sealed partial class BareRepository
     /// </summary>
     private const long FirstReservation = 4L * 1024 * 1024;
 
-    private const long LeastReservation = 16 * 1024;
+    private const long MinReservation = 16 * 1024;
 
     /// <summary>If a fetch exceeds its disk reservation, the reservation is multiplied by this factor and the fetch restarts.</summary>
-    private const int Growth = 8;
+    private const int GrowthFactor = 8;
 
     /// <summary>
     /// The fraction of the disk budget that pull request fetches may use. The limit prevents untrusted authors from exhausting the space
@@ -26,10 +26,10 @@ internal sealed partial class BareRepository
     private const double ProposalBudgetShare = 0.5;
 
     private readonly PackInspection _packs = new();
-    private BudgetClaim? _stored;
+    private BudgetClaim? _diskClaim;
 
     /// <summary>The number of bytes that were available the last time that a fetch exceeded the disk budget.</summary>
-    private long _refusedRoom;
+    private long _availableAtRefusal;
 
     /// <summary>The number of bytes that this process has fetched for pull requests and has not yet removed.</summary>
     private long _proposalBytes;
@@ -41,7 +41,8 @@ internal sealed partial class BareRepository
     /// True if clearing the mirror could free enough disk space for a failed fetch to succeed. If temporary reservations caused the
     /// shortage, clearing is unnecessary, because those reservations will be released.
     /// </summary>
-    private bool IsWorthEmptying => _options.Share!.Disk.LastingRoom <= _refusedRoom && EstimateDispensableBytes() > _refusedRoom / 4;
+    private bool IsWorthEmptying =>
+        _options.Share!.Disk.LongTermAvailableBytes <= _availableAtRefusal && EstimateDispensableBytes() > _availableAtRefusal / 4;
 
     /// <summary>
     /// Estimates the number of bytes that clearing the mirror would save. The estimate excludes the history of the configured ref, because
@@ -49,7 +50,7 @@ internal sealed partial class BareRepository
     /// </summary>
     private long EstimateDispensableBytes()
     {
-        if (_followed.IsShallow)
+        if (_trackedFetch.IsShallow)
         {
             return Size;
         }
@@ -65,62 +66,67 @@ internal sealed partial class BareRepository
             return await _network.RunAsync(_options, request, cancellationToken);
         }
 
-        if (_stored is null)
+        if (_diskClaim is null)
         {
-            Count();
+            UpdateDiskClaim();
         }
 
         // The operator keeps two local copies of a repository: one for the manifests and one for the status branch. Leave some space for
         // the other copy, which may be fetching concurrently.
-        var first = Math.Max(disk.RoomInShare / 2, Math.Clamp(disk.Room / 4, LeastReservation, FirstReservation));
-        for (var wanted = first; ; wanted *= Growth)
+        var initialBytes = Math.Max(disk.AvailableInShare / 2, Math.Clamp(disk.AvailableBytes / 4, MinReservation, FirstReservation));
+        for (var desiredBytes = initialBytes; ; desiredBytes *= GrowthFactor)
         {
-            var (reply, room) = await FetchReservedAsync(disk, request, Math.Min(wanted, request.MaxBytes), cancellationToken);
-            if (!reply.HasPassedMaxBytes || room == request.MaxBytes)
+            var (reply, grantedBytes) = await FetchReservedAsync(
+                disk,
+                request,
+                Math.Min(desiredBytes, request.MaxBytes),
+                cancellationToken
+            );
+            if (!reply.HasPassedMaxBytes || grantedBytes == request.MaxBytes)
             {
                 return reply;
             }
 
-            if (room < wanted)
+            if (grantedBytes < desiredBytes)
             {
-                _refusedRoom = room;
-                return new() { Error = SyncErrorKind.Full, Message = disk.Describe(room) };
+                _availableAtRefusal = grantedBytes;
+                return new() { Error = SyncErrorKind.Full, Message = disk.DescribeShortage(grantedBytes) };
             }
         }
     }
 
-    private async Task<(GitNetworkReply Reply, long Room)> FetchReservedAsync(
+    private async Task<(GitNetworkReply Reply, long FreeSpace)> FetchReservedAsync(
         BudgetAccount disk,
         GitNetworkRequest request,
-        long wanted,
+        long desiredBytes,
         CancellationToken cancellationToken
     )
     {
-        using var reserved = disk.Reserve();
-        var room = reserved.GrowUpTo(wanted, request.IsProposal ? ProposalBudgetShare : 1);
-        var reply = await _network.RunAsync(_options, request with { MaxBytes = room }, cancellationToken);
+        using var reservation = disk.CreateTemporaryClaim();
+        var grantedBytes = reservation.GrowUpTo(desiredBytes, request.IsProposal ? ProposalBudgetShare : 1);
+        var reply = await _network.RunAsync(_options, request with { MaxBytes = grantedBytes }, cancellationToken);
         if (reply.Error is not null && Directory.Exists(request.Directory))
         {
             BareFolder.RemoveLeftovers(request.Directory);
         }
 
         // Inspect the packs even after a failure, because Git may have stored a pack without updating the ref.
-        if (_packs.RemoveOversized(request.Directory) is { } oversized)
+        if (_packs.RemoveOversized(request.Directory) is { } sizeError)
         {
-            reply = new() { Error = SyncErrorKind.TooLarge, Message = oversized };
+            reply = new() { Error = SyncErrorKind.TooLarge, Message = sizeError };
         }
 
-        var before = _stored!.Bytes;
-        Count();
-        _proposalBytes += request.IsProposal ? _stored.Bytes - before : 0;
-        return (reply, room);
+        var bytesBefore = _diskClaim!.Bytes;
+        UpdateDiskClaim();
+        _proposalBytes += request.IsProposal ? _diskClaim.Bytes - bytesBefore : 0;
+        return (reply, grantedBytes);
     }
 
     /// <summary>Writes a single new pack without removing the old packs, and returns the new pack's name.</summary>
-    private async Task<string> PackWithinBudgetAsync(BudgetClaim? reserved, CancellationToken cancellationToken)
+    private async Task<string> PackWithinBudgetAsync(BudgetClaim? reservation, CancellationToken cancellationToken)
     {
-        var wanted = Size + FirstReservation;
-        if (reserved?.GrowUpTo(wanted) is not { } room || room == wanted)
+        var desiredBytes = Size + FirstReservation;
+        if (reservation?.GrowUpTo(desiredBytes) is not { } grantedBytes || grantedBytes == desiredBytes)
         {
             return await _network.PackAsync(_directory, _options, long.MaxValue, PackTimeout, cancellationToken);
         }
@@ -129,19 +135,19 @@ internal sealed partial class BareRepository
         {
             // The budget granted less space than requested. Try to repack anyway, because the reachable objects may be much smaller than
             // the whole mirror.
-            return await _network.PackAsync(_directory, _options, room, PackTimeout, cancellationToken);
+            return await _network.PackAsync(_directory, _options, grantedBytes, PackTimeout, cancellationToken);
         }
-        catch (IOException e) when (e is not CorruptMirrorException)
+        catch (IOException exception) when (exception is not CorruptMirrorException)
         {
-            throw new IOException($"{_options.Share!.Disk.Describe(room)}. {e.Message}".Trim(), e);
+            throw new IOException($"{_options.Share!.Disk.DescribeShortage(grantedBytes)}. {exception.Message}".Trim(), exception);
         }
     }
 
     /// <summary>Records the mirror's current size in the disk budget.</summary>
-    private void Count()
+    private void UpdateDiskClaim()
     {
-        _stored ??= _options.Share?.Disk.Claim();
-        _stored?.Set(Size);
-        _inheritedBytes ??= _stored?.Bytes;
+        _diskClaim ??= _options.Share?.Disk.CreateClaim();
+        _diskClaim?.Set(Size);
+        _inheritedBytes ??= _diskClaim?.Bytes;
     }
 }

@@ -42,10 +42,10 @@ internal sealed partial class BareRepository
     /// <exception cref="IOException">The mirror is unusable.</exception>
     public async Task<(long Before, long After)?> PruneAsync(long? growth, CancellationToken cancellationToken)
     {
-        using var held = await LockAsync(cancellationToken);
+        using var lockScope = await LockAsync(cancellationToken);
         var (before, files) = Measure();
-        var last = LastPruned();
-        if (before - last < (growth ?? Math.Max(MinGrowth, last / 2)) && files <= MaxFiles)
+        var prunedSize = ReadPrunedSize();
+        if (before - prunedSize < (growth ?? Math.Max(MinGrowth, prunedSize / 2)) && files <= MaxFiles)
         {
             return null;
         }
@@ -54,9 +54,9 @@ internal sealed partial class BareRepository
         {
             await RunAsync(() => PackAsync(cancellationToken), cancellationToken);
         }
-        catch (IOException e) when (e is not CorruptMirrorException)
+        catch (IOException exception) when (exception is not CorruptMirrorException)
         {
-            throw new IOException($"Cannot remove unused Git objects from {_directory}: {e.Message}", e);
+            throw new IOException($"Cannot remove unused Git objects from {_directory}: {exception.Message}", exception);
         }
 
         var after = Size;
@@ -70,7 +70,7 @@ internal sealed partial class BareRepository
     /// from <c>LockAsync</c>.
     /// </summary>
     /// <returns>The size in bytes before clearing, or null if the mirror was not cleared.</returns>
-    public long? ClearIfScattered()
+    public long? ClearIfFragmented()
     {
         var (bytes, files) = Measure();
         if (files <= MaxFiles)
@@ -83,27 +83,27 @@ internal sealed partial class BareRepository
     }
 
     /// <summary>Removes all objects and refs. The caller must hold the lock from <c>LockAsync</c>.</summary>
-    public void Clear() => Exchange(null);
+    public void Clear() => ReplaceMirror(null);
 
     private async Task<bool> PackAsync(CancellationToken cancellationToken)
     {
-        _files.EnterReadLock();
+        _filesLock.EnterReadLock();
         try
         {
             Prepare();
         }
         finally
         {
-            _files.ExitReadLock();
+            _filesLock.ExitReadLock();
         }
 
         // Use the system clock, because file timestamps come from the system clock too.
-        var before = TimeProvider.System.GetUtcNow().UtcDateTime - MinAge;
-        using var reserved = _options.Share?.Disk.Reserve();
+        var cutoff = TimeProvider.System.GetUtcNow().UtcDateTime - MinAge;
+        using var reservation = _options.Share?.Disk.CreateTemporaryClaim();
         string pack;
         try
         {
-            pack = await PackWithinBudgetAsync(reserved, cancellationToken);
+            pack = await PackWithinBudgetAsync(reservation, cancellationToken);
         }
         catch
         {
@@ -111,23 +111,23 @@ internal sealed partial class BareRepository
             throw;
         }
 
-        _files.EnterWriteLock();
+        _filesLock.EnterWriteLock();
         try
         {
-            _folder!.KeepPack(pack, before);
+            _folder!.RemoveAllExceptPack(pack, cutoff);
         }
         finally
         {
-            _files.ExitWriteLock();
+            _filesLock.ExitWriteLock();
         }
 
-        Count();
+        UpdateDiskClaim();
         return true;
     }
 
     private (long Bytes, int Files) Measure()
     {
-        _files.EnterReadLock();
+        _filesLock.EnterReadLock();
         try
         {
             return _folder?.Measure() ?? default;
@@ -139,10 +139,10 @@ internal sealed partial class BareRepository
         }
         finally
         {
-            _files.ExitReadLock();
+            _filesLock.ExitReadLock();
         }
     }
 
-    private long LastPruned() =>
+    private long ReadPrunedSize() =>
         File.Exists(PrunedFile) && long.TryParse(File.ReadAllText(PrunedFile), CultureInfo.InvariantCulture, out var bytes) ? bytes : 0;
 }

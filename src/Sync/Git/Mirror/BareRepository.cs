@@ -14,27 +14,27 @@ internal sealed partial class BareRepository : IDisposable
     private readonly string _directory;
     private readonly RepositoryOptions _options;
     private readonly GitNetwork _network;
-    private readonly string _purpose;
-    private readonly GitNetworkRequest _followed;
-    private readonly RebuildBackoff _pause;
+    private readonly string _refsKey;
+    private readonly GitNetworkRequest _trackedFetch;
+    private readonly RebuildBackoff _rebuildBackoff;
     private readonly SemaphoreSlim _lock = new(1, 1);
-    private readonly Lock _opening = new();
+    private readonly Lock _openLock = new();
 
     /// <summary>Blocks reads while the mirror's files are being replaced.</summary>
-    private readonly ReaderWriterLockSlim _files = new();
+    private readonly ReaderWriterLockSlim _filesLock = new();
 
     private BareFolder? _folder;
     private bool _prepared;
-    private volatile CorruptMirrorException? _damage;
+    private volatile CorruptMirrorException? _corruption;
 
-    private BareRepository(string directory, RepositoryOptions options, GitNetwork network, string purpose, GitNetworkRequest followed)
+    private BareRepository(string directory, RepositoryOptions options, GitNetwork network, string refsKey, GitNetworkRequest trackedFetch)
     {
         _directory = directory;
         _options = options;
         _network = network;
-        _purpose = purpose;
-        _followed = followed;
-        _pause = new(network.Time);
+        _refsKey = refsKey;
+        _trackedFetch = trackedFetch;
+        _rebuildBackoff = new(network.Time);
     }
 
     public RepositoryOptions Options => _options;
@@ -42,28 +42,28 @@ internal sealed partial class BareRepository : IDisposable
     public TimeProvider Time => _network.Time;
 
     /// <summary>True if the backoff after the last rebuild has expired, so a corrupt mirror may be rebuilt again.</summary>
-    public bool MayRebuild => _pause.IsOver;
+    public bool MayRebuild => _rebuildBackoff.IsOver;
 
     /// <summary>
     /// True if the mirror was just rebuilt for the current operation. If a rebuilt mirror is still corrupt, the remote repository must be
     /// corrupt.
     /// </summary>
-    public bool IsFresh { get; private set; }
+    public bool WasJustRebuilt { get; private set; }
 
     /// <summary>
     /// Creates a <c>BareRepository</c> without accessing its folder. If the folder is unusable, the first operation reports the error.
     /// </summary>
-    /// <param name="purpose">
+    /// <param name="refsKey">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the mirror, all refs are removed.
     /// </param>
-    /// <param name="followed">The fetch request that populates the mirror.</param>
+    /// <param name="trackedFetch">The fetch request that populates the mirror.</param>
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static BareRepository Open(
         string directory,
         RepositoryOptions options,
         GitNetwork network,
-        string purpose,
-        GitNetworkRequest followed
+        string refsKey,
+        GitNetworkRequest trackedFetch
     )
     {
         if (options.Validate() is { Count: > 0 } errors)
@@ -71,8 +71,8 @@ internal sealed partial class BareRepository : IDisposable
             throw new ArgumentException($"Invalid repository configuration: {string.Join("; ", errors)}.", nameof(options));
         }
 
-        LibGit2.Isolate();
-        return new(directory, options, network, purpose, followed);
+        LibGit2.IgnoreHostConfiguration();
+        return new(directory, options, network, refsKey, trackedFetch);
     }
 
     /// <summary>
@@ -81,28 +81,28 @@ internal sealed partial class BareRepository : IDisposable
     /// <exception cref="IOException">The mirror is corrupt, or the disk is full or not writable.</exception>
     public T Read<T>(Func<Repository, T> read)
     {
-        _files.EnterReadLock();
+        _filesLock.EnterReadLock();
         try
         {
             Prepare();
             using var repository = new Repository(_directory);
             return read(repository);
         }
-        catch (LibGit2SharpException e)
+        catch (LibGit2SharpException exception)
         {
-            throw Noted(CorruptMirrorException.FromError(_directory, e));
+            throw RecordCorruption(CorruptMirrorException.FromError(_directory, exception));
         }
-        catch (CorruptMirrorException e)
+        catch (CorruptMirrorException exception)
         {
-            throw Noted(e);
+            throw RecordCorruption(exception);
         }
         finally
         {
-            _files.ExitReadLock();
+            _filesLock.ExitReadLock();
         }
     }
 
-    public async Task<Held> LockAsync(CancellationToken cancellationToken)
+    public async Task<LockScope> LockAsync(CancellationToken cancellationToken)
     {
         await _lock.WaitAsync(cancellationToken);
         return new(_lock);
@@ -115,51 +115,51 @@ internal sealed partial class BareRepository : IDisposable
     /// <exception cref="IOException">The mirror is unusable and could not be rebuilt.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
-        var damage = _damage;
-        if (damage is null || !_pause.IsOver)
+        var corruption = _corruption;
+        if (corruption is null || !_rebuildBackoff.IsOver)
         {
             try
             {
                 return await work();
             }
-            catch (CorruptMirrorException e) when (_pause.IsOver)
+            catch (CorruptMirrorException exception) when (_rebuildBackoff.IsOver)
             {
-                damage = e;
+                corruption = exception;
             }
         }
 
-        IsFresh = await RebuildAsync(damage, cancellationToken);
+        WasJustRebuilt = await RebuildAsync(corruption, cancellationToken);
         try
         {
             return await work();
         }
         finally
         {
-            IsFresh = false;
+            WasJustRebuilt = false;
         }
     }
 
     /// <summary>Runs one fetch or push. The caller must hold the lock from <c>LockAsync</c>.</summary>
     /// <exception cref="IOException">The mirror is unusable.</exception>
-    public async Task<GitNetworkReply> CallAsync(GitNetworkRequest request, CancellationToken cancellationToken)
+    public async Task<GitNetworkReply> CallRemoteAsync(GitNetworkRequest request, CancellationToken cancellationToken)
     {
         var isEmpty = Read(repository =>
             BareFolder.IsPrepared(repository)
                 ? !repository.Refs.Any()
                 : throw new CorruptMirrorException($"The local Git mirror in {_directory} is corrupt: the source URL is missing.")
         );
-        var ended = false;
+        var succeeded = false;
         try
         {
             var reply = await CallWithinBudgetAsync(request with { Directory = _directory }, cancellationToken);
-            ended = reply.Error is null;
-            return reply is { Error: not null, MayBeDamage: true } && !isEmpty && _pause.IsOver
+            succeeded = reply.Error is null;
+            return reply is { Error: not null, MayBeCorruption: true } && !isEmpty && _rebuildBackoff.IsOver
                 ? throw new CorruptMirrorException(reply.Message)
                 : reply;
         }
         finally
         {
-            if (!ended)
+            if (!succeeded)
             {
                 BareFolder.RemoveLeftovers(_directory);
             }
@@ -167,101 +167,101 @@ internal sealed partial class BareRepository : IDisposable
     }
 
     /// <summary>Fetches the ref that this mirror tracks.</summary>
-    public async Task<GitNetworkReply> FollowAsync(CancellationToken cancellationToken)
+    public async Task<GitNetworkReply> FetchTrackedRefAsync(CancellationToken cancellationToken)
     {
-        var reply = await CallAsync(_followed, cancellationToken);
+        var reply = await CallRemoteAsync(_trackedFetch, cancellationToken);
         if (reply.Error != SyncErrorKind.Full || !IsWorthEmptying)
         {
             return reply;
         }
 
         Clear();
-        return await CallAsync(_followed, cancellationToken);
+        return await CallRemoteAsync(_trackedFetch, cancellationToken);
     }
 
     public void Dispose()
     {
-        _stored?.Dispose();
+        _diskClaim?.Dispose();
         _folder?.Dispose();
         _lock.Dispose();
-        _files.Dispose();
+        _filesLock.Dispose();
     }
 
     private void Prepare()
     {
-        lock (_opening)
+        lock (_openLock)
         {
-            _folder ??= BareFolder.Occupy(_directory);
+            _folder ??= BareFolder.Acquire(_directory);
             if (!_prepared)
             {
-                BareFolder.Prepare(_directory, _options.Url, _purpose);
+                BareFolder.Prepare(_directory, _options.Url, _refsKey);
                 _prepared = true;
             }
         }
     }
 
     /// <summary>Remembers a corruption error, so that <c>RunAsync</c> rebuilds the mirror.</summary>
-    private IOException Noted(IOException error)
+    private IOException RecordCorruption(IOException error)
     {
-        _damage = error as CorruptMirrorException ?? _damage;
+        _corruption = error as CorruptMirrorException ?? _corruption;
         return error;
     }
 
-    /// <param name="damage">
+    /// <param name="corruption">
     /// The corruption error. An error from a local read proves that the mirror is corrupt. An error from a fetch or push may instead be
     /// caused by the remote repository.
     /// </param>
     /// <returns>True if the mirror was replaced.</returns>
-    private async Task<bool> RebuildAsync(CorruptMirrorException damage, CancellationToken cancellationToken)
+    private async Task<bool> RebuildAsync(CorruptMirrorException corruption, CancellationToken cancellationToken)
     {
-        var isCertain = _damage is not null;
-        var fresh = _directory + ".new";
-        var reply = await CopyAsync(fresh, cancellationToken);
+        var isCertain = _corruption is not null;
+        var newFolder = _directory + ".new";
+        var reply = await CloneAsync(newFolder, cancellationToken);
 
         // A missing ref is acceptable for the status branch, which may not exist yet.
-        if (reply.Error is { } kind && !(kind == SyncErrorKind.RefMissing && _followed.MayBeMissing))
+        if (reply.Error is { } kind && !(kind == SyncErrorKind.RefMissing && _trackedFetch.MayBeMissing))
         {
             if (!isCertain)
             {
                 // Fetching into a new mirror also failed, so the problem is in the remote repository. The caller retries the operation, and
                 // that retry reports the error.
-                _pause.Begin();
+                _rebuildBackoff.Begin();
                 return false;
             }
 
             if (kind is SyncErrorKind.Local or SyncErrorKind.Full)
             {
                 // Remove the corrupt mirror, because it may be the reason that the disk is full.
-                Exchange(null);
+                ReplaceMirror(null);
             }
 
             throw new CorruptMirrorException(
-                $"{damage.Message.TrimEnd('.')}. The last rebuild failed: {SyncErrors.Reading(kind, reply.Message, _options).Message}",
-                damage,
+                $"{corruption.Message.TrimEnd('.')}. The last rebuild failed: {SyncErrors.CreateReadError(kind, reply.Message, _options).Message}",
+                corruption,
                 kind
             );
         }
 
-        Exchange(fresh);
-        _pause.Begin();
-        SyncMetrics.Rebuilt();
+        ReplaceMirror(newFolder);
+        _rebuildBackoff.Begin();
+        SyncMetrics.RecordRebuild();
         return true;
     }
 
-    private async Task<GitNetworkReply> CopyAsync(string directory, CancellationToken cancellationToken)
+    private async Task<GitNetworkReply> CloneAsync(string directory, CancellationToken cancellationToken)
     {
         var copied = false;
         try
         {
             BareFolder.Delete(directory);
-            BareFolder.Prepare(directory, _options.Url, _purpose);
-            var reply = await CallWithinBudgetAsync(_followed with { Directory = directory }, cancellationToken);
+            BareFolder.Prepare(directory, _options.Url, _refsKey);
+            var reply = await CallWithinBudgetAsync(_trackedFetch with { Directory = directory }, cancellationToken);
             copied = reply.Error is null or SyncErrorKind.RefMissing;
             return reply;
         }
-        catch (Exception e) when (e is LibGit2SharpException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is LibGit2SharpException or IOException or UnauthorizedAccessException)
         {
-            return new() { Error = SyncErrorKind.Local, Message = Redaction.Printable(e.Message) };
+            return new() { Error = SyncErrorKind.Local, Message = Redaction.Sanitize(exception.Message) };
         }
         finally
         {
@@ -272,36 +272,36 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <param name="fresh">The folder of the replacement mirror, or null to leave the mirror empty.</param>
-    private void Exchange(string? fresh)
+    /// <param name="newFolder">The folder of the replacement mirror, or null to leave the mirror empty.</param>
+    private void ReplaceMirror(string? newFolder)
     {
-        _files.EnterWriteLock();
+        _filesLock.EnterWriteLock();
         try
         {
-            _folder ??= BareFolder.Occupy(_directory);
-            if (fresh is null)
+            _folder ??= BareFolder.Acquire(_directory);
+            if (newFolder is null)
             {
                 _folder.Clear();
             }
             else
             {
-                _folder.ReplaceBy(fresh);
+                _folder.ReplaceWith(newFolder);
             }
 
-            _prepared = fresh is not null;
-            _damage = null;
+            _prepared = newFolder is not null;
+            _corruption = null;
             _proposalBytes = 0;
             _inheritedBytes = 0;
         }
         finally
         {
-            _files.ExitWriteLock();
+            _filesLock.ExitWriteLock();
         }
 
-        Count();
+        UpdateDiskClaim();
     }
 
-    internal readonly struct Held(SemaphoreSlim semaphore) : IDisposable
+    internal readonly struct LockScope(SemaphoreSlim semaphore) : IDisposable
     {
         public void Dispose() => semaphore.Release();
     }

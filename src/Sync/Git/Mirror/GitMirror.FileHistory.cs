@@ -33,22 +33,22 @@ public sealed partial class GitMirror
     public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
         _repository.Read(repository =>
         {
-            var before = Find(repository, revision).Tree;
+            var before = GetCommit(repository, revision).Tree;
             var after = repository.Lookup<Tree>(tree);
             return paths.Where(path => before[path]?.Target.Id != after?[path]?.Target.Id).ToList();
         });
 
     private SourceFile? ReadFile(string commit, string path) =>
-        _repository.Read(repository => ReadEntry(repository, Find(repository, commit)[path], path));
+        _repository.Read(repository => ReadEntry(repository, GetCommit(repository, commit)[path], path));
 
     private string? FindCommitBeforeLastChange(string commit, string path) =>
-        _repository.Read(repository => _lastChanges.FindOne(repository, Find(repository, commit), path)) is { } changedBy
-            ? ParentOf(changedBy)
+        _repository.Read(repository => _lastChanges.FindForFile(repository, GetCommit(repository, commit), path)) is { } lastChange
+            ? FindParent(lastChange)
             : null;
 
-    private SourceFile? ReadEntry(Repository repository, TreeEntry? found, string path)
+    private SourceFile? ReadEntry(Repository repository, TreeEntry? treeEntry, string path)
     {
-        var entry = found is null ? null : new GitEntry(repository, found);
+        var entry = treeEntry is null ? null : new GitEntry(repository, treeEntry);
         if (entry?.Size is not { } size || size > Options.Limits.MaxFileBytes)
         {
             return null;

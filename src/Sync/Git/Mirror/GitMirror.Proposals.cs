@@ -14,7 +14,7 @@ public sealed partial class GitMirror
     /// True if the mirror may still contain objects from pull requests whose refs were removed. The initial value is true, because such
     /// objects may remain from before the operator restarted.
     /// </summary>
-    private volatile bool _mayHoldRemoved = true;
+    private volatile bool _mayHaveGarbage = true;
 
     /// <summary>Fetches a pull request's ref into the mirror without updating the configured ref.</summary>
     /// <param name="name">The local name for the ref, such as a pull request number.</param>
@@ -31,42 +31,42 @@ public sealed partial class GitMirror
                 null,
                 new(
                     SyncErrorKind.RefMissing,
-                    $"Invalid ref '{Redaction.Printable(remoteRef)}'. Specify a branch, tag or ref, such as refs/heads/feature."
+                    $"Invalid ref '{Redaction.Sanitize(remoteRef)}'. Specify a branch, tag or ref, such as refs/heads/feature."
                 )
             );
         }
 
         try
         {
-            var fetched = await TryFetchAsync(remoteRef, name, cancellationToken);
-            if (fetched.Error is not { Kind: SyncErrorKind.Full } || !_mayHoldRemoved)
+            var result = await TryFetchAsync(remoteRef, name, cancellationToken);
+            if (result.Error is not { Kind: SyncErrorKind.Full } || !_mayHaveGarbage)
             {
-                return fetched;
+                return result;
             }
 
-            _mayHoldRemoved = false;
+            _mayHaveGarbage = false;
             await _repository.PruneAsync(growth: 0, cancellationToken);
             return await TryFetchAsync(remoteRef, name, cancellationToken);
         }
-        catch (CorruptMirrorException e)
+        catch (CorruptMirrorException exception)
         {
-            return (null, new(e.Kind, e.Message));
+            return (null, new(exception.Kind, exception.Message));
         }
-        catch (IOException e)
+        catch (IOException exception)
         {
-            return (null, new(SyncErrorKind.Local, e.Message));
+            return (null, new(SyncErrorKind.Local, exception.Message));
         }
     }
 
     /// <summary>Removes a pull request's ref, so that its objects can be pruned.</summary>
     public async Task RemoveProposalAsync(string name, CancellationToken cancellationToken)
     {
-        using var held = await _repository.LockAsync(cancellationToken);
+        using var lockScope = await _repository.LockAsync(cancellationToken);
         _repository.Read(repository =>
         {
             if (repository.Refs[ProposalsRef + name] is { } reference)
             {
-                _mayHoldRemoved = true;
+                _mayHaveGarbage = true;
                 repository.Refs.Remove(reference);
             }
 
@@ -76,32 +76,32 @@ public sealed partial class GitMirror
 
     /// <summary>Merges two commits from the mirror in memory, as a Git provider would.</summary>
     /// <exception cref="IOException">A commit is missing, or the mirror is corrupt.</exception>
-    public MergeOutcome Merge(string into, string proposed) =>
+    public MergeOutcome Merge(string target, string proposed) =>
         _repository.Read<MergeOutcome>(repository =>
         {
-            var ours = Find(repository, into);
-            var theirs = Find(repository, proposed);
-            if (repository.ObjectDatabase.FindMergeBase(ours, theirs) is not { } parent)
+            var targetTip = GetCommit(repository, target);
+            var pullTip = GetCommit(repository, proposed);
+            if (repository.ObjectDatabase.FindMergeBase(targetTip, pullTip) is not { } mergeBase)
             {
                 return new MergeOutcome.Unrelated();
             }
 
-            if (parent.Id == theirs.Id)
+            if (mergeBase.Id == pullTip.Id)
             {
-                return new MergeOutcome.Merged(ours.Tree.Sha);
+                return new MergeOutcome.Merged(targetTip.Tree.Sha);
             }
 
-            if (parent.Id == ours.Id)
+            if (mergeBase.Id == targetTip.Id)
             {
-                return new MergeOutcome.Merged(theirs.Tree.Sha);
+                return new MergeOutcome.Merged(pullTip.Tree.Sha);
             }
 
-            if (new MergeCost(repository, Options.Limits).Excess(parent.Tree, theirs.Tree) is { } excess)
+            if (new MergeCost(repository, Options.Limits).FindExceededLimit(mergeBase.Tree, pullTip.Tree) is { } excess)
             {
                 return new MergeOutcome.TooLarge($"Cannot compute the merge result, because the pull request {excess}.");
             }
 
-            var result = repository.ObjectDatabase.MergeCommits(ours, theirs, new MergeTreeOptions());
+            var result = repository.ObjectDatabase.MergeCommits(targetTip, pullTip, new MergeTreeOptions());
             return result.Status == MergeTreeStatus.Succeeded
                 ? new MergeOutcome.Merged(result.Tree.Sha)
                 : new MergeOutcome.Conflict([
@@ -109,7 +109,7 @@ public sealed partial class GitMirror
                         .Conflicts.Select(conflict => (conflict.Ours ?? conflict.Theirs ?? conflict.Ancestor).Path)
                         .Distinct(StringComparer.Ordinal)
                         .Order(StringComparer.Ordinal)
-                        .Select(Redaction.Printable),
+                        .Select(Redaction.Sanitize),
                 ]);
         });
 
@@ -117,7 +117,7 @@ public sealed partial class GitMirror
     /// Returns a commit's first parent. For a merge commit, the first parent is the previous tip of the target branch. Returns null if the
     /// commit has no parent or is not in the mirror.
     /// </summary>
-    public string? ParentOf(string commit) =>
+    public string? FindParent(string commit) =>
         _repository.Read(repository => repository.Lookup<Commit>(commit)?.Parents.FirstOrDefault()?.Sha);
 
     /// <summary>Returns the newest common ancestor. Returns null if there is none, or if a commit is not in the mirror.</summary>
@@ -133,13 +133,13 @@ public sealed partial class GitMirror
     /// </summary>
     public bool Contains(string revision, string commit) =>
         _repository.Read(repository =>
-            repository.Lookup<Commit>(commit) is { } earlier
-            && repository.ObjectDatabase.FindMergeBase(Find(repository, revision), earlier)?.Id == earlier.Id
+            repository.Lookup<Commit>(commit) is { } ancestor
+            && repository.ObjectDatabase.FindMergeBase(GetCommit(repository, revision), ancestor)?.Id == ancestor.Id
         );
 
     private async Task<(string? Commit, SyncError? Error)> TryFetchAsync(string remoteRef, string name, CancellationToken cancellationToken)
     {
-        using var held = await _repository.LockAsync(cancellationToken);
+        using var lockScope = await _repository.LockAsync(cancellationToken);
         return await _repository.RunAsync(() => FetchLockedAsync(remoteRef, name, cancellationToken), cancellationToken);
     }
 
@@ -149,19 +149,19 @@ public sealed partial class GitMirror
         CancellationToken cancellationToken
     )
     {
-        var room = Options.Limits.MaxMirrorBytes - _repository.Size;
-        var reply = await _repository.CallAsync(
+        var freeSpace = Options.Limits.MaxMirrorBytes - _repository.Size;
+        var reply = await _repository.CallRemoteAsync(
             new()
             {
                 Operation = GitNetworkOperation.Fetch,
-                RemoteRefs = RefSelector.Candidates(remoteRef),
+                RemoteRefs = RefSelector.ListCandidates(remoteRef),
                 LocalRef = ProposalsRef + name,
-                MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(room, 0)),
+                MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(freeSpace, 0)),
                 IsProposal = true,
             },
             cancellationToken
         );
-        if (reply.HasPassedMaxBytes && room < Options.Limits.MaxFetchBytes)
+        if (reply.HasPassedMaxBytes && freeSpace < Options.Limits.MaxFetchBytes)
         {
             return (
                 null,
@@ -175,13 +175,13 @@ public sealed partial class GitMirror
 
         if (reply.Error is { } kind)
         {
-            return (null, SyncErrors.Reading(kind, reply.Message, Options with { Ref = remoteRef }));
+            return (null, SyncErrors.CreateReadError(kind, reply.Message, Options with { Ref = remoteRef }));
         }
 
         return _repository.Read(repository =>
             Peel(repository, reply.RemoteId) is Commit commit
                 ? (commit.Sha, (SyncError?)null)
-                : (null, SyncErrors.Reading(SyncErrorKind.RefMissing, "", Options with { Ref = remoteRef }))
+                : (null, SyncErrors.CreateReadError(SyncErrorKind.RefMissing, "", Options with { Ref = remoteRef }))
         );
     }
 }

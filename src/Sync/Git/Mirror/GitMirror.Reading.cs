@@ -18,30 +18,38 @@ public sealed partial class GitMirror
     public RenderMode Mode { get; set; }
 
     /// <summary>Reads the manifest files of a revision that <c>PollAsync</c> has returned.</summary>
-    /// <param name="spend">
+    /// <param name="chargeBytes">
     /// A callback that receives the size of each file before the file is read. The callback can throw to abort the read.
     /// </param>
     /// <param name="mode">Overrides <see cref="Mode"/> for this call.</param>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
-    public RevisionFiles ReadFiles(string revision, Action<long>? spend = null, RenderMode? mode = null) =>
+    public RevisionFiles ReadFiles(string revision, Action<long>? chargeBytes = null, RenderMode? mode = null) =>
         _repository.Read(repository =>
-            Read(repository, Find(repository, revision).Tree, Request($"revision {revision[..12]}") with { Mode = mode ?? Mode }, spend)
+            Read(
+                repository,
+                GetCommit(repository, revision).Tree,
+                CreateRequest($"revision {revision[..12]}") with
+                {
+                    Mode = mode ?? Mode,
+                },
+                chargeBytes
+            )
         );
 
     /// <summary>Reads the manifest files from the merged tree of a pull request.</summary>
     /// <param name="name">The name of the tree, for use in messages.</param>
     /// <exception cref="IOException">The tree is missing, or the mirror is corrupt.</exception>
-    public RevisionFiles ReadTree(string tree, string name, Action<long>? spend = null) =>
+    public RevisionFiles ReadTree(string tree, string name, Action<long>? chargeBytes = null) =>
         _repository.Read(repository =>
         {
             var root =
                 repository.Lookup<Tree>(tree) ?? throw new IOException($"Cannot find tree {tree} in the mirror {repository.Info.Path}.");
-            return Read(repository, root, Request(name) with { IsPullRequest = true }, spend);
+            return Read(repository, root, CreateRequest(name) with { IsPullRequest = true }, chargeBytes);
         });
 
     public bool HasInTree(string tree, string path) => _repository.Read(repository => repository.Lookup<Tree>(tree)?[path] is not null);
 
-    private RenderRequest Request(string name) =>
+    private RenderRequest CreateRequest(string name) =>
         new(
             name,
             Options.Path,
@@ -50,14 +58,14 @@ public sealed partial class GitMirror
         )
         {
             Share = Options.Share,
-            HolesAreDamage = _repository.MayRebuild,
+            MissingIsCorrupt = _repository.MayRebuild,
         };
 
-    private RevisionFiles Read(Repository repository, Tree tree, RenderRequest request, Action<long>? spend)
+    private RevisionFiles Read(Repository repository, Tree tree, RenderRequest request, Action<long>? chargeBytes)
     {
         var root = new GitRoot(repository, tree);
         return Renderer is null
-            ? new FolderReader(repository, Options.Limits, request.HolesAreDamage, spend).Read(root, request.Name, request.Path)
-            : Renderer.Render(new(root, Options.Limits, Renderer.Filter, spend), repository, request);
+            ? new FolderReader(repository, Options.Limits, request.MissingIsCorrupt, chargeBytes).Read(root, request.Name, request.Path)
+            : Renderer.Render(new(root, Options.Limits, Renderer.Filter, chargeBytes), repository, request);
     }
 }

@@ -10,27 +10,27 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// </summary>
 public sealed partial class GitMirror
 {
-    private const string Tags = "refs/tags/";
+    private const string TagPrefix = "refs/tags/";
 
-    private readonly ConcurrentDictionary<string, bool> _checked = [];
+    private readonly ConcurrentDictionary<string, bool> _verifiedCommits = [];
 
-    private bool IsTrusted(string revision) => !Options.IsSigned || _checked.ContainsKey(revision);
+    private bool IsTrusted(string revision) => !Options.IsSigned || _verifiedCommits.ContainsKey(revision);
 
-    /// <param name="fetched">The ID of a commit, or of a tag that points to a commit.</param>
+    /// <param name="fetchedId">The ID of a commit, or of a tag that points to a commit.</param>
     /// <returns>The verification error, or null if the commit is trusted or missing.</returns>
-    private async Task<SyncError?> DistrustAsync(string fetched, CancellationToken cancellationToken)
+    private async Task<SyncError?> VerifySignatureAsync(string fetchedId, CancellationToken cancellationToken)
     {
         if (!Options.IsSigned)
         {
             return null;
         }
 
-        var (commit, ofCommit, ofTag) = _repository.Read(repository =>
-            Peel(repository, fetched) is Commit found
+        var (commit, commitSignature, tagSignature) = _repository.Read(repository =>
+            Peel(repository, fetchedId) is Commit target
                 ? (
-                    found.Sha,
-                    GitSignature.FromCommit(repository, found),
-                    FollowedTag(repository, found) is { } tag ? GitSignature.FromTag(tag) : null
+                    target.Sha,
+                    GitSignature.FromCommit(repository, target),
+                    FindTrackedTag(repository, target) is { } tag ? GitSignature.FromTag(tag) : null
                 )
                 : default
         );
@@ -40,21 +40,21 @@ public sealed partial class GitMirror
         }
 
         var keys = new TrustedKeys(Options.KeysFile, Options.OpenPgpKeysFile, _repository.Time);
-        var reason = await keys.FindSignatureErrorAsync(ofCommit, cancellationToken);
-        if (reason is not null && ofTag is not null)
+        var reason = await keys.FindSignatureErrorAsync(commitSignature, cancellationToken);
+        if (reason is not null && tagSignature is not null)
         {
             // A trusted signature on the tag also authenticates the tagged commit.
-            reason = await keys.FindSignatureErrorAsync(ofTag, cancellationToken) is { } reasonOfTag
-                ? $"{reason}. The tag also failed verification: {reasonOfTag}"
+            reason = await keys.FindSignatureErrorAsync(tagSignature, cancellationToken) is { } tagError
+                ? $"{reason}. The tag also failed verification: {tagError}"
                 : null;
         }
 
         if (reason is not null)
         {
-            return SyncErrors.Distrusted(Options, commit, reason);
+            return SyncErrors.CreateSignatureError(Options, commit, reason);
         }
 
-        _checked[commit] = true;
+        _verifiedCommits[commit] = true;
         return null;
     }
 
@@ -62,12 +62,12 @@ public sealed partial class GitMirror
     /// The configured annotated tag, or null if that tag does not point to the commit. A tag object with a different name is ignored,
     /// because its signature was not made for the configured tag.
     /// </returns>
-    private TagAnnotation? FollowedTag(Repository repository, Commit commit)
+    private TagAnnotation? FindTrackedTag(Repository repository, Commit commit)
     {
-        var name = Options.Ref.StartsWith(Tags, StringComparison.Ordinal) ? Options.Ref[Tags.Length..] : Options.Ref;
+        var name = Options.Ref.StartsWith(TagPrefix, StringComparison.Ordinal) ? Options.Ref[TagPrefix.Length..] : Options.Ref;
         return
-            repository.Refs[FetchedRef]?.TargetIdentifier is { } fetched
-            && repository.Lookup<TagAnnotation>(fetched) is { } tag
+            repository.Refs[FetchedRef]?.TargetIdentifier is { } fetchedId
+            && repository.Lookup<TagAnnotation>(fetchedId) is { } tag
             && tag.Name == name
             && tag.Target.Id == commit.Id
             ? tag

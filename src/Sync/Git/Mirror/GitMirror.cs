@@ -42,14 +42,14 @@ public sealed partial class GitMirror : IDisposable
     public string? Revision => Accepted is { } accepted && IsTrusted(accepted) ? accepted : null;
 
     /// <summary>The most recently accepted revision, even if its signature is unverified or no longer valid.</summary>
-    private string? Accepted => _revision ??= _accepted.Read() ?? AcceptedInCopy();
+    private string? Accepted => _revision ??= _accepted.Read() ?? ReadAcceptedRef();
 
     /// <summary>
     /// Sets the last accepted revision, overriding the value that is stored on disk. The stored value can be outdated, because another
     /// operator replica may have accepted a newer revision. If the remote branch does not contain the given revision, the branch is treated
     /// as force-pushed.
     /// </summary>
-    public void Recall(string revision)
+    public void SetAcceptedRevision(string revision)
     {
         if (RefSelector.IsCommit(revision))
         {
@@ -77,7 +77,7 @@ public sealed partial class GitMirror : IDisposable
                 new()
                 {
                     Operation = GitNetworkOperation.Fetch,
-                    RemoteRefs = RefSelector.IsCommit(options.Ref) ? [] : RefSelector.Candidates(options.Ref),
+                    RemoteRefs = RefSelector.IsCommit(options.Ref) ? [] : RefSelector.ListCandidates(options.Ref),
                     LocalRef = FetchedRef,
                     MaxBytes = options.Limits.MaxFetchBytes,
                 }
@@ -91,48 +91,50 @@ public sealed partial class GitMirror : IDisposable
 
     public async Task<PollResult> PollAsync(CancellationToken cancellationToken)
     {
-        using var held = await _repository.LockAsync(cancellationToken);
+        using var lockScope = await _repository.LockAsync(cancellationToken);
         try
         {
-            var result = await _repository.RunAsync(() => FollowAsync(cancellationToken), cancellationToken);
+            var result = await _repository.RunAsync(() => FetchAndAcceptAsync(cancellationToken), cancellationToken);
             if (result is PollResult.Failed && Options.IsSigned && Accepted is { } accepted)
             {
                 // The poll failed, but the previously accepted revision may still be valid. Verify its signature, so that the operator can
                 // keep using that revision.
-                await DistrustAsync(accepted, cancellationToken);
+                await VerifySignatureAsync(accepted, cancellationToken);
             }
 
             return result;
         }
-        catch (CorruptMirrorException e)
+        catch (CorruptMirrorException exception)
         {
-            return new PollResult.Failed(new(e.Kind, e.Message));
+            return new PollResult.Failed(new(exception.Kind, exception.Message));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return new PollResult.Failed(new(SyncErrorKind.Local, $"Cannot read {Options.Url}: {e.Message}"));
+            return new PollResult.Failed(new(SyncErrorKind.Local, $"Cannot read {Options.Url}: {exception.Message}"));
         }
     }
 
     /// <summary>Returns whether a file or folder exists at a revision. The path can be outside the configured path.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
-    public bool Has(string revision, string path) => _repository.Read(repository => Find(repository, revision)[path] is not null);
+    public bool HasPath(string revision, string path) => _repository.Read(repository => GetCommit(repository, revision)[path] is not null);
 
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public RevisionInfo Describe(string revision) =>
         _repository.Read(repository =>
         {
-            var commit = Find(repository, revision);
+            var commit = GetCommit(repository, revision);
             return new RevisionInfo(commit.Sha, commit.Committer.When, commit.Author.Name, commit.MessageShort);
         });
 
     /// <summary>Returns the newest commits in a revision's history, including the revision itself.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
-    public ImmutableHashSet<string> NewestCommits(string revision, int most) =>
+    public ImmutableHashSet<string> ListNewestCommits(string revision, int maxCount) =>
         _repository.Read(repository =>
             repository
-                .Commits.QueryBy(new CommitFilter { IncludeReachableFrom = Find(repository, revision), SortBy = CommitSortStrategies.Time })
-                .Take(most)
+                .Commits.QueryBy(
+                    new CommitFilter { IncludeReachableFrom = GetCommit(repository, revision), SortBy = CommitSortStrategies.Time }
+                )
+                .Take(maxCount)
                 .Select(commit => commit.Sha)
                 .ToImmutableHashSet()
         );
@@ -142,8 +144,8 @@ public sealed partial class GitMirror : IDisposable
     /// is found within <c>MaxHistoryCommits</c> commits.
     /// </summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
-    public ImmutableDictionary<ManifestFiles, string> LastCommitsThatChanged(string revision, IEnumerable<ManifestFiles> manifests) =>
-        _repository.Read(repository => _lastChanges.Find(repository, Find(repository, revision), manifests));
+    public ImmutableDictionary<ManifestFiles, string> FindLastChanges(string revision, IEnumerable<ManifestFiles> manifests) =>
+        _repository.Read(repository => _lastChanges.Find(repository, GetCommit(repository, revision), manifests));
 
     /// <summary>The size of the mirror on disk, in bytes.</summary>
     public long Size => _repository.Size;
@@ -157,35 +159,35 @@ public sealed partial class GitMirror : IDisposable
     /// <summary>
     /// Returns whether the mirror contains a commit. A previously fetched commit can be lost when a corrupt mirror is rebuilt.
     /// </summary>
-    public bool Has(string commit) => _repository.Read(repository => repository.Lookup<Commit>(commit) is not null);
+    public bool HasCommit(string commit) => _repository.Read(repository => repository.Lookup<Commit>(commit) is not null);
 
     public void Dispose() => _repository.Dispose();
 
-    private async Task<PollResult> FollowAsync(CancellationToken cancellationToken)
+    private async Task<PollResult> FetchAndAcceptAsync(CancellationToken cancellationToken)
     {
-        var configured = Options.Ref;
-        if (RefSelector.IsCommit(configured) && Revision == configured && Has(configured))
+        var trackedRef = Options.Ref;
+        if (RefSelector.IsCommit(trackedRef) && Revision == trackedRef && HasCommit(trackedRef))
         {
             // A pinned commit never changes, so no fetch is needed.
-            return new PollResult.Unchanged(configured);
+            return new PollResult.Unchanged(trackedRef);
         }
 
-        var reply = await _repository.FollowAsync(cancellationToken);
+        var reply = await _repository.FetchTrackedRefAsync(cancellationToken);
         if (reply.Error is { } kind)
         {
-            return new PollResult.Failed(SyncErrors.Reading(kind, reply.Message, Options));
+            return new PollResult.Failed(SyncErrors.CreateReadError(kind, reply.Message, Options));
         }
 
-        var fetched = RefSelector.IsCommit(configured) ? configured : reply.RemoteId;
-        return await DistrustAsync(fetched, cancellationToken) is { } distrusted
-            ? new PollResult.Failed(distrusted)
-            : Evaluate(fetched, reply.RemoteRef);
+        var fetchedId = RefSelector.IsCommit(trackedRef) ? trackedRef : reply.RemoteId;
+        return await VerifySignatureAsync(fetchedId, cancellationToken) is { } signatureError
+            ? new PollResult.Failed(signatureError)
+            : TryAcceptRevision(fetchedId, reply.RemoteRef);
     }
 
-    private PollResult Evaluate(string fetched, string remoteRef)
+    private PollResult TryAcceptRevision(string fetchedId, string remoteRef)
     {
         var before = Accepted;
-        var result = _repository.Read(repository => Evaluate(repository, before, fetched, remoteRef));
+        var result = _repository.Read(repository => TryAcceptRevision(repository, before, fetchedId, remoteRef));
         if (result is PollResult.Advanced { Revision: var accepted })
         {
             _accepted.Write(accepted);
@@ -195,66 +197,66 @@ public sealed partial class GitMirror : IDisposable
         return result;
     }
 
-    private PollResult Evaluate(Repository repository, string? before, string fetched, string remoteRef)
+    private PollResult TryAcceptRevision(Repository repository, string? before, string fetchedId, string remoteRef)
     {
-        var target = Peel(repository, fetched);
+        var target = Peel(repository, fetchedId);
         if (target is Tree or Blob)
         {
-            return new PollResult.Failed(SyncErrors.NoCommit(Options));
+            return new PollResult.Failed(SyncErrors.CreateNoCommitError(Options));
         }
 
         if (target is not Commit commit)
         {
-            if (repository.Refs[FetchedRef]?.TargetIdentifier == fetched && _repository.MayRebuild)
+            if (repository.Refs[FetchedRef]?.TargetIdentifier == fetchedId && _repository.MayRebuild)
             {
-                throw Lost(repository, fetched);
+                throw CreateMissingRevisionError(repository, fetchedId);
             }
 
-            return new PollResult.Failed(SyncErrors.Reading(SyncErrorKind.RefMissing, "", Options));
+            return new PollResult.Failed(SyncErrors.CreateReadError(SyncErrorKind.RefMissing, "", Options));
         }
 
         if (before == commit.Sha)
         {
-            Keep(repository, commit);
+            UpdateAcceptedRef(repository, commit);
             return new PollResult.Unchanged(commit.Sha);
         }
 
         var accepted = before is null ? null : repository.Lookup<Commit>(before);
         if (before is not null && accepted is null && repository.Refs[AcceptedRef]?.TargetIdentifier == before)
         {
-            throw Lost(repository, before);
+            throw CreateMissingRevisionError(repository, before);
         }
 
         // Check only branches for force pushes, because a tag or commit ID selects one exact revision. The mirror always has the branch's
         // full history, even after a rebuild. If the last accepted commit is missing, the branch must have been force-pushed.
-        var rewritten =
+        var isForcePush =
             before is not null
             && remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal)
             && (accepted is null || repository.ObjectDatabase.FindMergeBase(accepted, commit)?.Id != accepted.Id);
-        if (rewritten && !Options.AllowRewrite && !IsMeant(commit, before!))
+        if (isForcePush && !Options.AllowRewrite && !ConfirmsForcePush(commit, before!))
         {
-            return new PollResult.Failed(SyncErrors.Rewritten(Options, before!, commit.Sha));
+            return new PollResult.Failed(SyncErrors.CreateForcePushError(Options, before!, commit.Sha));
         }
 
-        Keep(repository, commit);
-        return new PollResult.Advanced(before, commit.Sha, rewritten);
+        UpdateAcceptedRef(repository, commit);
+        return new PollResult.Advanced(before, commit.Sha, isForcePush);
     }
 
     /// <summary>
     /// Returns true if the new tip confirms that a force push is intended. The commit message must have a <c>Replaces-Revision</c> trailer
     /// that names the last accepted revision.
     /// </summary>
-    private static bool IsMeant(Commit tip, string before) =>
+    private static bool ConfirmsForcePush(Commit tip, string before) =>
         tip
             .Message.Split('\n')
             .Any(line =>
                 line.StartsWith(SyncErrors.RewriteTrailer, StringComparison.Ordinal)
-                && line[SyncErrors.RewriteTrailer.Length..].Trim() is { Length: >= 12 } named
-                && before.StartsWith(named, StringComparison.Ordinal)
+                && line[SyncErrors.RewriteTrailer.Length..].Trim() is { Length: >= 12 } replacedId
+                && before.StartsWith(replacedId, StringComparison.Ordinal)
             );
 
     /// <summary>Points a ref at the accepted commit, so that pruning keeps the commit even if the branch changes.</summary>
-    private static void Keep(Repository repository, Commit accepted)
+    private static void UpdateAcceptedRef(Repository repository, Commit accepted)
     {
         if (repository.Refs[AcceptedRef]?.TargetIdentifier != accepted.Sha)
         {
@@ -265,7 +267,7 @@ public sealed partial class GitMirror : IDisposable
     /// <summary>
     /// Reads the last accepted revision from <c>AcceptedRef</c>. This is the fallback if the file that stores the revision is missing.
     /// </summary>
-    private string? AcceptedInCopy()
+    private string? ReadAcceptedRef()
     {
         try
         {
@@ -284,24 +286,24 @@ public sealed partial class GitMirror : IDisposable
     /// </summary>
     private static GitObject? Peel(Repository repository, string id)
     {
-        var found = repository.Lookup(id);
-        while (found is TagAnnotation tag)
+        var target = repository.Lookup(id);
+        while (target is TagAnnotation tag)
         {
-            found = tag.Target;
+            target = tag.Target;
         }
 
-        return found;
+        return target;
     }
 
-    private static Commit Find(Repository repository, string revision) =>
+    private static Commit GetCommit(Repository repository, string revision) =>
         repository.Lookup<Commit>(revision)
         ?? throw (
             repository.Refs[AcceptedRef]?.TargetIdentifier == revision
-                ? Lost(repository, revision)
+                ? CreateMissingRevisionError(repository, revision)
                 : new IOException($"Cannot find revision {revision} in the local Git mirror {repository.Info.Path}.")
         );
 
-    private static CorruptMirrorException Lost(Repository repository, string revision) =>
+    private static CorruptMirrorException CreateMissingRevisionError(Repository repository, string revision) =>
         new(
             $"The local Git mirror in {repository.Info.Path} is corrupt: revision {revision} is missing. "
                 + "The operator rebuilds the mirror automatically."

@@ -15,7 +15,7 @@ internal sealed class LastChanges(int maxCommits)
     private const int FewPaths = 20;
 
     /// <summary>The cached results. Only the results of the last search are kept, so that deleted paths do not accumulate.</summary>
-    private volatile ImmutableDictionary<ManifestFiles, CachedLastChange> _known = ImmutableDictionary<
+    private volatile ImmutableDictionary<ManifestFiles, CachedLastChange> _cache = ImmutableDictionary<
         ManifestFiles,
         CachedLastChange
     >.Empty;
@@ -23,9 +23,9 @@ internal sealed class LastChanges(int maxCommits)
     public ImmutableDictionary<ManifestFiles, string> Find(Repository repository, Commit start, IEnumerable<ManifestFiles> manifests)
     {
         var existing = manifests.Distinct().Where(files => files.Inputs is not null || start.Tree[files.Path] is not null).ToList();
-        var found = Walk(repository, start, existing, _known);
-        _known = found.ToImmutableDictionary(entry => entry.Key, entry => new CachedLastChange(start.Sha, entry.Value));
-        return found.ToImmutableDictionary();
+        var lastChanges = WalkHistory(repository, start, existing, _cache);
+        _cache = lastChanges.ToImmutableDictionary(entry => entry.Key, entry => new CachedLastChange(start.Sha, entry.Value));
+        return lastChanges.ToImmutableDictionary();
     }
 
     /// <summary>
@@ -33,59 +33,59 @@ internal sealed class LastChanges(int maxCommits)
     /// cache.
     /// </summary>
     /// <returns>The commit ID. Null if the file does not exist, or if no change is found within <c>maxCommits</c> commits.</returns>
-    public string? FindOne(Repository repository, Commit start, string path) =>
-        start.Tree[path] is null ? null : Walk(repository, start, [new(path)], _known).GetValueOrDefault(new ManifestFiles(path));
+    public string? FindForFile(Repository repository, Commit start, string path) =>
+        start.Tree[path] is null ? null : WalkHistory(repository, start, [new(path)], _cache).GetValueOrDefault(new ManifestFiles(path));
 
-    private Dictionary<ManifestFiles, string> Walk(
+    private Dictionary<ManifestFiles, string> WalkHistory(
         Repository repository,
         Commit start,
         List<ManifestFiles> manifests,
-        ImmutableDictionary<ManifestFiles, CachedLastChange> known
+        ImmutableDictionary<ManifestFiles, CachedLastChange> cache
     )
     {
-        var found = new Dictionary<ManifestFiles, string>();
-        var waiting = new Dictionary<string, List<ManifestFiles>>(StringComparer.Ordinal) { [start.Sha] = manifests };
-        var order = new PriorityQueue<Commit, long>();
-        order.Enqueue(start, 0);
-        for (var visited = 0; visited < maxCommits && order.TryDequeue(out var commit, out _); visited++)
+        var lastChanges = new Dictionary<ManifestFiles, string>();
+        var pendingByCommit = new Dictionary<string, List<ManifestFiles>>(StringComparer.Ordinal) { [start.Sha] = manifests };
+        var queue = new PriorityQueue<Commit, long>();
+        queue.Enqueue(start, 0);
+        for (var visited = 0; visited < maxCommits && queue.TryDequeue(out var commit, out _); visited++)
         {
-            if (!waiting.Remove(commit.Sha, out var open))
+            if (!pendingByCommit.Remove(commit.Sha, out var unresolved))
             {
                 continue;
             }
 
-            open.RemoveAll(files => TakeKnown(files, commit.Sha));
-            foreach (var parent in commit.Parents.TakeWhile(_ => open.Count > 0))
+            unresolved.RemoveAll(files => TryUseCached(files, commit.Sha));
+            foreach (var parent in commit.Parents.TakeWhile(_ => unresolved.Count > 0))
             {
-                var unchanged = parent.Tree.Id == commit.Tree.Id ? [.. open] : FindUnchanged(repository, parent, commit, open);
+                var unchanged = parent.Tree.Id == commit.Tree.Id ? [.. unresolved] : FindUnchanged(repository, parent, commit, unresolved);
                 if (unchanged.Count == 0)
                 {
                     continue;
                 }
 
-                open = [.. open.Except(unchanged)];
-                if (!waiting.TryAdd(parent.Sha, unchanged))
+                unresolved = [.. unresolved.Except(unchanged)];
+                if (!pendingByCommit.TryAdd(parent.Sha, unchanged))
                 {
-                    waiting[parent.Sha].AddRange(unchanged);
+                    pendingByCommit[parent.Sha].AddRange(unchanged);
                 }
 
                 // Visit the newest commit first, so that the common ancestor of several branches is examined only once.
-                order.Enqueue(parent, -parent.Committer.When.ToUnixTimeSeconds());
+                queue.Enqueue(parent, -parent.Committer.When.ToUnixTimeSeconds());
             }
 
-            open.ForEach(files => found[files] = commit.Sha);
+            unresolved.ForEach(files => lastChanges[files] = commit.Sha);
         }
 
-        return found;
+        return lastChanges;
 
-        bool TakeKnown(ManifestFiles files, string commit)
+        bool TryUseCached(ManifestFiles files, string commit)
         {
-            if (!known.TryGetValue(files, out var earlier) || earlier.WalkedFrom != commit)
+            if (!cache.TryGetValue(files, out var entry) || entry.WalkedFrom != commit)
             {
                 return false;
             }
 
-            found[files] = earlier.ChangedBy;
+            lastChanges[files] = entry.ChangedBy;
             return true;
         }
     }
@@ -93,18 +93,20 @@ internal sealed class LastChanges(int maxCommits)
     private static List<ManifestFiles> FindUnchanged(Repository repository, Commit parent, Commit commit, List<ManifestFiles> manifests)
     {
         var inputSets = manifests.Select(files => files.Inputs).OfType<InputSet>().Distinct().ToList();
-        var changed =
+        var changedPaths =
             manifests.Count + inputSets.Sum(inputs => inputs.Paths.Length) <= FewPaths
                 ? manifests.Select(files => files.Path).Concat(inputSets.SelectMany(inputs => inputs.Paths)).Where(Differs).ToHashSet()
-                : Diff(repository, parent, commit);
-        var changedSets = inputSets.Where(inputs => inputs.Paths.Any(changed.Contains)).ToHashSet();
-        return manifests.FindAll(files => !changed.Contains(files.Path) && (files.Inputs is null || !changedSets.Contains(files.Inputs)));
+                : ListChangedPaths(repository, parent, commit);
+        var changedSets = inputSets.Where(inputs => inputs.Paths.Any(changedPaths.Contains)).ToHashSet();
+        return manifests.FindAll(files =>
+            !changedPaths.Contains(files.Path) && (files.Inputs is null || !changedSets.Contains(files.Inputs))
+        );
 
         bool Differs(string path) => parent.Tree[path]?.Target.Id != commit.Tree[path]?.Target.Id;
     }
 
     /// <summary>Returns the paths that differ between two commits. The diff skips folders that are identical.</summary>
-    private static HashSet<string> Diff(Repository repository, Commit parent, Commit commit)
+    private static HashSet<string> ListChangedPaths(Repository repository, Commit parent, Commit commit)
     {
         using var changes = repository.Diff.Compare<TreeChanges>(
             parent.Tree,

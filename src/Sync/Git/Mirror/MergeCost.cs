@@ -12,9 +12,10 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 
     /// <summary>Applies the size limits to the files and folders that differ between the pull request and its merge base.</summary>
     /// <returns>A sentence fragment that describes the exceeded limit, or null if the pull request is within the limits.</returns>
-    public string? Excess(Tree from, Tree proposed) => from.Id == proposed.Id ? null : Excess(from, proposed, 0);
+    public string? FindExceededLimit(Tree baseTree, Tree proposed) =>
+        baseTree.Id == proposed.Id ? null : FindExceededLimit(baseTree, proposed, 0);
 
-    private string? Excess(Tree? from, Tree proposed, int depth)
+    private string? FindExceededLimit(Tree? baseTree, Tree proposed, int depth)
     {
         if (depth > limits.MaxTreeDepth)
         {
@@ -23,7 +24,7 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 
         foreach (var entry in proposed)
         {
-            var before = from?[entry.Name];
+            var before = baseTree?[entry.Name];
             if (before?.Target.Id == entry.Target.Id)
             {
                 continue;
@@ -36,8 +37,8 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 
             var excess = entry.TargetType switch
             {
-                TreeEntryTargetType.Tree => Excess(before?.Target as Tree, (Tree)entry.Target, depth + 1),
-                TreeEntryTargetType.Blob when before is { TargetType: TreeEntryTargetType.Blob } => ExcessOf(entry),
+                TreeEntryTargetType.Tree => FindExceededLimit(before?.Target as Tree, (Tree)entry.Target, depth + 1),
+                TreeEntryTargetType.Blob when before is { TargetType: TreeEntryTargetType.Blob } => CheckFileSize(entry),
                 _ => null,
             };
             if (excess is not null)
@@ -50,8 +51,8 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
     }
 
     // A merge loads both versions of a changed file into memory to compare their lines.
-    private string? ExcessOf(TreeEntry changed) =>
-        repository.ObjectDatabase.RetrieveObjectMetadata(changed.Target.Id) is { } metadata && metadata.Size > limits.MaxTotalBytes
+    private string? CheckFileSize(TreeEntry entry) =>
+        repository.ObjectDatabase.RetrieveObjectMetadata(entry.Target.Id) is { } metadata && metadata.Size > limits.MaxTotalBytes
             ? $"contains a modified file that is too large ({metadata.Size} bytes)"
             : null;
 }

@@ -36,23 +36,23 @@ internal sealed class PackInspection
         {
             foreach (var index in indexes.Where(index => !_inspected.Contains(Path.GetFileName(index))))
             {
-                if (FindOversized(directory, index) is { } oversized)
+                if (FindOversized(directory, index) is { } sizeError)
                 {
-                    reason = oversized;
-                    Remove(directory, index);
+                    reason = sizeError;
+                    RemovePack(directory, index);
                 }
             }
         }
-        catch (LibGit2SharpException e)
+        catch (LibGit2SharpException exception)
         {
-            throw CorruptMirrorException.FromError(directory, e);
+            throw CorruptMirrorException.FromError(directory, exception);
         }
-        catch (EndOfStreamException e)
+        catch (EndOfStreamException exception)
         {
             throw new CorruptMirrorException(
                 $"The local Git mirror in {directory} is corrupt: a pack index is truncated. "
                     + "The operator rebuilds the mirror automatically.",
-                e
+                exception
             );
         }
 
@@ -65,9 +65,9 @@ internal sealed class PackInspection
         using var repository = new Repository(directory);
         foreach (var id in ReadIds(index))
         {
-            if (repository.ObjectDatabase.RetrieveObjectMetadata(id) is { Type: not ObjectType.Blob, Size: > MaxObjectBytes } found)
+            if (repository.ObjectDatabase.RetrieveObjectMetadata(id) is { Type: not ObjectType.Blob, Size: > MaxObjectBytes } metadata)
             {
-                return $"{found.Type.ToString().ToLowerInvariant()} {id.Sha[..12]} is {ByteCount.Format(found.Size)}, but the limit is "
+                return $"{metadata.Type.ToString().ToLowerInvariant()} {id.Sha[..12]} is {ByteCount.Format(metadata.Size)}, but the limit is "
                     + ByteCount.Format(MaxObjectBytes);
             }
         }
@@ -80,7 +80,7 @@ internal sealed class PackInspection
         using var file = File.OpenRead(index);
         var header = new byte[HeaderBytes];
         file.ReadExactly(header);
-        for (var left = BinaryPrimitives.ReadUInt32BigEndian(header.AsSpan(HeaderBytes - 4)); left > 0; left--)
+        for (var remaining = BinaryPrimitives.ReadUInt32BigEndian(header.AsSpan(HeaderBytes - 4)); remaining > 0; remaining--)
         {
             var id = new byte[IdBytes];
             file.ReadExactly(id);
@@ -89,7 +89,7 @@ internal sealed class PackInspection
     }
 
     /// <summary>Removes a pack and any refs that pointed to its objects.</summary>
-    private static void Remove(string directory, string index)
+    private static void RemovePack(string directory, string index)
     {
         File.Delete(index);
         foreach (var file in Directory.GetFiles(Path.GetDirectoryName(index)!, $"{Path.GetFileNameWithoutExtension(index)}.*"))

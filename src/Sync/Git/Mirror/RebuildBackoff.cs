@@ -10,12 +10,13 @@ internal sealed class RebuildBackoff(TimeProvider time)
 {
     private static readonly Backoff Pause = new(TimeSpan.FromMinutes(2), TimeSpan.FromHours(2));
 
-    private long? _last;
+    private long? _lastRebuild;
     private int _rebuilds;
 
-    public bool IsOver => Left <= TimeSpan.Zero;
+    public bool IsOver => Remaining <= TimeSpan.Zero;
 
-    public TimeSpan Left => _last is { } last ? Pause.After(_rebuilds) - time.GetElapsedTime(last) : TimeSpan.Zero;
+    public TimeSpan Remaining =>
+        _lastRebuild is { } lastRebuild ? Pause.GetDelay(_rebuilds) - time.GetElapsedTime(lastRebuild) : TimeSpan.Zero;
 
     /// <summary>
     /// Starts the waiting period before the next rebuild. The period doubles with each consecutive rebuild, and resets after a long time
@@ -23,8 +24,8 @@ internal sealed class RebuildBackoff(TimeProvider time)
     /// </summary>
     public void Begin()
     {
-        var isInARow = _last is { } last && time.GetElapsedTime(last) <= 4 * Pause.Max;
-        _rebuilds = isInARow ? _rebuilds + 1 : 1;
-        _last = time.GetTimestamp();
+        var isConsecutive = _lastRebuild is { } lastRebuild && time.GetElapsedTime(lastRebuild) <= 4 * Pause.Max;
+        _rebuilds = isConsecutive ? _rebuilds + 1 : 1;
+        _lastRebuild = time.GetTimestamp();
     }
 }

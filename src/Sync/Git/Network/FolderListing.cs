@@ -8,12 +8,13 @@ internal static class FolderListing
     /// <summary>
     /// Returns the first of the given refs that exists. Returns null if no ref matches or the repository cannot be opened.
     /// </summary>
-    public static GitNetworkReply? Find(string url, IReadOnlyList<string> refs)
+    public static GitNetworkReply? FindRef(string url, IReadOnlyList<string> refs)
     {
         try
         {
-            using var repository = new Repository(RepositoryUrl.FolderOf(url));
-            return refs.Select(name => repository.Refs[name]).FirstOrDefault(found => found is not null) is DirectReference reference
+            using var repository = new Repository(RepositoryUrl.GetFolder(url));
+            return
+                refs.Select(name => repository.Refs[name]).FirstOrDefault(candidate => candidate is not null) is DirectReference reference
                 ? new() { RemoteRef = reference.CanonicalName, RemoteId = reference.TargetIdentifier }
                 : null;
         }

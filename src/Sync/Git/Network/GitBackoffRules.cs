@@ -9,9 +9,9 @@ internal static class GitBackoffRules
     private static readonly Backoff AfterRejectedLogin = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(10));
 
     /// <summary>Git servers also reject valid credentials that lack access, so a rejection affects only one repository.</summary>
-    public static ServerCall Describe(RepositoryOptions options, GitLogin login, GitNetworkOperation operation) =>
+    public static ServerCall IdentifyCall(RepositoryOptions options, GitLogin login, GitNetworkOperation operation) =>
         new(
-            RepositoryUrl.ServerOf(options.Url),
+            RepositoryUrl.GetServer(options.Url),
             login.Id,
             options.Url,
             operation == GitNetworkOperation.Push ? BackoffScope.Pushes : BackoffScope.Repository,

@@ -42,13 +42,13 @@ internal static class GitConfiguration
 
     /// <param name="login">The value of the <c>Authorization</c> header, or null to omit the header.</param>
     /// <param name="proxy">The proxy, or null for a direct connection.</param>
-    public static string For(RepositoryOptions options, string? login, Uri? proxy)
+    public static string Render(RepositoryOptions options, string? login, Uri? proxy)
     {
-        var text = new StringBuilder(Local).Append(Remote).Append($"\tproxy = {Quoted(proxy?.AbsoluteUri ?? "")}\n");
-        if (AuthoritiesFile(options) is { } authorities)
+        var text = new StringBuilder(Local).Append(Remote).Append($"\tproxy = {Quote(proxy?.AbsoluteUri ?? "")}\n");
+        if (FindCaFile(options) is { } caFile)
         {
             // The path must be absolute, because Git runs in the repository's folder.
-            text.Append($"\tsslCAInfo = {Quoted(Path.GetFullPath(authorities))}\n");
+            text.Append($"\tsslCAInfo = {Quote(Path.GetFullPath(caFile))}\n");
         }
 
         if (options.CaFile is not null)
@@ -58,16 +58,16 @@ internal static class GitConfiguration
         }
 
         // Pass the credentials as a header, so that Git sends them with the first request and does not retry if the server rejects them.
-        return login is null ? text.ToString() : text.Append($"\textraHeader = {Quoted($"Authorization: {login}")}\n").ToString();
+        return login is null ? text.ToString() : text.Append($"\textraHeader = {Quote($"Authorization: {login}")}\n").ToString();
     }
 
     /// <summary>Returns the CA file for Git, or null to use the system's CAs. The operator's own HTTP requests use the same file.</summary>
-    private static string? AuthoritiesFile(RepositoryOptions options)
+    private static string? FindCaFile(RepositoryOptions options)
     {
-        var ofEnvironment = Environment.GetEnvironmentVariable("SSL_CERT_FILE");
-        return options.CaFile ?? (File.Exists(ofEnvironment) ? ofEnvironment : null);
+        var environmentFile = Environment.GetEnvironmentVariable("SSL_CERT_FILE");
+        return options.CaFile ?? (File.Exists(environmentFile) ? environmentFile : null);
     }
 
-    private static string Quoted(string value) =>
+    private static string Quote(string value) =>
         $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 }

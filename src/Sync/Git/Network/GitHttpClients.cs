@@ -10,8 +10,8 @@ internal sealed class GitHttpClients : IDisposable
 
     public HttpClient Get(RepositoryOptions options, Uri url)
     {
-        var proxy = ProxyChoice.For(url, options.Proxy, Environment.GetEnvironmentVariable);
-        return _clients.GetOrAdd((options.CaFile, proxy?.AbsoluteUri), _ => Open(options, url));
+        var proxy = ProxyChoice.FindProxy(url, options.Proxy, Environment.GetEnvironmentVariable);
+        return _clients.GetOrAdd((options.CaFile, proxy?.AbsoluteUri), _ => CreateClient(options, url));
     }
 
     public void Dispose()
@@ -22,14 +22,14 @@ internal sealed class GitHttpClients : IDisposable
         }
     }
 
-    private static HttpClient Open(RepositoryOptions options, Uri url)
+    private static HttpClient CreateClient(RepositoryOptions options, Uri url)
     {
-        var proxy = ProxyChoice.ClientFor(url, options.Proxy);
+        var proxy = ProxyChoice.CreateWebProxy(url, options.Proxy);
         var handler = new SocketsHttpHandler
         {
             SslOptions = options.CaFile is null
                 ? new()
-                : new() { RemoteCertificateValidationCallback = new PrivateAuthority(options.CaFile, isBesideOthers: false).Accepts },
+                : new() { RemoteCertificateValidationCallback = new PrivateAuthority(options.CaFile, trustsSystemCas: false).Accepts },
 
             // An automatic redirect would send the token to the redirect target.
             AllowAutoRedirect = false,

@@ -29,15 +29,15 @@ internal sealed class GitLogin
     {
         if (RepositoryUrl.IsSsh(options.Url))
         {
-            return ForSsh([options.SshKeyFile!, options.KnownHostsFile!]);
+            return CreateForSsh([options.SshKeyFile!, options.KnownHostsFile!]);
         }
 
         if (options.Tokens is { } source)
         {
             // Identify the credentials by the token source instead of the token. Otherwise, each token renewal would reset the backoff that
             // follows an authentication failure.
-            var (made, error) = await source.GetAsync(cancellationToken);
-            return error is null ? (new(source.Username, made, source.Name), null) : (null, error);
+            var (issuedToken, error) = await source.GetAsync(cancellationToken);
+            return error is null ? (new(source.Username, issuedToken, source.Name), null) : (null, error);
         }
 
         try
@@ -45,17 +45,17 @@ internal sealed class GitLogin
             var token = await AccessToken.ReadAsync(options.TokenFile, cancellationToken);
             return (new(options.Username, token, $"{options.Username} {token}"), null);
         }
-        catch (UnusableTokenException e)
+        catch (UnusableTokenException exception)
         {
-            return (null, new(SyncErrorKind.Auth, e.Message));
+            return (null, new(SyncErrorKind.Auth, exception.Message));
         }
     }
 
     /// <summary>Removes the token from a text, in both its plain and its encoded forms.</summary>
     public string Redact(string text) => new Redaction(_username, _token).Apply(text);
 
-    private static (GitLogin? Login, SyncError? Error) ForSsh(string[] files) =>
-        Array.Find(files, file => !File.Exists(file)) is { } missing
-            ? (null, new(SyncErrorKind.Auth, $"{missing} does not exist"))
+    private static (GitLogin? Login, SyncError? Error) CreateForSsh(string[] files) =>
+        Array.Find(files, file => !File.Exists(file)) is { } missingFile
+            ? (null, new(SyncErrorKind.Auth, $"{missingFile} does not exist"))
             : (new("", null, string.Join(' ', files.Select(file => $"{File.GetLastWriteTimeUtc(file):O}"))), null);
 }

@@ -15,11 +15,11 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     /// The maximum duration of a call that keeps receiving data, as a multiple of the network timeout. With the default timeout, a call can
     /// run for 10 minutes. That duration was chosen to allow a fetch of 512 MiB.
     /// </summary>
-    private const int MostTimeouts = 20;
+    private const int MaxDurationFactor = 20;
 
     private readonly HttpListing _listing = new();
     private readonly ServerBackoffs _backoffs = new(time);
-    private readonly GitServerCallLimiter _turns = new();
+    private readonly GitServerCallLimiter _callLimiter = new();
 
     internal TimeProvider Time => time;
 
@@ -27,21 +27,25 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     internal GitProgram Program { get; init; } = new(git, OperatingSystem.IsLinux());
 
     /// <summary>The ID of the most recently started Git process. Tests use the ID to verify that the process has exited.</summary>
-    internal int LastChild => Program.LastId;
+    internal int LastProcessId => Program.LastId;
 
     /// <summary>The number of progress notifications received. Tests use this number to observe a transfer.</summary>
-    internal long LastArrived { get; private set; }
+    internal long ProgressCount { get; private set; }
 
     public void Dispose() => _listing.Dispose();
 
     internal async Task<GitNetworkReply> RunAsync(RepositoryOptions options, GitNetworkRequest request, CancellationToken cancellationToken)
     {
-        var begun = time.GetTimestamp();
-        var reply = await _turns.RunAsync(options.Url, () => RunUnlessPausedAsync(options, request, cancellationToken), cancellationToken);
-        SyncMetrics.Called(
+        var startedAt = time.GetTimestamp();
+        var reply = await _callLimiter.RunAsync(
+            options.Url,
+            () => RunUnlessPausedAsync(options, request, cancellationToken),
+            cancellationToken
+        );
+        SyncMetrics.RecordCall(
             request.Operation.ToString(),
             reply.Error?.ToString() ?? (reply.Rejected ? "rejected" : "ok"),
-            time.GetElapsedTime(begun)
+            time.GetElapsedTime(startedAt)
         );
         return reply;
     }
@@ -58,10 +62,10 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     )
     {
         using var deadline = new CancellationTokenSource(timeout, time);
-        using var any = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {
-            var answer = await Program.RunAsync(
+            var result = await Program.RunAsync(
                 new()
                 {
                     Directory = directory,
@@ -71,15 +75,15 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                     MaxFileBytes = maxBytes,
                 },
                 _ => { },
-                any.Token
+                cancellation.Token
             );
-            if (answer.ExitCode == 0)
+            if (result.ExitCode == 0)
             {
-                return answer.Output.Trim();
+                return result.Output.Trim();
             }
 
-            var reason = answer.Excess ?? GitNetworkErrors.Reason(answer.Errors);
-            throw GitNetworkErrors.MayBeDamage(answer.Errors) ? new CorruptMirrorException(reason) : new IOException(reason);
+            var reason = result.TerminationReason ?? GitNetworkErrors.ExtractReason(result.Errors);
+            throw GitNetworkErrors.MayBeCorruption(result.Errors) ? new CorruptMirrorException(reason) : new IOException(reason);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -99,13 +103,13 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             return new() { Error = error!.Kind, Message = error.Message };
         }
 
-        var call = GitBackoffRules.Describe(options, login, request.Operation);
+        var call = GitBackoffRules.IdentifyCall(options, login, request.Operation);
         if (_backoffs.Find(call) is { } backoff)
         {
             return GitBackoffRules.ToReply(backoff.Failure);
         }
 
-        var reply = await RunLimitedAsync(options, request, login, cancellationToken);
+        var reply = await RunWithTimeoutsAsync(options, request, login, cancellationToken);
 
         // GitHub reports a private repository as missing if it does not recognize a new token yet.
         while (
@@ -114,7 +118,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             && await tokens.WaitIfNewAsync(cancellationToken)
         )
         {
-            reply = await RunLimitedAsync(options, request, login, cancellationToken);
+            reply = await RunWithTimeoutsAsync(options, request, login, cancellationToken);
         }
 
         if (GitBackoffRules.FindFailure(reply) is { } failure)
@@ -129,48 +133,50 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
         if (reply.Error == SyncErrorKind.Auth)
         {
-            options.Tokens?.Forget();
+            options.Tokens?.DiscardToken();
         }
 
         return reply;
     }
 
-    private async Task<GitNetworkReply> RunLimitedAsync(
+    private async Task<GitNetworkReply> RunWithTimeoutsAsync(
         RepositoryOptions options,
         GitNetworkRequest request,
         GitLogin login,
         CancellationToken cancellationToken
     )
     {
-        var longest = options.NetworkTimeout * MostTimeouts;
+        var maxDuration = options.NetworkTimeout * MaxDurationFactor;
         var progress = "";
-        using var silence = new CancellationTokenSource(options.NetworkTimeout, time);
-        using var whole = new CancellationTokenSource(longest, time);
-        using var any = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, silence.Token, whole.Token);
+        using var idleTimeout = new CancellationTokenSource(options.NetworkTimeout, time);
+        using var totalTimeout = new CancellationTokenSource(maxDuration, time);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, idleTimeout.Token, totalTimeout.Token);
         try
         {
             var call = new Call(options, request, login, ReportProgress);
             var reply =
-                request.Operation == GitNetworkOperation.Push ? await PushAsync(call, any.Token) : await FetchAsync(call, any.Token);
+                request.Operation == GitNetworkOperation.Push
+                    ? await PushAsync(call, cancellation.Token)
+                    : await FetchAsync(call, cancellation.Token);
             return reply with { Message = login.Redact(reply.Message) };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            var message = whole.IsCancellationRequested
-                ? $"the operation timed out after {longest.TotalSeconds:0.###} s (last progress: \"{progress}\")"
+            var message = totalTimeout.IsCancellationRequested
+                ? $"the operation timed out after {maxDuration.TotalSeconds:0.###} s (last progress: \"{progress}\")"
                 : DescribeTimeout(options.NetworkTimeout, progress);
             return new() { Error = SyncErrorKind.TimedOut, Message = login.Redact(message) };
         }
-        catch (IOException e) when (e is not CorruptMirrorException)
+        catch (IOException exception) when (exception is not CorruptMirrorException)
         {
-            return new() { Error = SyncErrorKind.Local, Message = Redaction.Printable(e.Message) };
+            return new() { Error = SyncErrorKind.Local, Message = Redaction.Sanitize(exception.Message) };
         }
 
-        void ReportProgress(string said)
+        void ReportProgress(string output)
         {
-            silence.CancelAfter(options.NetworkTimeout);
-            progress = GitNetworkErrors.LastLine(said) ?? progress;
-            LastArrived++;
+            idleTimeout.CancelAfter(options.NetworkTimeout);
+            progress = GitNetworkErrors.GetLastLine(output) ?? progress;
+            ProgressCount++;
         }
     }
 
@@ -181,18 +187,22 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var refs = request.RemoteRefs;
         if (IsHttp(options))
         {
-            var listed = await _listing.FindAsync(options, refs, call.Login.Header, call.ReportProgress, cancellationToken);
-            if (listed.Error is not null || (refs.Count > 0 && LocalId(request) == listed.RemoteId))
+            var listing = await _listing.FindRefAsync(options, refs, call.Login.Header, call.ReportProgress, cancellationToken);
+            if (listing.Error is not null || (refs.Count > 0 && ReadLocalId(request) == listing.RemoteId))
             {
-                return listed;
+                return listing;
             }
 
-            refs = refs.Count > 0 ? [listed.RemoteRef] : [];
+            refs = refs.Count > 0 ? [listing.RemoteRef] : [];
         }
 
-        if (RepositoryUrl.IsLocal(options.Url) && FolderListing.Find(options.Url, refs) is { } found && LocalId(request) == found.RemoteId)
+        if (
+            RepositoryUrl.IsLocal(options.Url)
+            && FolderListing.FindRef(options.Url, refs) is { } localListing
+            && ReadLocalId(request) == localListing.RemoteId
+        )
         {
-            return found;
+            return localListing;
         }
 
         if (refs.Count == 0)
@@ -206,7 +216,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             reply = await TransferAsync(call, [$"+{name}:{request.LocalRef}"], cancellationToken);
             if (reply.Error is null)
             {
-                return reply with { RemoteRef = name, RemoteId = LocalId(request) ?? "" };
+                return reply with { RemoteRef = name, RemoteId = ReadLocalId(request) ?? "" };
             }
 
             if (reply.Error != SyncErrorKind.RefMissing)
@@ -225,22 +235,22 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
         // Allow at least enough space to write the refs, even if no space is left for objects.
         var maxBytes = Math.Max(call.Request.MaxBytes, 4096);
-        var answer = await RunAsync(call, fetch, [], string.Join('\n', refspecs), maxBytes, cancellationToken);
-        if (answer.ExitCode == 0)
+        var result = await RunAsync(call, fetch, [], string.Join('\n', refspecs), maxBytes, cancellationToken);
+        if (result.ExitCode == 0)
         {
             return new();
         }
 
         // If the pack reached the size limit, the kernel terminated the process that was writing it. Git reports only an incomplete pack in
         // that case.
-        return HasPackOf(maxBytes, call.Request.Directory)
+        return HasPackReachedSize(maxBytes, call.Request.Directory)
             ? new()
             {
                 Error = SyncErrorKind.TooLarge,
                 Message = $"the fetch exceeded the limit of {call.Request.MaxBytes} bytes (limits.maxFetchBytes)",
                 HasPassedMaxBytes = true,
             }
-            : Failure(call, answer);
+            : ToFailureReply(call, result);
     }
 
     private async Task<GitNetworkReply> PushAsync(Call call, CancellationToken cancellationToken)
@@ -251,24 +261,24 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         // The cached repository URL is missing after a failed call, so resolve the URL again.
         if (IsHttp(options) && _listing.GetLocation(options.Url) is null)
         {
-            var listed = await _listing.FindAsync(options, [], call.Login.Header, call.ReportProgress, cancellationToken);
-            if (listed.Error is not null)
+            var listing = await _listing.FindRefAsync(options, [], call.Login.Header, call.ReportProgress, cancellationToken);
+            if (listing.Error is not null)
             {
-                return listed;
+                return listing;
             }
         }
 
         var refspec = $"{(request.Force ? "+" : "")}{request.Commit}:{request.RemoteRefs.Single()}";
-        var answer = await RunAsync(call, ["push", "--porcelain", "--no-verify"], [refspec], "", long.MaxValue, cancellationToken);
-        if (answer.ExitCode == 0)
+        var result = await RunAsync(call, ["push", "--porcelain", "--no-verify"], [refspec], "", long.MaxValue, cancellationToken);
+        if (result.ExitCode == 0)
         {
             return new() { RemoteRef = request.RemoteRefs[0], RemoteId = request.Commit };
         }
 
         // A rejected ref is printed as "!", the refspec and the reason, separated by tabs. See --porcelain in git-push(1).
-        return answer.Output.Split('\n').FirstOrDefault(line => line.StartsWith("!\t", StringComparison.Ordinal)) is { } refused
-            ? new() { Rejected = true, Message = $"{refused.Split('\t')[^1]} {GitNetworkErrors.Reason(answer.Errors)}".Trim() }
-            : Failure(call, answer);
+        return result.Output.Split('\n').FirstOrDefault(line => line.StartsWith("!\t", StringComparison.Ordinal)) is { } rejection
+            ? new() { Rejected = true, Message = $"{rejection.Split('\t')[^1]} {GitNetworkErrors.ExtractReason(result.Errors)}".Trim() }
+            : ToFailureReply(call, result);
     }
 
     private Task<GitResult> RunAsync(
@@ -281,20 +291,20 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     )
     {
         var options = call.Options;
-        var place = _listing.GetLocation(options.Url);
-        var address = RemoteAddress.Create(options, place?.Url ?? options.Url);
+        var location = _listing.GetLocation(options.Url);
+        var address = RemoteAddress.Create(options, location?.Url ?? options.Url);
 
         // A push always sends the token. A fetch over plain HTTP sends the token only if the server has requested authentication.
-        var needsToken = place is null || place.TakesLogin || call.Request.Operation == GitNetworkOperation.Push;
+        var needsToken = location is null || location.MaySendLogin || call.Request.Operation == GitNetworkOperation.Push;
         var proxy =
-            address.Protocol == "https" ? ProxyChoice.For(new(address.Url), options.Proxy, Environment.GetEnvironmentVariable) : null;
+            address.Protocol == "https" ? ProxyChoice.FindProxy(new(address.Url), options.Proxy, Environment.GetEnvironmentVariable) : null;
         return Program.RunAsync(
             new()
             {
                 Directory = call.Request.Directory,
                 Arguments = [.. command, address.Url, .. refspecs],
                 Input = input,
-                Configuration = GitConfiguration.For(options, needsToken ? call.Login.Header : null, proxy),
+                Configuration = GitConfiguration.Render(options, needsToken ? call.Login.Header : null, proxy),
                 Protocol = address.Protocol,
                 Limits = options.Limits,
                 Share = options.Share,
@@ -307,26 +317,26 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     private static bool IsHttp(RepositoryOptions options) => !RepositoryUrl.IsSsh(options.Url) && !RepositoryUrl.IsLocal(options.Url);
 
-    private static GitNetworkReply Failure(Call call, GitResult answer) =>
-        answer.Excess is { } excess
-            ? new() { Error = SyncErrorKind.TooLarge, Message = excess }
-            : GitNetworkErrors.From(answer.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
+    private static GitNetworkReply ToFailureReply(Call call, GitResult result) =>
+        result.TerminationReason is { } reason
+            ? new() { Error = SyncErrorKind.TooLarge, Message = reason }
+            : GitNetworkErrors.ToReply(result.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
 
     /// <summary>Returns whether a temporary pack or index file has reached the given size.</summary>
-    private static bool HasPackOf(long bytes, string directory) =>
+    private static bool HasPackReachedSize(long bytes, string directory) =>
         new DirectoryInfo(directory).EnumerateFiles("objects/pack/tmp_*").Any(file => file.Length >= bytes);
 
     /// <summary>Returns the object ID that was last fetched for the remote ref, or null if the ref has not been fetched.</summary>
-    private static string? LocalId(GitNetworkRequest request)
+    private static string? ReadLocalId(GitNetworkRequest request)
     {
         try
         {
             using var repository = new Repository(request.Directory);
             return repository.Refs[request.LocalRef]?.TargetIdentifier;
         }
-        catch (LibGit2SharpException e)
+        catch (LibGit2SharpException exception)
         {
-            throw CorruptMirrorException.FromError(request.Directory, e);
+            throw CorruptMirrorException.FromError(request.Directory, exception);
         }
     }
 

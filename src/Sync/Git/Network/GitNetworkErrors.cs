@@ -40,7 +40,7 @@ internal static partial class GitNetworkErrors
     private static readonly string[] MissingPrograms = ["cannot run ssh", "is not a git command", "unable to find remote helper"];
 
     /// <summary>Message fragments that can indicate a corrupt local repository.</summary>
-    private static readonly string[] Damages =
+    private static readonly string[] CorruptionMessages =
     [
         "not a git repository",
         "bad config",
@@ -76,12 +76,12 @@ internal static partial class GitNetworkErrors
         "@",
     ];
 
-    /// <param name="said">The standard error output of the process.</param>
+    /// <param name="output">The standard error output of the process.</param>
     /// <param name="limits">The limits that applied to the process.</param>
-    public static GitNetworkReply From(string said, bool isSsh, RepositoryLimits limits)
+    public static GitNetworkReply ToReply(string output, bool isSsh, RepositoryLimits limits)
     {
-        var own = RemoveUntrustedText(said);
-        if (ContainsText(own, "out of memory") || ContainsText(own, "cannot allocate memory"))
+        var trustedText = RemoveUntrustedText(output);
+        if (ContainsText(trustedText, "out of memory") || ContainsText(trustedText, "cannot allocate memory"))
         {
             return new()
             {
@@ -90,34 +90,34 @@ internal static partial class GitNetworkErrors
             };
         }
 
-        if (Array.Exists(MissingPrograms, text => ContainsText(own, text)))
+        if (Array.Exists(MissingPrograms, text => ContainsText(trustedText, text)))
         {
-            return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}. {GitProgram.Requirement}" };
+            return new() { Error = SyncErrorKind.Local, Message = $"{ExtractReason(output)}. {GitProgram.Requirement}" };
         }
 
-        if (UnknownUser.IsIn(own))
+        if (UnknownUser.IsReportedIn(trustedText))
         {
-            return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}. {UnknownUser.Remedy}" };
+            return new() { Error = SyncErrorKind.Local, Message = $"{ExtractReason(output)}. {UnknownUser.Remedy}" };
         }
 
-        if (ContainsText(own, "mismatched algorithms") || ContainsText(own, "unknown object format"))
+        if (ContainsText(trustedText, "mismatched algorithms") || ContainsText(trustedText, "unknown object format"))
         {
             return new() { Error = SyncErrorKind.Unsupported, Message = OtherObjectFormat };
         }
 
-        var status = StatusOf(own);
-        var ofSsh = isSsh ? SshErrors.Classify(own, Reason(said)) : null;
+        var status = FindHttpStatus(trustedText);
+        var sshError = isSsh ? SshErrors.Classify(trustedText, ExtractReason(output)) : null;
         return new()
         {
-            Error = status is null ? ofSsh ?? Kind(own) : Kind(status.Value),
-            Message = Reason(said),
-            MayBeDamage = MayBeDamage(said),
+            Error = status is null ? sshError ?? Classify(trustedText) : Classify(status.Value),
+            Message = ExtractReason(output),
+            MayBeCorruption = MayBeCorruption(output),
             IsRateLimit = status == 429,
         };
     }
 
     /// <param name="status">The status code of an unsuccessful HTTP response.</param>
-    public static SyncErrorKind Kind(int status) =>
+    public static SyncErrorKind Classify(int status) =>
         status switch
         {
             401 or 403 => SyncErrorKind.Auth,
@@ -130,35 +130,36 @@ internal static partial class GitNetworkErrors
     /// <summary>
     /// Returns true if rebuilding the mirror could fix the error. The output must indicate corrupt local data rather than a disk problem.
     /// </summary>
-    public static bool MayBeDamage(string said)
+    public static bool MayBeCorruption(string output)
     {
-        var own = RemoveUntrustedText(said);
-        return !LibGit2.IsResourceError(own) && Array.Exists(Damages, text => ContainsText(own, text));
+        var trustedText = RemoveUntrustedText(output);
+        return !LibGit2.IsResourceError(trustedText) && Array.Exists(CorruptionMessages, text => ContainsText(trustedText, text));
     }
 
     /// <summary>
     /// Classifies Git's error output. An unrecognized error is classified as <c>Unreachable</c>, because the remote did not respond like a
     /// Git server.
     /// </summary>
-    private static SyncErrorKind Kind(string said)
+    private static SyncErrorKind Classify(string output)
     {
-        if (LibGit2.IsResourceError(said))
+        if (LibGit2.IsResourceError(output))
         {
             return SyncErrorKind.Local;
         }
 
-        if (Array.Find(Kinds, kind => ContainsText(said, kind.Text)) is { Text: not null } known)
+        if (Array.Find(Kinds, kind => ContainsText(output, kind.Text)) is { Text: not null } match)
         {
-            return known.Kind;
+            return match.Kind;
         }
 
-        return MayBeDamage(said) ? SyncErrorKind.Local : SyncErrorKind.Unreachable;
+        return MayBeCorruption(output) ? SyncErrorKind.Local : SyncErrorKind.Unreachable;
     }
 
     /// <summary>Extracts the cause from the output of Git, SSH and the server, omitting progress lines and hints.</summary>
-    public static string Reason(string said)
+    public static string ExtractReason(string output)
     {
-        var lines = said.Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+        var lines = output
+            .Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Where(line => !IsProgress(line) && !Array.Exists(Noise, text => line.StartsWith(text, StringComparison.Ordinal)))
             .Select(WithoutPrefix)
             .Where(line => line.Length <= MaxLineLength && line.Any(char.IsLetterOrDigit))
@@ -167,9 +168,9 @@ internal static partial class GitNetworkErrors
     }
 
     /// <summary>Returns the last line of the output, such as a progress report, or null if the output is blank.</summary>
-    public static string? LastLine(string said) =>
-        said.Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault() is { } line
-            ? Redaction.Printable(line)
+    public static string? GetLastLine(string output) =>
+        output.Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault() is { } line
+            ? Redaction.Sanitize(line)
             : null;
 
     private static bool IsProgress(string line) =>
@@ -188,20 +189,20 @@ internal static partial class GitNetworkErrors
     }
 
     /// <summary>Removes server messages, URLs and quoted names from the output, because they can contain arbitrary text.</summary>
-    private static string RemoveUntrustedText(string said)
+    private static string RemoveUntrustedText(string output)
     {
-        var lines = said.Split(['\n', '\r']).Where(line => !line.StartsWith("remote:", StringComparison.Ordinal));
-        return Names().Replace(string.Join('\n', lines), "");
+        var lines = output.Split(['\n', '\r']).Where(line => !line.StartsWith("remote:", StringComparison.Ordinal));
+        return NamePattern().Replace(string.Join('\n', lines), "");
     }
 
-    private static int? StatusOf(string said) =>
-        Status().Match(said) is { Success: true } match ? int.Parse(match.ValueSpan, CultureInfo.InvariantCulture) : null;
+    private static int? FindHttpStatus(string output) =>
+        StatusPattern().Match(output) is { Success: true } match ? int.Parse(match.ValueSpan, CultureInfo.InvariantCulture) : null;
 
     [GeneratedRegex(@"(?<=\s)'[^'\n]*'|\w+://\S+")]
-    private static partial Regex Names();
+    private static partial Regex NamePattern();
 
     [GeneratedRegex(@"(?<=returned error: )\d{3}\b")]
-    private static partial Regex Status();
+    private static partial Regex StatusPattern();
 
-    private static bool ContainsText(string said, string text) => said.Contains(text, StringComparison.OrdinalIgnoreCase);
+    private static bool ContainsText(string output, string text) => output.Contains(text, StringComparison.OrdinalIgnoreCase);
 }

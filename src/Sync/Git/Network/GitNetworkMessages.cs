@@ -49,7 +49,7 @@ internal sealed record GitNetworkReply
     public string Message { get; init; } = "";
 
     /// <summary>True if the error may be caused by a corrupt local repository rather than by the remote.</summary>
-    public bool MayBeDamage { get; init; }
+    public bool MayBeCorruption { get; init; }
 
     /// <summary>True if the fetch was terminated because it reached <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
     public bool HasPassedMaxBytes { get; init; }

@@ -17,7 +17,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     public const string Requirement = "Install Git 2.32 or later. SSH repositories also require an SSH client";
 
     /// <summary>The first Git version that supports GIT_CONFIG_GLOBAL, which the operator uses to pass the token and the proxy.</summary>
-    private static readonly Version Oldest = new(2, 32);
+    private static readonly Version MinVersion = new(2, 32);
 
     private const int MaxOutputBytes = 64 * 1024;
 
@@ -31,37 +31,42 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     /// <summary>The ID of the most recently started Git process. Tests use the ID to verify that the process has exited.</summary>
     public int LastId { get; private set; }
 
-    /// <param name="heard">
+    /// <param name="onProgress">
     /// A callback that receives the error output. With <c>--progress</c>, Git writes at least once a second while it receives data.
     /// </param>
     /// <exception cref="IOException">Git cannot be started or is too old.</exception>
-    public async Task<GitResult> RunAsync(GitCall call, Action<string> heard, CancellationToken cancellationToken)
+    public async Task<GitResult> RunAsync(GitCall call, Action<string> onProgress, CancellationToken cancellationToken)
     {
         if (!_isVersionChecked)
         {
-            await CheckVersionAsync(call, heard, cancellationToken);
+            await CheckVersionAsync(call, onProgress, cancellationToken);
             _isVersionChecked = true;
         }
 
         using var configuration = isLinux ? SecretFile.CreateInMemory(call.Configuration) : SecretFile.CreateOnDisk(call.Configuration);
         using var process = Start(call, configuration.Path);
         LastId = process.Id;
-        using var watched = call.Share?.Children.Watch(call.Share.Repository, process.Id, () => process.Kill(entireProcessTree: true));
-        return await FinishAsync(process, call, heard, cancellationToken) with { Excess = watched?.Excess };
+        using var watch = call.Share?.Children.Watch(call.Share.Repository, process.Id, () => process.Kill(entireProcessTree: true));
+        return await RunToExitAsync(process, call, onProgress, cancellationToken) with { TerminationReason = watch?.TerminationReason };
     }
 
-    private async Task CheckVersionAsync(GitCall call, Action<string> heard, CancellationToken cancellationToken)
+    private async Task CheckVersionAsync(GitCall call, Action<string> onProgress, CancellationToken cancellationToken)
     {
-        var question = call with { Arguments = ["--version"], Input = "" };
-        using var process = Start(question, configuration: "/dev/null");
-        var answer = await FinishAsync(process, question, heard, cancellationToken);
-        if (Version.TryParse(VersionNumber().Match(answer.Output).Value, out var version) && version < Oldest)
+        var versionCall = call with { Arguments = ["--version"], Input = "" };
+        using var process = Start(versionCall, configuration: "/dev/null");
+        var result = await RunToExitAsync(process, versionCall, onProgress, cancellationToken);
+        if (Version.TryParse(VersionNumberPattern().Match(result.Output).Value, out var version) && version < MinVersion)
         {
             throw new IOException($"{file} version {version} is too old. {Requirement}");
         }
     }
 
-    private async Task<GitResult> FinishAsync(Process process, GitCall call, Action<string> heard, CancellationToken cancellationToken)
+    private async Task<GitResult> RunToExitAsync(
+        Process process,
+        GitCall call,
+        Action<string> onProgress,
+        CancellationToken cancellationToken
+    )
     {
         // Close the redirected streams explicitly. Disposing a Process leaves their pipes open until garbage collection.
         using var output = process.StandardOutput;
@@ -74,11 +79,11 @@ internal sealed partial class GitProgram(string file, bool isLinux)
                 ProcessLimits.Set(process.Id, call.Limits.MaxMemoryBytes, call.MaxFileBytes);
             }
 
-            var answered = ReadAsync(output.BaseStream, cancellationToken);
-            var said = ListenAsync(errors, heard, cancellationToken);
+            var outputTask = ReadAsync(output.BaseStream, cancellationToken);
+            var errorText = ReadErrorsAsync(errors, onProgress, cancellationToken);
             await WriteAsync(process.StandardInput, call.Input, cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
-            return new(process.ExitCode, await answered, await said);
+            return new(process.ExitCode, await outputTask, await errorText);
         }
         finally
         {
@@ -94,50 +99,50 @@ internal sealed partial class GitProgram(string file, bool isLinux)
 
     private Process Start(GitCall call, string configuration)
     {
-        var program = ProgramFile.Find(file) ?? throw Unstartable("not found in PATH", null);
+        var program = ProgramFile.Find(file) ?? throw CreateStartError("not found in PATH", null);
         string[] command = [program, .. call.Arguments];
         command = isLinux ? command : ProcessLimits.WrapInShell(command, call.MaxFileBytes);
-        var start = new ProcessStartInfo(command[0], command[1..])
+        var startInfo = new ProcessStartInfo(command[0], command[1..])
         {
             WorkingDirectory = call.Directory,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment.Clear();
-        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
-        start.Environment["LC_ALL"] = "C";
+        startInfo.Environment.Clear();
+        startInfo.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
+        startInfo.Environment["LC_ALL"] = "C";
 
         // Override HOME so that Git does not send credentials from the user's .netrc file.
-        start.Environment["HOME"] = call.Directory;
-        start.Environment["GIT_CONFIG_NOSYSTEM"] = "1";
-        start.Environment["GIT_CONFIG_GLOBAL"] = configuration;
-        start.Environment["GIT_TERMINAL_PROMPT"] = "0";
-        start.Environment["GIT_ALLOW_PROTOCOL"] = call.Protocol;
+        startInfo.Environment["HOME"] = call.Directory;
+        startInfo.Environment["GIT_CONFIG_NOSYSTEM"] = "1";
+        startInfo.Environment["GIT_CONFIG_GLOBAL"] = configuration;
+        startInfo.Environment["GIT_TERMINAL_PROMPT"] = "0";
+        startInfo.Environment["GIT_ALLOW_PROTOCOL"] = call.Protocol;
 
         // Git 3.0 uses a bare repository only if it is named explicitly. This also prevents a fallback to a repository in a parent folder.
-        start.Environment["GIT_DIR"] = ".";
+        startInfo.Environment["GIT_DIR"] = ".";
 
         // Request protocol version 2 for transports that run a command. Over HTTP, Git requests that version automatically.
-        start.Environment["GIT_PROTOCOL"] = "version=2";
+        startInfo.Environment["GIT_PROTOCOL"] = "version=2";
         try
         {
-            return Process.Start(start) ?? throw new IOException($"cannot start {file}");
+            return Process.Start(startInfo) ?? throw new IOException($"cannot start {file}");
         }
-        catch (Win32Exception e) when (!Directory.Exists(call.Directory))
+        catch (Win32Exception exception) when (!Directory.Exists(call.Directory))
         {
             throw new CorruptMirrorException(
                 $"The local Git mirror in {call.Directory} is missing. The operator rebuilds the mirror automatically.",
-                e
+                exception
             );
         }
-        catch (Win32Exception e)
+        catch (Win32Exception exception)
         {
-            throw Unstartable(e.Message, e);
+            throw CreateStartError(exception.Message, exception);
         }
     }
 
-    private IOException Unstartable(string reason, Exception? cause) =>
+    private IOException CreateStartError(string reason, Exception? cause) =>
         new($"cannot start {file}, which the operator needs to fetch and push: {reason}. {Requirement}", cause);
 
     private static async Task WriteAsync(StreamWriter input, string text, CancellationToken cancellationToken)
@@ -163,22 +168,22 @@ internal sealed partial class GitProgram(string file, bool isLinux)
         return Encoding.UTF8.GetString(buffer, 0, length);
     }
 
-    private static async Task<string> ListenAsync(StreamReader reader, Action<string> heard, CancellationToken cancellationToken)
+    private static async Task<string> ReadErrorsAsync(StreamReader reader, Action<string> onProgress, CancellationToken cancellationToken)
     {
-        var said = new StringBuilder();
+        var errorText = new StringBuilder();
         var buffer = new char[4096];
         while (await reader.ReadAsync(buffer, cancellationToken) is > 0 and var length)
         {
-            heard(new(buffer, 0, length));
-            said.Append(buffer, 0, length);
-            said.Remove(0, Math.Max(0, said.Length - MaxErrorLength));
+            onProgress(new(buffer, 0, length));
+            errorText.Append(buffer, 0, length);
+            errorText.Remove(0, Math.Max(0, errorText.Length - MaxErrorLength));
         }
 
-        return said.ToString();
+        return errorText.ToString();
     }
 
     [GeneratedRegex(@"(?<=\Agit version )\d+\.\d+")]
-    private static partial Regex VersionNumber();
+    private static partial Regex VersionNumberPattern();
 }
 
 /// <summary>Describes one invocation of <c>git</c>.</summary>
@@ -214,5 +219,5 @@ internal sealed record GitCall
 internal sealed record GitResult(int ExitCode, string Output, string Errors)
 {
     /// <summary>The reason that the process was terminated for excessive memory use, or null if it was not terminated.</summary>
-    public string? Excess { get; init; }
+    public string? TerminationReason { get; init; }
 }

@@ -5,21 +5,21 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// <summary>Limits the number of concurrent calls to each server. An unresponsive server does not delay calls to other servers.</summary>
 internal sealed class GitServerCallLimiter
 {
-    public const int CallsAtOnce = 10;
+    public const int MaxConcurrentCalls = 10;
 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _servers = [];
 
     public async Task<T> RunAsync<T>(string url, Func<Task<T>> call, CancellationToken cancellationToken)
     {
-        var turns = _servers.GetOrAdd(RepositoryUrl.ServerOf(url), _ => new(CallsAtOnce));
-        await turns.WaitAsync(cancellationToken);
+        var semaphore = _servers.GetOrAdd(RepositoryUrl.GetServer(url), _ => new(MaxConcurrentCalls));
+        await semaphore.WaitAsync(cancellationToken);
         try
         {
             return await call();
         }
         finally
         {
-            turns.Release();
+            semaphore.Release();
         }
     }
 }

@@ -24,27 +24,27 @@ internal sealed class HttpListing : IDisposable
     /// The resolved location of each repository, keyed by the configured URL. The location differs from that URL if the server redirects
     /// requests for a renamed repository.
     /// </summary>
-    private readonly ConcurrentDictionary<string, HttpRepositoryLocation> _places = [];
+    private readonly ConcurrentDictionary<string, HttpRepositoryLocation> _locations = [];
 
     /// <summary>
     /// Returns the repository's location after redirects. Returns null if the repository's refs have not been listed yet, or the last
     /// attempt failed.
     /// </summary>
-    public HttpRepositoryLocation? GetLocation(string url) => _places.GetValueOrDefault(url);
+    public HttpRepositoryLocation? GetLocation(string url) => _locations.GetValueOrDefault(url);
 
     /// <summary>Returns the first of the given refs that exists, together with its object ID.</summary>
     /// <param name="refs">The refs in order of preference. If the list is empty, the call only checks that the server responds.</param>
     /// <param name="login">The value of the <c>Authorization</c> header, or null if no token is configured.</param>
-    /// <param name="heard">A callback that is invoked whenever data arrives.</param>
-    public async Task<GitNetworkReply> FindAsync(
+    /// <param name="onProgress">A callback that is invoked whenever data arrives.</param>
+    public async Task<GitNetworkReply> FindRefAsync(
         RepositoryOptions options,
         IReadOnlyList<string> refs,
         string? login,
-        Action<string> heard,
+        Action<string> onProgress,
         CancellationToken cancellationToken
     )
     {
-        var call = new Call(options, login, heard) { Place = GetLocation(options.Url) ?? HttpRepositoryLocation.From(options.Url) };
+        var call = new Call(options, login, onProgress) { Location = GetLocation(options.Url) ?? HttpRepositoryLocation.From(options.Url) };
         var isFound = false;
         try
         {
@@ -52,21 +52,21 @@ internal sealed class HttpListing : IDisposable
             isFound = reply.Error is null or SyncErrorKind.Auth or SyncErrorKind.RefMissing;
             return reply;
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or InvalidDataException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
-            return Failed(SyncErrorKind.Unreachable, (e.InnerException as AuthenticationException ?? e).Message);
+            return CreateFailure(SyncErrorKind.Unreachable, (exception.InnerException as AuthenticationException ?? exception).Message);
         }
         finally
         {
             if (isFound)
             {
-                _places[options.Url] = call.Place;
+                _locations[options.Url] = call.Location;
             }
             else
             {
                 // Discard the cached location, so that the next call starts from the configured URL. The repository may have moved, or the
                 // server software may have changed.
-                _places.TryRemove(options.Url, out _);
+                _locations.TryRemove(options.Url, out _);
             }
         }
     }
@@ -75,7 +75,7 @@ internal sealed class HttpListing : IDisposable
 
     private async Task<GitNetworkReply> SearchAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
     {
-        if (refs.Count > 0 && call.Place.HasProtocol2)
+        if (refs.Count > 0 && call.Location.HasProtocol2)
         {
             var reply = await QueryAsync(call, refs, cancellationToken);
             if (reply.Error is not (SyncErrorKind.NotFound or SyncErrorKind.Unreachable))
@@ -84,28 +84,28 @@ internal sealed class HttpListing : IDisposable
             }
         }
 
-        call.Place = HttpRepositoryLocation.From(call.Options.Url);
+        call.Location = HttpRepositoryLocation.From(call.Options.Url);
         for (var redirects = 0; redirects <= MaxRedirects; redirects++)
         {
-            using var response = await SendAsync(call, Service, question: null, cancellationToken);
+            using var response = await SendAsync(call, Service, query: null, cancellationToken);
             if (response.Headers.Location is not { } location || (int)response.StatusCode is < 300 or >= 400)
             {
-                return await ReadAsync(call, response, refs, cancellationToken);
+                return await ReadAdvertisementAsync(call, response, refs, cancellationToken);
             }
 
-            var url = call.Place.Url;
-            if (Follow(url, location) is not { } next)
+            var url = call.Location.Url;
+            if (ResolveRedirect(url, location) is not { } nextUrl)
             {
-                return Failed(SyncErrorKind.Refused, $"redirect to {Redaction.Printable(new Uri(new Uri(url), location).Host)}");
+                return CreateFailure(SyncErrorKind.Refused, $"redirect to {Redaction.Sanitize(new Uri(new Uri(url), location).Host)}");
             }
 
-            call.Place = call.Place with { Url = next };
+            call.Location = call.Location with { Url = nextUrl };
         }
 
-        return Failed(SyncErrorKind.Refused, $"more than {MaxRedirects} redirects");
+        return CreateFailure(SyncErrorKind.Refused, $"more than {MaxRedirects} redirects");
     }
 
-    private async Task<GitNetworkReply> ReadAsync(
+    private async Task<GitNetworkReply> ReadAdvertisementAsync(
         Call call,
         HttpResponseMessage response,
         IReadOnlyList<string> refs,
@@ -114,34 +114,34 @@ internal sealed class HttpListing : IDisposable
     {
         if (!response.IsSuccessStatusCode)
         {
-            return await RefusalAsync(response, call.Login is not null, cancellationToken);
+            return await ReadFailureAsync(response, call.Login is not null, cancellationToken);
         }
 
         if (response.Content.Headers.ContentType?.MediaType != Advertisement)
         {
-            var server = new Uri(call.Place.Url).Authority;
-            return Failed(SyncErrorKind.Unreachable, $"{server} responded, but is not a Git server");
+            var server = new Uri(call.Location.Url).Authority;
+            return CreateFailure(SyncErrorKind.Unreachable, $"{server} responded, but is not a Git server");
         }
 
         var lines = new PacketLines(await response.Content.ReadAsStreamAsync(cancellationToken));
-        var first = await lines.ReadAsync(cancellationToken);
-        if (first?.StartsWith("# service=", StringComparison.Ordinal) == true)
+        var firstLine = await lines.ReadAsync(cancellationToken);
+        if (firstLine?.StartsWith("# service=", StringComparison.Ordinal) == true)
         {
             await lines.ReadAsync(cancellationToken);
-            first = await lines.ReadAsync(cancellationToken);
+            firstLine = await lines.ReadAsync(cancellationToken);
         }
 
-        call.Place = call.Place with { HasProtocol2 = first == "version 2" };
-        if (!call.Place.HasProtocol2)
+        call.Location = call.Location with { HasProtocol2 = firstLine == "version 2" };
+        if (!call.Location.HasProtocol2)
         {
-            return Choose(refs, await ReadListAsync(lines, first, refs, call.ReportProgress, cancellationToken));
+            return SelectRef(refs, await ReadListAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
         }
 
         while (await lines.ReadAsync(cancellationToken) is { } capability)
         {
             if (capability == "object-format=sha256")
             {
-                return Failed(SyncErrorKind.Unsupported, GitNetworkErrors.OtherObjectFormat);
+                return CreateFailure(SyncErrorKind.Unsupported, GitNetworkErrors.OtherObjectFormat);
             }
         }
 
@@ -150,22 +150,22 @@ internal sealed class HttpListing : IDisposable
 
     private async Task<GitNetworkReply> QueryAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
     {
-        var question = new StringBuilder(PacketLines.Write("command=ls-refs\n")).Append(PacketLines.Delimiter);
+        var query = new StringBuilder(PacketLines.Encode("command=ls-refs\n")).Append(PacketLines.Delimiter);
         foreach (var name in refs)
         {
-            question.Append(PacketLines.Write($"ref-prefix {name}\n"));
+            query.Append(PacketLines.Encode($"ref-prefix {name}\n"));
         }
 
-        question.Append(PacketLines.Flush);
-        using var response = await SendAsync(call, "/git-upload-pack", question.ToString(), cancellationToken);
+        query.Append(PacketLines.Flush);
+        using var response = await SendAsync(call, "/git-upload-pack", query.ToString(), cancellationToken);
         if (!response.IsSuccessStatusCode)
         {
-            return await RefusalAsync(response, call.Login is not null, cancellationToken);
+            return await ReadFailureAsync(response, call.Login is not null, cancellationToken);
         }
 
         var lines = new PacketLines(await response.Content.ReadAsStreamAsync(cancellationToken));
-        var first = await lines.ReadAsync(cancellationToken);
-        return Choose(refs, await ReadListAsync(lines, first, refs, call.ReportProgress, cancellationToken));
+        var firstLine = await lines.ReadAsync(cancellationToken);
+        return SelectRef(refs, await ReadListAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
     }
 
     /// <summary>
@@ -175,14 +175,14 @@ internal sealed class HttpListing : IDisposable
         PacketLines lines,
         string? line,
         IReadOnlyList<string> refs,
-        Action<string> heard,
+        Action<string> onProgress,
         CancellationToken cancellationToken
     )
     {
-        var found = new Dictionary<string, string>(StringComparer.Ordinal);
+        var idsByRef = new Dictionary<string, string>(StringComparer.Ordinal);
         for (; line is not null; line = await lines.ReadAsync(cancellationToken))
         {
-            heard("listing refs");
+            onProgress("listing refs");
 
             // In the older protocol, the server's capabilities follow the first ref name.
             var (id, name) = line.Split('\0')[0].Split(' ', 2) is [var before, var after] ? (before, after) : (line, "");
@@ -193,22 +193,22 @@ internal sealed class HttpListing : IDisposable
 
             if (refs.Contains(name))
             {
-                found[name] = RefSelector.IsCommit(id) ? id : throw new InvalidDataException($"invalid object ID '{id}' for {name}");
+                idsByRef[name] = RefSelector.IsCommit(id) ? id : throw new InvalidDataException($"invalid object ID '{id}' for {name}");
             }
         }
 
-        return found;
+        return idsByRef;
     }
 
-    private static GitNetworkReply Choose(IReadOnlyList<string> refs, Dictionary<string, string> found)
+    private static GitNetworkReply SelectRef(IReadOnlyList<string> refs, Dictionary<string, string> idsByRef)
     {
         if (refs.Count == 0)
         {
             return new();
         }
 
-        return refs.FirstOrDefault(found.ContainsKey) is { } name
-            ? new() { RemoteRef = name, RemoteId = found[name] }
+        return refs.FirstOrDefault(idsByRef.ContainsKey) is { } name
+            ? new() { RemoteRef = name, RemoteId = idsByRef[name] }
             : new() { Error = SyncErrorKind.RefMissing };
     }
 
@@ -217,15 +217,15 @@ internal sealed class HttpListing : IDisposable
     /// requests authentication.
     /// </summary>
     /// <param name="path">The path relative to the repository URL.</param>
-    /// <param name="question">The body of a POST request, or null for a GET request.</param>
-    private async Task<HttpResponseMessage> SendAsync(Call call, string path, string? question, CancellationToken cancellationToken)
+    /// <param name="query">The body of a POST request, or null for a GET request.</param>
+    private async Task<HttpResponseMessage> SendAsync(Call call, string path, string? query, CancellationToken cancellationToken)
     {
-        var url = new Uri(call.Place.Url + path);
-        var login = call.Place.TakesLogin ? call.Login : null;
-        using var request = new HttpRequestMessage(question is null ? HttpMethod.Get : HttpMethod.Post, url);
-        if (question is not null)
+        var url = new Uri(call.Location.Url + path);
+        var login = call.Location.MaySendLogin ? call.Login : null;
+        using var request = new HttpRequestMessage(query is null ? HttpMethod.Get : HttpMethod.Post, url);
+        if (query is not null)
         {
-            request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(question));
+            request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(query));
             request.Content.Headers.ContentType = new("application/x-git-upload-pack-request");
         }
 
@@ -245,24 +245,24 @@ internal sealed class HttpListing : IDisposable
         }
 
         response.Dispose();
-        call.Place = call.Place with { HasAskedForLogin = true };
-        return await SendAsync(call, path, question, cancellationToken);
+        call.Location = call.Location with { RequiresLogin = true };
+        return await SendAsync(call, path, query, cancellationToken);
     }
 
     /// <returns>
     /// The repository URL that a redirect points to, or null if the redirect leads to another server or downgrades to plain HTTP.
     /// </returns>
-    private static string? Follow(string url, Uri location)
+    private static string? ResolveRedirect(string url, Uri location)
     {
-        var from = new Uri(url);
-        var target = new Uri(from, location);
-        var isSameServer = target.Scheme == from.Scheme && target.Authority == from.Authority;
-        var isEncryptedNow = from.Scheme == Uri.UriSchemeHttp && target.Scheme == Uri.UriSchemeHttps && target.Host == from.Host;
+        var origin = new Uri(url);
+        var target = new Uri(origin, location);
+        var isSameServer = target.Scheme == origin.Scheme && target.Authority == origin.Authority;
+        var isHttpsUpgrade = origin.Scheme == Uri.UriSchemeHttp && target.Scheme == Uri.UriSchemeHttps && target.Host == origin.Host;
         var isRepository = target.UserInfo.Length == 0 && target.AbsoluteUri.EndsWith(Service, StringComparison.Ordinal);
-        return isRepository && (isSameServer || isEncryptedNow) ? target.AbsoluteUri[..^Service.Length] : null;
+        return isRepository && (isSameServer || isHttpsUpgrade) ? target.AbsoluteUri[..^Service.Length] : null;
     }
 
-    private static async Task<GitNetworkReply> RefusalAsync(
+    private static async Task<GitNetworkReply> ReadFailureAsync(
         HttpResponseMessage response,
         bool hasLogin,
         CancellationToken cancellationToken
@@ -274,8 +274,8 @@ internal sealed class HttpListing : IDisposable
             401 when !hasLogin => "HTTP 401, no credentials were sent",
             _ => $"HTTP {status}",
         };
-        var words = await ReadErrorTextAsync(response, cancellationToken);
-        return Failed(GitNetworkErrors.Kind(status), words.Length > 0 ? $"{reason}: {words}" : reason) with
+        var errorText = await ReadErrorTextAsync(response, cancellationToken);
+        return CreateFailure(GitNetworkErrors.Classify(status), errorText.Length > 0 ? $"{reason}: {errorText}" : reason) with
         {
             IsRateLimit = status == 429,
             RetryAfter = response.Headers.RetryAfter?.Delta,
@@ -296,16 +296,16 @@ internal sealed class HttpListing : IDisposable
         var buffer = new byte[MaxErrorTextLength];
         await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
         var length = await body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
-        return Redaction.Printable(Encoding.UTF8.GetString(buffer, 0, length));
+        return Redaction.Sanitize(Encoding.UTF8.GetString(buffer, 0, length));
     }
 
-    private static GitNetworkReply Failed(SyncErrorKind kind, string message) => new() { Error = kind, Message = message };
+    private static GitNetworkReply CreateFailure(SyncErrorKind kind, string message) => new() { Error = kind, Message = message };
 
     /// <summary>The state that is shared by the HTTP requests of one ref lookup.</summary>
     private sealed record Call(RepositoryOptions Options, string? Login, Action<string> ReportProgress)
     {
         /// <summary>The repository's location and the server's capabilities, as learned from the responses received so far.</summary>
-        public required HttpRepositoryLocation Place { get; set; }
+        public required HttpRepositoryLocation Location { get; set; }
 
         // The generated ToString method would print the credentials.
         public override string ToString() => $"listing of {Options.Url}";

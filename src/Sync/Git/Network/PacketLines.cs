@@ -18,7 +18,7 @@ internal sealed class PacketLines(Stream stream)
 
     private readonly byte[] _buffer = new byte[ushort.MaxValue];
 
-    public static string Write(string line) =>
+    public static string Encode(string line) =>
         string.Create(CultureInfo.InvariantCulture, $"{HeadLength + Encoding.UTF8.GetByteCount(line):x4}{line}");
 
     /// <returns>The line without its trailing newline, or null at the end of a list.</returns>

@@ -18,37 +18,37 @@ internal static class ProcessLimits
     /// Returns a command that sets its own limits and then runs the given command. Use this method on macOS, which cannot change the limits
     /// of another process. The command has no memory limit, because macOS does not apply RLIMIT_DATA to all allocations.
     /// </summary>
-    /// <param name="file">
+    /// <param name="maxFileBytes">
     /// The maximum size of a file that the processes can write, in bytes. The limit doubles if the shell counts in blocks of 1,024 bytes.
     /// </param>
-    public static string[] WrapInShell(string[] command, long file)
+    public static string[] WrapInShell(string[] command, long maxFileBytes)
     {
-        var blocks = file == long.MaxValue ? "unlimited" : FormattableString.Invariant($"{(file / 512) + 1}");
+        var blocks = maxFileBytes == long.MaxValue ? "unlimited" : FormattableString.Invariant($"{(maxFileBytes / 512) + 1}");
 
         // ulimit fails if the existing hard limit is lower. That limit then remains in effect.
         return ["/bin/sh", "-c", $"ulimit -c 0; ulimit -f {blocks} 2>/dev/null; exec \"$@\"", "sh", .. command];
     }
 
     /// <summary>Sets the limits of a running process. This method works only on Linux.</summary>
-    /// <param name="memory">The number of bytes that each process can allocate.</param>
-    /// <param name="file">The maximum size of a file that the processes can write, in bytes.</param>
+    /// <param name="maxMemoryBytes">The number of bytes that each process can allocate.</param>
+    /// <param name="maxFileBytes">The maximum size of a file that the processes can write, in bytes.</param>
     /// <exception cref="IOException">The kernel rejected the limits.</exception>
-    public static void Set(int process, long memory, long file)
+    public static void Set(int process, long maxMemoryBytes, long maxFileBytes)
     {
-        Lower(process, Data, (ulong)memory);
-        Lower(process, FileSize, (ulong)file);
+        LowerLimit(process, Data, (ulong)maxMemoryBytes);
+        LowerLimit(process, FileSize, (ulong)maxFileBytes);
 
         // Disable core dumps. A process that exceeds the file size limit would otherwise leave a core file in the repository.
-        Lower(process, CoreSize, 0);
+        LowerLimit(process, CoreSize, 0);
     }
 
-    private static void Lower(int process, int resource, ulong most)
+    private static void LowerLimit(int process, int resource, ulong maxValue)
     {
-        var isSet = Read(process, resource, 0, out var former) == 0;
+        var isSet = Read(process, resource, 0, out var oldLimit) == 0;
         if (isSet)
         {
             // If the existing hard limit is lower, keep that limit, because only root can raise a hard limit.
-            var value = Math.Min(most, former.Hard);
+            var value = Math.Min(maxValue, oldLimit.Hard);
             isSet = Change(process, resource, new() { Soft = value, Hard = value }, 0) == 0;
         }
 
@@ -63,11 +63,11 @@ internal static class ProcessLimits
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Read(int process, int resource, nint limit, out Limit former);
+    private static extern int Read(int process, int resource, nint limit, out Limit oldLimit);
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Change(int process, int resource, in Limit limit, nint former);
+    private static extern int Change(int process, int resource, in Limit limit, nint oldLimit);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Limit

@@ -10,19 +10,21 @@ internal sealed record RemoteAddress(string Url, string Protocol)
     {
         if (RepositoryUrl.IsSsh(url))
         {
-            return Command(SshCommand.Arguments(options));
+            return FromCommand(SshCommand.BuildArguments(options));
         }
 
-        return RepositoryUrl.IsLocal(url) ? Command(["git", "%s", Escaped(RepositoryUrl.FolderOf(url))]) : new(url, new Uri(url).Scheme);
+        return RepositoryUrl.IsLocal(url)
+            ? FromCommand(["git", "%s", Escape(RepositoryUrl.GetFolder(url))])
+            : new(url, new Uri(url).Scheme);
     }
 
     /// <summary>Escapes an argument so that git-remote-ext passes it to the command unchanged.</summary>
-    public static string Escaped(string word) =>
-        word.Replace("%", "%%", StringComparison.Ordinal).Replace(" ", "% ", StringComparison.Ordinal);
+    public static string Escape(string argument) =>
+        argument.Replace("%", "%%", StringComparison.Ordinal).Replace(" ", "% ", StringComparison.Ordinal);
 
     /// <summary>
     /// Creates an address that makes Git run a command directly (see git-remote-ext). Git's normal SSH and local transports require a
     /// shell, and the container image has no shell.
     /// </summary>
-    private static RemoteAddress Command(IEnumerable<string> words) => new($"ext::{string.Join(' ', words)}", "ext");
+    private static RemoteAddress FromCommand(IEnumerable<string> arguments) => new($"ext::{string.Join(' ', arguments)}", "ext");
 }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 internal static partial class SshCommand
 {
     /// <summary>Returns the command and its arguments for <see cref="RemoteAddress"/>.</summary>
-    public static IReadOnlyList<string> Arguments(RepositoryOptions options)
+    public static IReadOnlyList<string> BuildArguments(RepositoryOptions options)
     {
         var seconds = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (int)options.NetworkTimeout.TotalSeconds)}");
         var url = new Uri(options.Url);
@@ -35,7 +35,7 @@ internal static partial class SshCommand
             .. settings.SelectMany(setting => (string[])["-o", setting]),
             .. (string[])["-p", url.IsDefaultPort || url.Port < 0 ? "22" : $"{url.Port}", $"{url.UserInfo}@{url.Host}"],
             // The remote shell parses these two arguments as one command line.
-            .. (string[])["%S", $"'{RemoteAddress.Escaped(PathOf(options.Url))}'"],
+            .. (string[])["%S", $"'{RemoteAddress.Escape(GetPath(options.Url))}'"],
         ];
     }
 
@@ -43,15 +43,15 @@ internal static partial class SshCommand
     /// Returns the URL's path without decoding it, because Azure DevOps decodes <c>%20</c> on the server. Removes the leading slash from a
     /// path that starts with <c>/~</c>.
     /// </summary>
-    private static string PathOf(string url)
+    private static string GetPath(string url)
     {
         var path = url[url.IndexOf('/', "ssh://".Length)..];
         return path.StartsWith("/~", StringComparison.Ordinal) ? path[1..] : path;
     }
 
     /// <summary>Returns whether a file path is safe to use without quoting in the command and in SSH options.</summary>
-    public static bool IsUsable(string path) => PlainPath().IsMatch(path);
+    public static bool IsUsable(string path) => PlainPathPattern().IsMatch(path);
 
     [GeneratedRegex(@"\A/[A-Za-z0-9._/+@-]+\z")]
-    private static partial Regex PlainPath();
+    private static partial Regex PlainPathPattern();
 }

@@ -30,9 +30,9 @@ internal static class SshErrors
     /// <returns>The kind of error, or null if the failure is not specific to SSH.</returns>
     public static SyncErrorKind? Classify(string output, string reason)
     {
-        if (Match(ClientErrors, output) is { } ofClient)
+        if (Match(ClientErrors, output) is { } clientError)
         {
-            return ofClient;
+            return clientError;
         }
 
         // SSH has no status codes, and each Git provider words its refusals differently. If SSH reported no error and the server sent a

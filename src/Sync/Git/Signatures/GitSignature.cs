@@ -5,32 +5,32 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 
 /// <summary>The signature of a commit or tag.</summary>
 /// <param name="Text">The ASCII-armored signature.</param>
-/// <param name="Signed">The signed payload, which is the commit or tag without its signature.</param>
-internal sealed record GitSignature(string Text, string Signed)
+/// <param name="Payload">The signed payload, which is the commit or tag without its signature.</param>
+internal sealed record GitSignature(string Text, string Payload)
 {
-    private const string SshBeginning = "-----BEGIN SSH SIGNATURE-----";
+    private const string SshHeader = "-----BEGIN SSH SIGNATURE-----";
 
-    private const string OpenPgpBeginning = "-----BEGIN PGP SIGNATURE-----";
+    private const string OpenPgpHeader = "-----BEGIN PGP SIGNATURE-----";
 
     /// <summary>
     /// The character that replaces invalid UTF-8 during decoding. If the payload contains this character, the original signed bytes cannot
     /// be recovered.
     /// </summary>
-    private const char Replaced = '\uFFFD';
+    private const char ReplacementCharacter = '\uFFFD';
 
-    public bool IsOfSsh => Text.StartsWith(SshBeginning, StringComparison.Ordinal);
+    public bool IsSsh => Text.StartsWith(SshHeader, StringComparison.Ordinal);
 
-    public bool IsOfOpenPgp => Text.StartsWith(OpenPgpBeginning, StringComparison.Ordinal);
+    public bool IsOpenPgp => Text.StartsWith(OpenPgpHeader, StringComparison.Ordinal);
 
-    public bool IsWhole => !Signed.Contains(Replaced, StringComparison.Ordinal);
+    public bool IsValidUtf8 => !Payload.Contains(ReplacementCharacter, StringComparison.Ordinal);
 
     /// <returns>The signature, or null if the commit is unsigned.</returns>
     public static GitSignature? FromCommit(Repository repository, Commit commit)
     {
         try
         {
-            var found = Commit.ExtractSignature(repository, commit.Id);
-            return new(found.Signature, found.SignedData);
+            var signature = Commit.ExtractSignature(repository, commit.Id);
+            return new(signature.Signature, signature.SignedData);
         }
         catch (NotFoundException)
         {
@@ -47,8 +47,8 @@ internal sealed record GitSignature(string Text, string Signed)
     public static GitSignature? FromTag(TagAnnotation tag)
     {
         var message = tag.Message;
-        var begins = ((string[])[SshBeginning, OpenPgpBeginning]).Max(beginning => StartOfLine(message, beginning));
-        if (begins < 0 || tag.Tagger is not { } tagger)
+        var start = ((string[])[SshHeader, OpenPgpHeader]).Max(header => FindHeader(message, header));
+        if (start < 0 || tag.Tagger is not { } tagger)
         {
             return null;
         }
@@ -56,19 +56,19 @@ internal sealed record GitSignature(string Text, string Signed)
         var offset = tagger.When.Offset;
         var zone = string.Create(CultureInfo.InvariantCulture, $"{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hhmm}");
         return new(
-            message[begins..],
+            message[start..],
             $"object {tag.Target.Sha}\ntype commit\ntag {tag.Name}\n"
-                + $"tagger {tagger.Name} <{tagger.Email}> {tagger.When.ToUnixTimeSeconds()} {zone}\n\n{message[..begins]}"
+                + $"tagger {tagger.Name} <{tagger.Email}> {tagger.When.ToUnixTimeSeconds()} {zone}\n\n{message[..start]}"
         );
     }
 
-    private static int StartOfLine(string message, string beginning)
+    private static int FindHeader(string message, string header)
     {
-        if (message.StartsWith(beginning, StringComparison.Ordinal))
+        if (message.StartsWith(header, StringComparison.Ordinal))
         {
             return 0;
         }
 
-        return message.LastIndexOf("\n" + beginning, StringComparison.Ordinal) is >= 0 and var line ? line + 1 : -1;
+        return message.LastIndexOf("\n" + header, StringComparison.Ordinal) is >= 0 and var line ? line + 1 : -1;
     }
 }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 /// </summary>
 internal sealed class OpenPgpKeys
 {
-    private const string Beginning = "-----BEGIN PGP PUBLIC KEY BLOCK-----";
+    private const string Header = "-----BEGIN PGP PUBLIC KEY BLOCK-----";
 
     private readonly ImmutableArray<PgpPublicKeyRing> _keys;
     private readonly string _file;
@@ -24,11 +24,11 @@ internal sealed class OpenPgpKeys
     public static async Task<OpenPgpKeys> ReadAsync(string file, DateTimeOffset now, CancellationToken cancellationToken)
     {
         // Users concatenate exported keys, but the parser stops after the first armored block. Parse each block separately.
-        var blocks = (await File.ReadAllTextAsync(file, cancellationToken)).Split(Beginning)[1..];
+        var blocks = (await File.ReadAllTextAsync(file, cancellationToken)).Split(Header)[1..];
         try
         {
             var keys = blocks
-                .SelectMany(block => new PgpPublicKeyRingBundle(PgpUtilities.GetDecoderStream(AsStream(Beginning + block))).GetKeyRings())
+                .SelectMany(block => new PgpPublicKeyRingBundle(PgpUtilities.GetDecoderStream(AsStream(Header + block))).GetKeyRings())
                 // Merge duplicate keys, because a newer export of the same key may contain a new expiration date or a revocation.
                 .GroupBy(ring => Convert.ToHexString(ring.GetPublicKey().GetFingerprint()))
                 .Select(copies => copies.Aggregate(PgpPublicKeyRing.Join))
@@ -37,9 +37,9 @@ internal sealed class OpenPgpKeys
                 ? throw new IOException($"{file} contains no OpenPGP keys. Export a key with gpg --export --armor")
                 : new(file, keys, now);
         }
-        catch (PgpException e)
+        catch (PgpException exception)
         {
-            throw new IOException($"{file} contains an invalid OpenPGP key: {e.Message}", e);
+            throw new IOException($"{file} contains an invalid OpenPGP key: {exception.Message}", exception);
         }
     }
 
@@ -50,19 +50,19 @@ internal sealed class OpenPgpKeys
         {
             using var armor = new ArmoredInputStream(AsStream(signature.Text));
             var packets = new PgpObjectFactory(armor);
-            return packets.NextPgpObject() is PgpSignatureList { Count: 1 } made && packets.NextPgpObject() is null
-                ? FindSignatureError(made[0], signature.Signed)
-                : TrustedKeys.Bad;
+            return packets.NextPgpObject() is PgpSignatureList { Count: 1 } signatures && packets.NextPgpObject() is null
+                ? FindSignatureError(signatures[0], signature.Payload)
+                : TrustedKeys.InvalidSignature;
         }
 #pragma warning disable CA1031 // The signature is untrusted input, so any parser exception means that it is invalid.
         catch (Exception)
 #pragma warning restore CA1031
         {
-            return TrustedKeys.Bad;
+            return TrustedKeys.InvalidSignature;
         }
     }
 
-    private string? FindSignatureError(PgpSignature signature, string signed)
+    private string? FindSignatureError(PgpSignature signature, string payload)
     {
         var ring = _keys.FirstOrDefault(ring => ring.GetPublicKey(signature.KeyId) is not null);
         if (ring is null)
@@ -72,7 +72,7 @@ internal sealed class OpenPgpKeys
 
         var key = ring.GetPublicKey(signature.KeyId);
         var primary = ring.GetPublicKey();
-        if ((FindSignatureError(primary, null) ?? (key.IsMasterKey ? null : FindSignatureError(key, primary))) is { } reason)
+        if ((FindKeyError(primary, null) ?? (key.IsMasterKey ? null : FindKeyError(key, primary))) is { } reason)
         {
             return $"the OpenPGP signing key {signature.KeyId:X16} {reason}";
         }
@@ -84,31 +84,31 @@ internal sealed class OpenPgpKeys
 
         if (signature.GetHashedSubPackets()?.GetSignatureExpirationTime() is > 0 and var seconds)
         {
-            var end = OpenPgpSelfSignatures.Utc(signature.CreationTime).AddSeconds(seconds);
-            if (end <= _now)
+            var expiry = OpenPgpSelfSignatures.ToUtc(signature.CreationTime).AddSeconds(seconds);
+            if (expiry <= _now)
             {
-                return $"the signature expired on {Day(end)}. Create a new signature";
+                return $"the signature expired on {FormatDate(expiry)}. Create a new signature";
             }
         }
 
         signature.InitVerify(key);
-        signature.Update(Encoding.UTF8.GetBytes(signed));
-        return signature.SignatureType == PgpSignature.BinaryDocument && signature.Verify() ? null : TrustedKeys.Bad;
+        signature.Update(Encoding.UTF8.GetBytes(payload));
+        return signature.SignatureType == PgpSignature.BinaryDocument && signature.Verify() ? null : TrustedKeys.InvalidSignature;
     }
 
     /// <param name="primary">The primary key if <c>key</c> is a subkey, otherwise null.</param>
     /// <returns>A sentence fragment that explains why the key is rejected, or null if the key is valid.</returns>
-    private string? FindSignatureError(PgpPublicKey key, PgpPublicKey? primary)
+    private string? FindKeyError(PgpPublicKey key, PgpPublicKey? primary)
     {
         if (key.HasRevocation())
         {
             return "has been revoked";
         }
 
-        var end = primary is null ? OpenPgpSelfSignatures.EndOf(key) : null;
+        var expiry = primary is null ? OpenPgpSelfSignatures.FindExpiry(key) : null;
         if (primary is not null)
         {
-            if (OpenPgpSelfSignatures.BindingOf(key, primary) is not { } binding)
+            if (OpenPgpSelfSignatures.FindBinding(key, primary) is not { } binding)
             {
                 return "is not signed by its primary key";
             }
@@ -118,13 +118,15 @@ internal sealed class OpenPgpKeys
                 return "is a subkey without the signing capability";
             }
 
-            end = OpenPgpSelfSignatures.EndIn(binding, key);
+            expiry = OpenPgpSelfSignatures.ReadExpiry(binding, key);
         }
 
-        return end <= _now ? $"expired on {Day(end.Value)}. Extend the key's expiration date, and export the key to {_file} again" : null;
+        return expiry <= _now
+            ? $"expired on {FormatDate(expiry.Value)}. Extend the key's expiration date, and export the key to {_file} again"
+            : null;
     }
 
-    private static string Day(DateTimeOffset time) => time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    private static string FormatDate(DateTimeOffset time) => time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private static MemoryStream AsStream(string text) => new(Encoding.UTF8.GetBytes(text));
 }

@@ -10,11 +10,15 @@ public static class SigningKey
     public static async Task<string> SignAsync(string keyFile, string text, CancellationToken cancellationToken)
     {
         // Pass an empty passphrase, so that ssh-keygen rejects an encrypted key instead of prompting.
-        var answer = await SshKeygen.RunAsync(["sign", "-n", SshKeygen.Purpose, "-P", "", "-f", keyFile], text, cancellationToken);
-        return answer.IsGood ? answer.Output.TrimEnd('\n') : throw new IOException(Unusable(keyFile, answer.Reason));
+        var result = await SshKeygen.RunAsync(
+            ["sign", "-n", SshKeygen.SignatureNamespace, "-P", "", "-f", keyFile],
+            text,
+            cancellationToken
+        );
+        return result.Succeeded ? result.Output.TrimEnd('\n') : throw new IOException(DescribeUnusableKey(keyFile, result.Reason));
     }
 
-    private static string Unusable(string keyFile, string reason) =>
+    private static string DescribeUnusableKey(string keyFile, string reason) =>
         $"cannot sign with the key in {keyFile} ({reason}). statusAuthor.signingKeyFile must be a readable OpenSSH private key "
         + "without a passphrase. The operator reads the file again at the next sync.";
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 internal static class SshKeygen
 {
     /// <summary>The signature namespace that Git uses. A signature that was made for another namespace is invalid.</summary>
-    public const string Purpose = "git";
+    public const string SignatureNamespace = "git";
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
@@ -24,11 +24,11 @@ internal static class SshKeygen
             // Dispose the readers explicitly, because disposing a Process leaves their pipes open.
             using var output = process.StandardOutput;
             using var errors = process.StandardError;
-            var said = output.ReadToEndAsync(deadline.Token);
-            var complained = errors.ReadToEndAsync(deadline.Token);
+            var outputTask = output.ReadToEndAsync(deadline.Token);
+            var errorTask = errors.ReadToEndAsync(deadline.Token);
             await WriteAsync(process.StandardInput, input, deadline.Token);
             await process.WaitForExitAsync(deadline.Token);
-            return new(process.ExitCode == 0, await said, await complained);
+            return new(process.ExitCode == 0, await outputTask, await errorTask);
         }
         catch (OperationCanceledException)
         {
@@ -58,25 +58,25 @@ internal static class SshKeygen
         var program =
             ProgramFile.Find("ssh-keygen")
             ?? throw new IOException("cannot create or verify signatures: ssh-keygen was not found in PATH. Install the OpenSSH client");
-        var start = new ProcessStartInfo(program, arguments)
+        var startInfo = new ProcessStartInfo(program, arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment.Remove("SSH_AUTH_SOCK");
+        startInfo.Environment.Remove("SSH_AUTH_SOCK");
         try
         {
-            return Process.Start(start) ?? throw new IOException("cannot start ssh-keygen to create or verify a signature");
+            return Process.Start(startInfo) ?? throw new IOException("cannot start ssh-keygen to create or verify a signature");
         }
-        catch (Win32Exception e)
+        catch (Win32Exception exception)
         {
-            throw new IOException($"cannot start ssh-keygen to create or verify a signature: {e.Message}", e);
+            throw new IOException($"cannot start ssh-keygen to create or verify a signature: {exception.Message}", exception);
         }
     }
 }
 
-internal sealed record SshKeygenResult(bool IsGood, string Output, string Errors)
+internal sealed record SshKeygenResult(bool Succeeded, string Output, string Errors)
 {
     /// <summary>
     /// The last line of the error output. If the cause is a user ID that is missing from <c>/etc/passwd</c>, the text also suggests a fix.
@@ -85,8 +85,8 @@ internal sealed record SshKeygenResult(bool IsGood, string Output, string Errors
     {
         get
         {
-            var line = Redaction.Printable(Errors.Trim().Split('\n')[^1]);
-            return UnknownUser.IsIn(line) ? $"{line}. {UnknownUser.Remedy}" : line;
+            var line = Redaction.Sanitize(Errors.Trim().Split('\n')[^1]);
+            return UnknownUser.IsReportedIn(line) ? $"{line}. {UnknownUser.Remedy}" : line;
         }
     }
 }

@@ -5,18 +5,22 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 /// backdate a commit.
 /// </summary>
 /// <param name="file">The file that contains the signature.</param>
-/// <param name="signed">The signed payload.</param>
-internal sealed class SshSignature(string file, string signed)
+/// <param name="payload">The signed payload.</param>
+internal sealed class SshSignature(string file, string payload)
 {
     /// <summary>Returns true if the signature was made with one of the keys in the <c>allowed_signers</c> file.</summary>
     /// <exception cref="IOException">ssh-keygen failed to start or timed out.</exception>
-    public async Task<bool> IsByAnyAsync(string keysFile, CancellationToken cancellationToken)
+    public async Task<bool> IsTrustedAsync(string keysFile, CancellationToken cancellationToken)
     {
         // The verify command requires a principal, so first look up the principals that match the signature's key.
         var names = await RunKeygenAsync(["find-principals", "-f", keysFile], cancellationToken);
         foreach (var name in names.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            if ((await RunKeygenAsync(["verify", "-n", SshKeygen.Purpose, "-f", keysFile, "-I", name], cancellationToken)).IsGood)
+            if (
+                (
+                    await RunKeygenAsync(["verify", "-n", SshKeygen.SignatureNamespace, "-f", keysFile, "-I", name], cancellationToken)
+                ).Succeeded
+            )
             {
                 return true;
             }
@@ -32,18 +36,18 @@ internal sealed class SshSignature(string file, string signed)
     /// <exception cref="IOException">ssh-keygen failed without checking the signature.</exception>
     public async Task<string?> FindKeyAsync(CancellationToken cancellationToken)
     {
-        var answer = await RunKeygenAsync(["check-novalidate", "-n", SshKeygen.Purpose], cancellationToken);
-        if (answer.IsGood)
+        var result = await RunKeygenAsync(["check-novalidate", "-n", SshKeygen.SignatureNamespace], cancellationToken);
+        if (result.Succeeded)
         {
-            return answer.Output.Split(" with ")[^1].Trim();
+            return result.Output.Split(" with ")[^1].Trim();
         }
 
         // Any other failure is an error in ssh-keygen and does not mean that the signature is invalid.
-        return answer.Output.Contains("Could not verify signature", StringComparison.Ordinal)
+        return result.Output.Contains("Could not verify signature", StringComparison.Ordinal)
             ? null
-            : throw new IOException($"cannot verify a signature with ssh-keygen: {answer.Reason}");
+            : throw new IOException($"cannot verify a signature with ssh-keygen: {result.Reason}");
     }
 
-    private Task<SshKeygenResult> RunKeygenAsync(string[] question, CancellationToken cancellationToken) =>
-        SshKeygen.RunAsync([.. question, "-s", file], signed, cancellationToken);
+    private Task<SshKeygenResult> RunKeygenAsync(string[] arguments, CancellationToken cancellationToken) =>
+        SshKeygen.RunAsync([.. arguments, "-s", file], payload, cancellationToken);
 }

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProvider time)
 {
     /// <summary>The message for a signature that is malformed or does not match the payload.</summary>
-    public const string Bad = "the signature is malformed or does not match the signed content";
+    public const string InvalidSignature = "the signature is malformed or does not match the signed content";
 
     /// <returns>The reason to reject the commit or tag, or null if the signature is valid and trusted.</returns>
     /// <exception cref="IOException">The verification could not be performed.</exception>
@@ -16,17 +16,17 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
         signature switch
         {
             null => "the signature is missing",
-            { IsWhole: false } => "the signed content is not valid UTF-8",
-            { IsOfSsh: true } => sshFile is null
+            { IsValidUtf8: false } => "the signed content is not valid UTF-8",
+            { IsSsh: true } => sshFile is null
                 ? "the signature uses an SSH key, but verify.keys is not set"
-                : await WhyNotOfSshAsync(sshFile, signature, cancellationToken),
-            { IsOfOpenPgp: true } => openPgpFile is null
+                : await FindSshErrorAsync(sshFile, signature, cancellationToken),
+            { IsOpenPgp: true } => openPgpFile is null
                 ? "the signature uses an OpenPGP key, but verify.openPgpKeys is not set"
                 : (await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken)).FindSignatureError(signature),
             _ => "only SSH and OpenPGP signatures are supported",
         };
 
-    private static async Task<string?> WhyNotOfSshAsync(string file, GitSignature signature, CancellationToken cancellationToken)
+    private static async Task<string?> FindSshErrorAsync(string file, GitSignature signature, CancellationToken cancellationToken)
     {
         // Read the file first to detect errors, because ssh-keygen treats an unreadable file as empty.
         await File.ReadAllBytesAsync(file, cancellationToken);
@@ -35,13 +35,15 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
         {
             var path = Path.Combine(folder.FullName, "signature");
             await File.WriteAllTextAsync(path, signature.Text, new UTF8Encoding(false), cancellationToken);
-            var ssh = new SshSignature(path, signature.Signed);
-            if (await ssh.IsByAnyAsync(file, cancellationToken))
+            var ssh = new SshSignature(path, signature.Payload);
+            if (await ssh.IsTrustedAsync(file, cancellationToken))
             {
                 return null;
             }
 
-            return await ssh.FindKeyAsync(cancellationToken) is { } key ? $"the signing key ({key}) is not listed in {file}" : Bad;
+            return await ssh.FindKeyAsync(cancellationToken) is { } key
+                ? $"the signing key ({key}) is not listed in {file}"
+                : InvalidSignature;
         }
         finally
         {

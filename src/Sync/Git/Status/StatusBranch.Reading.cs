@@ -15,29 +15,36 @@ public sealed partial class StatusBranch
         ReadAsync(folder, _ => { }, cancellationToken);
 
     /// <inheritdoc cref="ReadAsync(string, CancellationToken)"/>
-    /// <param name="spend">
+    /// <param name="chargeBytes">
     /// A callback that receives each file's in-memory size in bytes before the file is read. The callback can throw to abort the read.
     /// </param>
-    public async Task<IReadOnlyDictionary<string, string>> ReadAsync(string folder, Action<long> spend, CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<string, string>> ReadAsync(
+        string folder,
+        Action<long> chargeBytes,
+        CancellationToken cancellationToken
+    )
     {
-        using var held = await _repository.LockAsync(cancellationToken);
+        using var lockScope = await _repository.LockAsync(cancellationToken);
         return await _repository.RunAsync(
             async () =>
             {
-                if (!IsCached && await FetchAsync(cancellationToken) is { } unread)
+                if (!IsCached && await FetchAsync(cancellationToken) is { } fetchError)
                 {
-                    throw new IOException(unread.ToString());
+                    throw new IOException(fetchError.ToString());
                 }
 
                 return _repository.Read(repository =>
                 {
                     try
                     {
-                        return new StatusFolderReader(repository, spend).Read(Tip(repository)?[folder]);
+                        return new StatusFolderReader(repository, chargeBytes).Read(FindTip(repository)?[folder]);
                     }
-                    catch (LibGit2SharpException e) when (IsRemoteCorrupt(e, repository))
+                    catch (LibGit2SharpException exception) when (IsRemoteCorrupt(exception, repository))
                     {
-                        throw new UnreadableTipException($"Cannot read the tip of branch {Name}: {Redaction.Printable(e.Message)}", e);
+                        throw new UnreadableTipException(
+                            $"Cannot read the tip of branch {Name}: {Redaction.Sanitize(exception.Message)}",
+                            exception
+                        );
                     }
                 });
             },
@@ -49,15 +56,15 @@ public sealed partial class StatusBranch
     /// Returns true if the status branch is corrupt on the remote. This is assumed if the branch tip is still unreadable after the local
     /// copy was rebuilt.
     /// </summary>
-    private bool IsRemoteCorrupt(LibGit2SharpException e, Repository repository)
+    private bool IsRemoteCorrupt(LibGit2SharpException exception, Repository repository)
     {
-        if (LibGit2.IsResourceError(e.Message))
+        if (LibGit2.IsResourceError(exception.Message))
         {
             return false;
         }
 
         var tip = repository.Refs[FetchedRef]?.TargetIdentifier;
-        if (_repository.IsFresh)
+        if (_repository.WasJustRebuilt)
         {
             _unusableTip = tip;
         }
@@ -65,7 +72,7 @@ public sealed partial class StatusBranch
         return tip is not null && tip == _unusableTip;
     }
 
-    private static Commit? Tip(Repository repository) =>
+    private static Commit? FindTip(Repository repository) =>
         repository.Refs[FetchedRef]?.TargetIdentifier is not { } tip
             ? null
             : repository.Lookup<Commit>(tip)

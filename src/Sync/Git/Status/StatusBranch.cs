@@ -56,7 +56,7 @@ public sealed partial class StatusBranch : IDisposable
 
     private StatusAuthor Author => _repository.Options.StatusAuthor;
 
-    private bool IsCached => _lastSeen is { } seen && _time.GetElapsedTime(seen) < CacheTtl;
+    private bool IsCached => _lastSeen is { } lastSeen && _time.GetElapsedTime(lastSeen) < CacheTtl;
 
     /// <param name="directory">
     /// The folder for this branch's exclusive use, separate from the mirror. It is created if it does not exist.
@@ -78,12 +78,12 @@ public sealed partial class StatusBranch : IDisposable
         if (id.Contains('/') || !RefSelector.IsUsable(name))
         {
             throw new ArgumentException(
-                $"The ID '{Redaction.Printable(id)}' is not valid in a branch name. Use only letters, digits and hyphens.",
+                $"The ID '{Redaction.Sanitize(id)}' is not valid in a branch name. Use only letters, digits and hyphens.",
                 nameof(id)
             );
         }
 
-        if (RefSelector.Candidates(options.Ref).Contains($"refs/heads/{name}"))
+        if (RefSelector.ListCandidates(options.Ref).Contains($"refs/heads/{name}"))
         {
             throw new ArgumentException(
                 $"Cannot read manifests from {options.Ref}, because it is the status branch. Set ref to a different branch.",
@@ -91,7 +91,7 @@ public sealed partial class StatusBranch : IDisposable
             );
         }
 
-        var tip = new GitNetworkRequest
+        var tipFetch = new GitNetworkRequest
         {
             Operation = GitNetworkOperation.Fetch,
             RemoteRefs = [$"refs/heads/{name}"],
@@ -102,7 +102,12 @@ public sealed partial class StatusBranch : IDisposable
             // Fetch only the tip. Reading and writing the status needs no history, and the history grows without limit.
             IsShallow = true,
         };
-        return new(BareRepository.Open(directory, options, network, name, tip), name, time ?? TimeProvider.System, random ?? Random.Shared);
+        return new(
+            BareRepository.Open(directory, options, network, name, tipFetch),
+            name,
+            time ?? TimeProvider.System,
+            random ?? Random.Shared
+        );
     }
 
     /// <summary>
@@ -112,17 +117,17 @@ public sealed partial class StatusBranch : IDisposable
     public async Task<StatusWriteResult> WriteAsync(StatusCommit status, CancellationToken cancellationToken)
     {
         status.ThrowIfUnusable();
-        using var held = await _repository.LockAsync(cancellationToken);
+        using var lockScope = await _repository.LockAsync(cancellationToken);
         try
         {
             return await _repository.RunAsync(() => WriteLockedAsync(status, cancellationToken), cancellationToken);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return new StatusWriteResult.Failed(
                 new(
-                    (e as CorruptMirrorException)?.Kind ?? SyncErrorKind.Local,
-                    $"Cannot write the status to branch {Name} of {_repository.Options.Url}: {e.Message}"
+                    (exception as CorruptMirrorException)?.Kind ?? SyncErrorKind.Local,
+                    $"Cannot write the status to branch {Name} of {_repository.Options.Url}: {exception.Message}"
                 )
             );
         }
@@ -132,13 +137,15 @@ public sealed partial class StatusBranch : IDisposable
     {
         for (var tries = 1; ; tries++)
         {
-            if (!IsCached && await FetchAsync(cancellationToken) is { } unread)
+            if (!IsCached && await FetchAsync(cancellationToken) is { } fetchError)
             {
-                return new StatusWriteResult.Failed(unread);
+                return new StatusWriteResult.Failed(fetchError);
             }
 
-            var (parent, commit, unreadable, other) = _repository.Read(repository => Build(repository, status));
-            Conflict = other is null ? null : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"ID {other}", _repository.Options, Name);
+            var (parent, commit, tipError, otherCluster) = _repository.Read(repository => BuildDraft(repository, status));
+            Conflict = otherCluster is null
+                ? null
+                : SyncErrors.CreateWriteError(SyncErrorKind.OtherCluster, $"ID {otherCluster}", _repository.Options, Name);
             if (Conflict is not null)
             {
                 // Discard the cached branch tip. Users resolve the conflict by deleting the branch, and the next status update must detect
@@ -157,35 +164,35 @@ public sealed partial class StatusBranch : IDisposable
 
             // Invalidate the cached tip until the server responds, because a push that times out may still have succeeded.
             _lastSeen = null;
-            var reply = await PushAsync(commit, force: unreadable is not null, cancellationToken);
+            var reply = await PushAsync(commit, force: tipError is not null, cancellationToken);
             if (reply.Error is { } error)
             {
-                return Failed(error, reply.Message);
+                return CreateFailure(error, reply.Message);
             }
 
             if (!reply.Rejected)
             {
-                SetFetched(commit);
+                SetFetchedRef(commit);
                 _lastSeen = _time.GetTimestamp();
                 _written = (commit, status);
-                return new StatusWriteResult.Written(commit, tries) { Replaced = unreadable };
+                return new StatusWriteResult.Written(commit, tries) { Replaced = tipError };
             }
 
-            if (await FetchAsync(cancellationToken) is { } gone)
+            if (await FetchAsync(cancellationToken) is { } refetchError)
             {
-                return new StatusWriteResult.Failed(gone);
+                return new StatusWriteResult.Failed(refetchError);
             }
 
-            if (Fetched() == parent)
+            if (ReadFetchedRef() == parent)
             {
                 // The remote tip has not moved, so a concurrent push is not the cause. The server rejected the commit itself, and a retry
                 // would not help.
-                return Failed(SyncErrorKind.Refused, reply.Message);
+                return CreateFailure(SyncErrorKind.Refused, reply.Message);
             }
 
             if (tries == MaxTries)
             {
-                return Failed(SyncErrorKind.Contended, $"{MaxTries} attempts failed: {reply.Message}");
+                return CreateFailure(SyncErrorKind.Contended, $"{MaxTries} attempts failed: {reply.Message}");
             }
 
             await Task.Delay(FirstPause * (_random.NextDouble() * (1 << (tries - 1))), _time, cancellationToken);
@@ -198,8 +205,8 @@ public sealed partial class StatusBranch : IDisposable
     /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
     public async Task<(long Before, long After)?> PruneAsync(CancellationToken cancellationToken)
     {
-        using var held = await _repository.LockAsync(cancellationToken);
-        if (_repository.ClearIfScattered() is not { } before)
+        using var lockScope = await _repository.LockAsync(cancellationToken);
+        if (_repository.ClearIfFragmented() is not { } before)
         {
             return null;
         }
@@ -210,25 +217,25 @@ public sealed partial class StatusBranch : IDisposable
 
     public void Dispose() => _repository.Dispose();
 
-    private StatusWriteResult.Failed Failed(SyncErrorKind kind, string reason) =>
-        new(SyncErrors.Writing(kind, reason, _repository.Options, Name));
+    private StatusWriteResult.Failed CreateFailure(SyncErrorKind kind, string reason) =>
+        new(SyncErrors.CreateWriteError(kind, reason, _repository.Options, Name));
 
     /// <summary>Fetches the tip of the branch. Returns the error, or null if the fetch succeeded or the branch does not exist.</summary>
     private async Task<SyncError?> FetchAsync(CancellationToken cancellationToken)
     {
-        var reply = await _repository.FollowAsync(cancellationToken);
+        var reply = await _repository.FetchTrackedRefAsync(cancellationToken);
         switch (reply.Error)
         {
             case null:
                 break;
-            case SyncErrorKind.RefMissing when Fetched() is not null:
+            case SyncErrorKind.RefMissing when ReadFetchedRef() is not null:
                 // The remote branch was deleted. Clear the local copy, because it is shallow and lacks the history that a push would need.
                 _repository.Clear();
                 break;
             case SyncErrorKind.RefMissing:
                 break;
             case { } error:
-                return SyncErrors.Writing(error, reply.Message, _repository.Options, Name);
+                return SyncErrors.CreateWriteError(error, reply.Message, _repository.Options, Name);
         }
 
         _lastSeen = _time.GetTimestamp();
@@ -236,7 +243,7 @@ public sealed partial class StatusBranch : IDisposable
     }
 
     private Task<GitNetworkReply> PushAsync(string commit, bool force, CancellationToken cancellationToken) =>
-        _repository.CallAsync(
+        _repository.CallRemoteAsync(
             new()
             {
                 Operation = GitNetworkOperation.Push,
@@ -255,51 +262,51 @@ public sealed partial class StatusBranch : IDisposable
             return commit;
         }
 
-        var text = _repository.Read(repository => StatusCommitBuilder.Text(repository.Lookup<Commit>(commit)));
+        var text = _repository.Read(repository => StatusCommitBuilder.GetRawText(repository.Lookup<Commit>(commit)));
         var signature = await SigningKey.SignAsync(Author.SigningKeyFile, text, cancellationToken);
         return _repository.Read(repository => repository.ObjectDatabase.CreateCommitWithSignature(text, signature).Sha);
     }
 
-    private Draft Build(Repository repository, StatusCommit status)
+    private Draft BuildDraft(Repository repository, StatusCommit status)
     {
         try
         {
             return BuildOnTip(repository, status);
         }
-        catch (LibGit2SharpException e) when (IsRemoteCorrupt(e, repository))
+        catch (LibGit2SharpException exception) when (IsRemoteCorrupt(exception, repository))
         {
-            var why = $"{_unusableTip}: {Redaction.Printable(e.Message)}";
-            var anew = status with { Body = $"Recreated the branch because its tip was unreadable ({why}).\n{status.Body}" };
-            return new(_unusableTip, StatusCommitBuilder.Build(repository, null, anew, Author)!.Sha, Unreadable: why);
+            var reason = $"{_unusableTip}: {Redaction.Sanitize(exception.Message)}";
+            var recreated = status with { Body = $"Recreated the branch because its tip was unreadable ({reason}).\n{status.Body}" };
+            return new(_unusableTip, StatusCommitBuilder.Build(repository, null, recreated, Author)!.Sha, TipError: reason);
         }
     }
 
     private Draft BuildOnTip(Repository repository, StatusCommit status)
     {
-        var tip = Tip(repository);
-        var ofTip = _written is var (known, written) && known == tip?.Sha ? written : null;
-        if (ofTip is not null && status.HasFilesOf(ofTip))
+        var tip = FindTip(repository);
+        var tipStatus = _written is var (writtenTip, writtenStatus) && writtenTip == tip?.Sha ? writtenStatus : null;
+        if (tipStatus is not null && status.HasSameFiles(tipStatus))
         {
             return new(tip!.Sha);
         }
 
-        return StatusCommitBuilder.OtherCluster(repository, tip, status) is { } other
-            ? new(tip?.Sha, OtherCluster: other)
-            : new(tip?.Sha, StatusCommitBuilder.Build(repository, tip, status, Author, ofTip)?.Sha);
+        return StatusCommitBuilder.FindOtherCluster(repository, tip, status) is { } otherCluster
+            ? new(tip?.Sha, OtherCluster: otherCluster)
+            : new(tip?.Sha, StatusCommitBuilder.Build(repository, tip, status, Author, tipStatus)?.Sha);
     }
 
-    private string? Fetched() => _repository.Read(repository => repository.Refs[FetchedRef]?.TargetIdentifier);
+    private string? ReadFetchedRef() => _repository.Read(repository => repository.Refs[FetchedRef]?.TargetIdentifier);
 
-    private void SetFetched(string commit) =>
+    private void SetFetchedRef(string commit) =>
         _repository.Read(repository => repository.Refs.Add(FetchedRef, new ObjectId(commit), allowOverwrite: true).CanonicalName);
 
     /// <param name="Commit">The commit to push, or null if no push is needed.</param>
-    /// <param name="Unreadable">
+    /// <param name="TipError">
     /// The reason that the branch tip is unreadable, or null if the tip is readable. If the tip is unreadable, the new commit replaces the
     /// branch's history.
     /// </param>
     /// <param name="OtherCluster">
     /// The ID of another Kubernetes cluster whose status is on the branch, or null if there is no conflict.
     /// </param>
-    private sealed record Draft(string? Tip, string? Commit = null, string? Unreadable = null, string? OtherCluster = null);
+    private sealed record Draft(string? Tip, string? Commit = null, string? TipError = null, string? OtherCluster = null);
 }

@@ -30,7 +30,7 @@ public sealed record StatusCommit
     /// The folders whose content this commit replaces. Files in these folders are removed unless they are in <c>Files</c>. If the list is
     /// empty, no files are removed.
     /// </summary>
-    public ImmutableArray<string> Owned { get; init; } = [];
+    public ImmutableArray<string> OwnedFolders { get; init; } = [];
 
     /// <summary>
     /// The permanent ID of the Kubernetes cluster that the status describes, or null if the ID is unknown. The operator does not write to a
@@ -57,9 +57,9 @@ public sealed record StatusCommit
     }
 
     /// <summary>Returns true if this status and the other status would produce the same Git tree on the same parent commit.</summary>
-    internal bool HasFilesOf(StatusCommit other) =>
+    internal bool HasSameFiles(StatusCommit other) =>
         KubernetesCluster == other.KubernetesCluster
-        && Owned.SequenceEqual(other.Owned)
+        && OwnedFolders.SequenceEqual(other.OwnedFolders)
         && (
             ReferenceEquals(Files, other.Files)
             || (
@@ -72,20 +72,22 @@ public sealed record StatusCommit
     {
         foreach (var path in Files.Keys)
         {
-            if (EntryName.PathError(path) is { } error)
+            if (EntryName.FindPathError(path) is { } error)
             {
-                throw new ArgumentException($"The status file '{Redaction.Printable(path)}' {error}.");
+                throw new ArgumentException($"The status file '{Redaction.Sanitize(path)}' {error}.");
             }
 
-            if (Owned.Length > 0 && !Owned.Any(folder => path.StartsWith(folder + "/", StringComparison.Ordinal)))
+            if (OwnedFolders.Length > 0 && !OwnedFolders.Any(folder => path.StartsWith(folder + "/", StringComparison.Ordinal)))
             {
-                throw new ArgumentException($"The status file '{path}' must be in one of these folders: {string.Join(", ", Owned)}.");
+                throw new ArgumentException(
+                    $"The status file '{path}' must be in one of these folders: {string.Join(", ", OwnedFolders)}."
+                );
             }
         }
 
         if (SourceCommit is not null && !RefSelector.IsCommit(SourceCommit))
         {
-            throw new ArgumentException($"The source commit '{Redaction.Printable(SourceCommit)}' is not a 40-character commit SHA.");
+            throw new ArgumentException($"The source commit '{Redaction.Sanitize(SourceCommit)}' is not a 40-character commit SHA.");
         }
     }
 }

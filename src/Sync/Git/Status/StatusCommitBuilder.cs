@@ -16,23 +16,29 @@ internal static class StatusCommitBuilder
     private const string SourceTrailer = "Source-Commit: ";
     private const int MaxSubjectLength = 120;
 
-    /// <param name="ofTip">
+    /// <param name="tipStatus">
     /// The status that the tip already contains, or null if that status is unknown. Only files that differ from that status are written.
     /// </param>
     /// <returns>The unsigned commit, or null if the tip already has the desired tree.</returns>
-    public static Commit? Build(Repository repository, Commit? tip, StatusCommit status, StatusAuthor author, StatusCommit? ofTip = null)
+    public static Commit? Build(
+        Repository repository,
+        Commit? tip,
+        StatusCommit status,
+        StatusAuthor author,
+        StatusCommit? tipStatus = null
+    )
     {
-        var tree = BuildTree(repository, tip, status, ofTip);
+        var tree = BuildTree(repository, tip, status, tipStatus);
         if (tip?.Tree.Id == tree.Id)
         {
             return null;
         }
 
-        var who = new Signature(author.Name, author.Email, Time(tip, status));
+        var signature = new Signature(author.Name, author.Email, GetCommitTime(tip, status));
         return repository.ObjectDatabase.CreateCommit(
-            who,
-            who,
-            Message(status, tip),
+            signature,
+            signature,
+            FormatMessage(status, tip),
             tree,
             tip is null ? [] : [tip],
             prettifyMessage: false
@@ -40,39 +46,42 @@ internal static class StatusCommitBuilder
     }
 
     /// <summary>Returns the raw text of a commit, which is the payload to sign.</summary>
-    public static string Text(Commit commit) =>
+    public static string GetRawText(Commit commit) =>
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
     /// <summary>
     /// Checks whether the status branch belongs to a different Kubernetes cluster than the new status does. Returns the ID of that other
     /// cluster, or null if there is no conflict.
     /// </summary>
-    public static string? OtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
-        status.KubernetesCluster is { } own
+    public static string? FindOtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
+        status.KubernetesCluster is { } clusterId
         && tip?[ClusterFile] is { Mode: Mode.NonExecutableFile, Target: Blob blob }
         && repository.ObjectDatabase.RetrieveObjectMetadata(blob.Id) is { Size: < 1024 }
-        && blob.GetContentText().Trim() is { Length: > 0 } written
-        && !IsSameWriter(written, own)
-            ? Redaction.Printable(written)
+        && blob.GetContentText().Trim() is { Length: > 0 } storedId
+        && !IsSameWriter(storedId, clusterId)
+            ? Redaction.Sanitize(storedId)
             : null;
 
     /// <summary>
     /// Returns true if two Kubernetes cluster IDs refer to the same operator. An ID has the form <c>CLUSTER</c> or <c>CLUSTER SHARD</c>. An
     /// ID without a shard name matches every shard of the same cluster.
     /// </summary>
-    private static bool IsSameWriter(string one, string other) => one == other || one == other.Split(' ')[0] || one.Split(' ')[0] == other;
+    private static bool IsSameWriter(string first, string second) =>
+        first == second || first == second.Split(' ')[0] || first.Split(' ')[0] == second;
 
-    private static Tree BuildTree(Repository repository, Commit? tip, StatusCommit status, StatusCommit? ofTip)
+    private static Tree BuildTree(Repository repository, Commit? tip, StatusCommit status, StatusCommit? tipStatus)
     {
         var definition = tip is null ? new TreeDefinition() : TreeDefinition.From(tip.Tree);
-        var there =
-            ofTip is not null && ofTip.Owned.SequenceEqual(status.Owned) ? ofTip.Files : ImmutableSortedDictionary<string, string>.Empty;
-        foreach (var gone in FindPathsToRemove(status, there))
+        var tipFiles =
+            tipStatus is not null && tipStatus.OwnedFolders.SequenceEqual(status.OwnedFolders)
+                ? tipStatus.Files
+                : ImmutableSortedDictionary<string, string>.Empty;
+        foreach (var stalePath in FindPathsToRemove(status, tipFiles))
         {
-            definition.Remove(gone);
+            definition.Remove(stalePath);
         }
 
-        foreach (var (path, content) in status.Files.Where(file => there.GetValueOrDefault(file.Key) != file.Value))
+        foreach (var (path, content) in status.Files.Where(file => tipFiles.GetValueOrDefault(file.Key) != file.Value))
         {
             Add(path, content);
         }
@@ -88,26 +97,26 @@ internal static class StatusCommitBuilder
             definition.Add(path, repository.ObjectDatabase.Write<Blob>(Encoding.UTF8.GetBytes(content)), Mode.NonExecutableFile);
     }
 
-    /// <param name="there">
+    /// <param name="tipFiles">
     /// The files in the branch tip, or an empty dictionary if those files are unknown. With an empty dictionary, all folders in
     /// <c>StatusCommit.Owned</c> are rewritten.
     /// </param>
-    private static IEnumerable<string> FindPathsToRemove(StatusCommit status, ImmutableSortedDictionary<string, string> there)
+    private static IEnumerable<string> FindPathsToRemove(StatusCommit status, ImmutableSortedDictionary<string, string> tipFiles)
     {
-        if (there.IsEmpty)
+        if (tipFiles.IsEmpty)
         {
-            return status.Owned;
+            return status.OwnedFolders;
         }
 
-        return status.Owned.IsEmpty ? [] : there.Keys.Where(path => !status.Files.ContainsKey(path));
+        return status.OwnedFolders.IsEmpty ? [] : tipFiles.Keys.Where(path => !status.Files.ContainsKey(path));
     }
 
     // A commit must not be older than its parent, even with clock skew, because Git's history walks rely on that order.
-    private static DateTimeOffset Time(Commit? tip, StatusCommit status)
+    private static DateTimeOffset GetCommitTime(Commit? tip, StatusCommit status)
     {
-        var written = DateTimeOffset.FromUnixTimeSeconds(status.Time.ToUnixTimeSeconds());
-        var parent = tip?.Committer.When.ToUniversalTime() ?? written;
-        return parent > written ? parent : written;
+        var statusTime = DateTimeOffset.FromUnixTimeSeconds(status.Time.ToUnixTimeSeconds());
+        var parentTime = tip?.Committer.When.ToUniversalTime() ?? statusTime;
+        return parentTime > statusTime ? parentTime : statusTime;
     }
 
     private static string? ReadSourceCommit(Commit? tip) =>
@@ -117,9 +126,9 @@ internal static class StatusCommitBuilder
             .Select(line => line[SourceTrailer.Length..])
             .LastOrDefault(line => RefSelector.IsCommit(line));
 
-    private static string Message(StatusCommit status, Commit? tip)
+    private static string FormatMessage(StatusCommit status, Commit? tip)
     {
-        var subject = Redaction.Printable(status.Subject);
+        var subject = Redaction.Sanitize(status.Subject);
         var message = new StringBuilder(subject.Length <= MaxSubjectLength ? subject : subject[..MaxSubjectLength] + "…").Append("\n\n");
         if (status.Body.Length > 0)
         {

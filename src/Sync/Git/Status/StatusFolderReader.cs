@@ -7,10 +7,10 @@ namespace GitOpsOperator.Sync.Git.Status;
 /// small Git tree can reference the same file or folder many times and expand to a huge size. This class therefore skips content that
 /// exceeds fixed limits. The operator's own status files are far below those limits.
 /// </summary>
-/// <param name="spend">
+/// <param name="chargeBytes">
 /// A callback that receives each file's in-memory size in bytes before the file is read. The callback can throw to abort the read.
 /// </param>
-internal sealed class StatusFolderReader(Repository repository, Action<long> spend)
+internal sealed class StatusFolderReader(Repository repository, Action<long> chargeBytes)
 {
     private const int MaxDepth = 4;
     private const int MaxFiles = 10_000;
@@ -26,11 +26,11 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> spe
     /// <param name="folder">The folder to read, or null if the branch has no such folder.</param>
     public IReadOnlyDictionary<string, string> Read(TreeEntry? folder)
     {
-        Collect(folder);
+        CollectEntry(folder);
         return _files;
     }
 
-    private void Collect(TreeEntry? entry)
+    private void CollectEntry(TreeEntry? entry)
     {
         _entries++;
         switch (entry?.Target)
@@ -38,17 +38,17 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> spe
             case Tree tree when entry.Path.Count(letter => letter == '/') < MaxDepth:
                 foreach (var child in tree.TakeWhile(_ => _files.Count < MaxFiles && _entries < MaxEntries))
                 {
-                    Collect(child);
+                    CollectEntry(child);
                 }
 
                 break;
             case Blob blob when entry.Mode == Mode.NonExecutableFile:
-                Collect(entry.Path, blob);
+                CollectFile(entry.Path, blob);
                 break;
         }
     }
 
-    private void Collect(string path, Blob blob)
+    private void CollectFile(string path, Blob blob)
     {
         // Read the size from the object's header, because accessing any Blob property loads the whole blob. A missing object causes an
         // error when it is read.
@@ -59,7 +59,7 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> spe
         }
 
         _bytes += size;
-        spend((size + path.Length) * sizeof(char));
+        chargeBytes((size + path.Length) * sizeof(char));
         if (!blob.IsBinary)
         {
             _files[path.Replace('\\', '/')] = blob.GetContentText();

@@ -20,16 +20,18 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
             return [set];
         }
 
-        var spec = set.Manifest.At("spec");
+        var spec = set.Manifest.Find("spec");
         if (tree.IsFirstVersion)
         {
             matcher.Skip(set.Manifest, "", "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2");
             return [];
         }
 
-        var generators = new SetGenerators(tree, matcher, new(spec.IsTrue("goTemplate"), Spend));
-        return from generator in spec.Items("generators").DefaultIfEmpty(YamlTrees.Mapping(set.Manifest.Location))
-            let template = generator.Entries().Aggregate(spec.At("template"), (merged, entry) => Merge(merged, entry.Value.At("template")))
+        var generators = new SetGenerators(tree, matcher, new(spec.IsTrue("goTemplate"), ChargeCharacters));
+        return from generator in spec.GetItems("generators").DefaultIfEmpty(YamlTrees.ToMapping(set.Manifest.Location))
+            let template = generator
+                .GetEntries()
+                .Aggregate(spec.Find("template"), (merged, entry) => Merge(merged, entry.Value.Find("template")))
             from parameters in generators.Generate(generator)
             select CreateApplication(set, template, parameters);
     }
@@ -38,13 +40,13 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
     {
         var location = set.Manifest.Location;
         var unresolved = new HashSet<string>();
-        var spec = YamlTrees.Mapping(location, UsedFields.Select(name => (name, template.At("spec", name))));
-        var name = parameters.Render(YamlTrees.Scalar(location, template.Text("metadata", "name")), []);
-        var application = YamlTrees.Mapping(
+        var spec = YamlTrees.ToMapping(location, UsedFields.Select(name => (name, template.Find("spec", name))));
+        var name = parameters.Render(YamlTrees.ToScalar(location, template.GetText("metadata", "name")), []);
+        var application = YamlTrees.ToMapping(
             location,
-            ("apiVersion", set.Manifest.At("apiVersion")),
-            ("kind", YamlTrees.Scalar(location, "Application")),
-            ("metadata", YamlTrees.Mapping(location, ("name", name), ("namespace", set.Manifest.At("metadata", "namespace")))),
+            ("apiVersion", set.Manifest.Find("apiVersion")),
+            ("kind", YamlTrees.ToScalar(location, "Application")),
+            ("metadata", YamlTrees.ToMapping(location, ("name", name), ("namespace", set.Manifest.Find("metadata", "namespace")))),
             ("spec", parameters.Render(spec, unresolved))
         );
         return new(application, set.Inputs, [.. unresolved.Take(100)])
@@ -57,7 +59,7 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
     /// <summary>Most patches only set labels or the sync policy, which do not affect the manifests.</summary>
     private static string? ExplainPatch(DeliveryManifest set)
     {
-        var words = set.Manifest.Text("spec", "templatePatch").Split([' ', '\n', ':', '"', '\'', '{', '}', ',']);
+        var words = set.Manifest.GetText("spec", "templatePatch").Split([' ', '\n', ':', '"', '\'', '{', '}', ',']);
         return words.Intersect([.. UsedFields, "toYaml", "toJson"]).Any()
             ? "templatePatch may change the source or destination, and the operator cannot evaluate it. Move those fields to the template"
             : null;
@@ -66,19 +68,19 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
     /// <summary>The fields of a generator's template take precedence unless they are empty.</summary>
     private YamlNode? Merge(YamlNode? template, YamlNode? overrides)
     {
-        Spend(template.Entries().Count * (long)overrides.Entries().Count);
+        ChargeCharacters(template.GetEntries().Count * (long)overrides.GetEntries().Count);
         return (template, overrides) switch
         {
             (YamlMapping mapping, YamlMapping fields) => fields.Entries.Aggregate(
                 mapping,
-                (merged, entry) => merged.With(entry.Key.Text, Merge(mapping[entry.Key.Text], entry.Value.At()))
+                (merged, entry) => merged.With(entry.Key.Text, Merge(mapping[entry.Key.Text], entry.Value.Find()))
             ),
             (_, null or YamlScalar { Text: "" } or YamlSequence { Items: [] }) => template,
             _ => overrides,
         };
     }
 
-    private void Spend(long characters)
+    private void ChargeCharacters(long characters)
     {
         if ((_characters += characters) > MaxCharacters)
         {

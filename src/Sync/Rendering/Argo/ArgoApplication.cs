@@ -20,24 +20,27 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     public List<ManifestSource> ToSources(DeliveryManifest delivery)
     {
         var application = delivery.Manifest;
-        var listed = application.Items("spec", "sources") is { Count: > 0 } several
-            ? several
-            : [application.At("spec", "source") ?? application];
+        var sourceNodes = application.GetItems("spec", "sources") is { Count: > 0 } items
+            ? items
+            : [application.Find("spec", "source") ?? application];
 
-        listed.ForEach(ClaimValuesFiles);
-        foreach (var chart in listed.Select(source => source.Text("chart")).Where(chart => chart.Length > 0))
+        sourceNodes.ForEach(ClaimValuesFiles);
+        foreach (var chart in sourceNodes.Select(source => source.GetText("chart")).Where(chart => chart.Length > 0))
         {
             matcher.Skipped.Add(
-                new(SourceMatcher.IdOf(application), chart, HelmCharts.Warn(application.Location, chart, tree.Filter)) { IsExternal = true }
+                new(SourceMatcher.GetId(application), chart, HelmCharts.CreateWarning(application.Location, chart, tree.Filter))
+                {
+                    IsExternal = true,
+                }
             );
         }
 
-        matcher.Claim(application.Text("spec", "sourceHydrator", "drySource", "path"));
+        matcher.Claim(application.GetText("spec", "sourceHydrator", "drySource", "path"));
 
         // Skip sources that are not manifest folders. A source with a chart field refers to a Helm repository. A source without a path
         // field only provides values files for Helm.
-        var folders = listed
-            .Where(source => source.Text("chart").Length == 0 && (listed.Count == 1 || source.At("path") is not null))
+        var folders = sourceNodes
+            .Where(source => source.GetText("chart").Length == 0 && (sourceNodes.Count == 1 || source.Find("path") is not null))
             .ToList();
         var sources = folders.Select(source => ToSource(delivery, source)).OfType<ManifestSource>();
 
@@ -49,45 +52,47 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     /// <summary>A path that starts with a reference to another source, such as <c>$values/</c>, is relative to the root.</summary>
     private void ClaimValuesFiles(YamlNode source)
     {
-        foreach (var file in source.Items("helm", "valueFiles").Select(item => item.Text()).Where(file => !FolderClaims.IsTemplated(file)))
+        foreach (
+            var file in source.GetItems("helm", "valueFiles").Select(item => item.GetText()).Where(file => !FolderClaims.IsTemplated(file))
+        )
         {
-            matcher.Claim(file.Split('/', 2) is ["" or ['$', ..], var fromRoot] ? fromRoot : $"{source.Text("path")}/{file}");
+            matcher.Claim(file.Split('/', 2) is ["" or ['$', ..], var rootPath] ? rootPath : $"{source.GetText("path")}/{file}");
         }
     }
 
     private static string? FindUnresolved(DeliveryManifest delivery, YamlNode source)
     {
-        YamlNode?[] settings = delivery.IsGenerated ? [source, delivery.Manifest.At("spec", "destination")] : [];
+        YamlNode?[] settings = delivery.IsGenerated ? [source, delivery.Manifest.Find("spec", "destination")] : [];
         return delivery.UnresolvedExpressions.FirstOrDefault(IsUsed) is { } unresolved
-            ? $"the operator cannot evaluate {DisplayText.Quoted(unresolved)}. Use only plain references to the generator's parameters"
+            ? $"the operator cannot evaluate {DisplayText.Quote(unresolved)}. Use only plain references to the generator's parameters"
             : null;
 
         bool IsUsed(string expression) =>
             settings.Any(node =>
-                YamlScalars.Below(node, "", text => text.Contains(expression, StringComparison.Ordinal), ["helm", "plugin"]).Count > 0
+                YamlScalars.Find(node, "", text => text.Contains(expression, StringComparison.Ordinal), ["helm", "plugin"]).Count > 0
             );
     }
 
     private string? FindObstacle(YamlMapping application, YamlNode source)
     {
-        var destination = application.Text("spec", "destination", "server") + application.Text("spec", "destination", "name");
+        var destination = application.GetText("spec", "destination", "server") + application.GetText("spec", "destination", "name");
         if (!IsThisCluster(destination))
         {
-            return $"the destination is {DisplayText.Quoted(destination)}. If that is the Kubernetes cluster where the operator runs, "
+            return $"the destination is {DisplayText.Quote(destination)}. If that is the Kubernetes cluster where the operator runs, "
                 + "list all names of that cluster in argoDestinations, or pass each to validate with --argo-destination";
         }
 
-        if (application.At("spec", "sourceHydrator") is not null)
+        if (application.Find("spec", "sourceHydrator") is not null)
         {
             return "spec.sourceHydrator is not supported. Configure the operator to read the hydrated branch instead";
         }
 
-        if (source.At("plugin") is not null)
+        if (source.Find("plugin") is not null)
         {
             return "the Application uses a plugin, which the operator does not run";
         }
 
-        return HasSettings(source.At("helm")) ? HelmObstacle : null;
+        return HasSettings(source.Find("helm")) ? HelmObstacle : null;
     }
 
     /// <summary>
@@ -97,9 +102,8 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     private bool IsThisCluster(string destination) =>
         matcher
             .Identity.ArgoDestinations.DefaultIfEmpty(InCluster)
-            .Any(configured =>
-                destination == configured
-                || (IsInCluster(destination) && (tree.IsFirstVersion ? configured == InCluster : IsInCluster(configured)))
+            .Any(name =>
+                destination == name || (IsInCluster(destination) && (tree.IsFirstVersion ? name == InCluster : IsInCluster(name)))
             );
 
     private static bool IsInCluster(string destination) =>
@@ -110,20 +114,22 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     /// {recurse: false}</c>.
     /// </summary>
     private static bool HasSettings(YamlNode? block) =>
-        block.Items().Count > 0 || block.Text() is not ("" or "false") || block.Entries().Exists(entry => HasSettings(entry.Value));
+        block.GetItems().Count > 0
+        || block.GetText() is not ("" or "false")
+        || block.GetEntries().Exists(entry => HasSettings(entry.Value));
 
     private ManifestSource? ToSource(DeliveryManifest delivery, YamlNode source)
     {
         var application = delivery.Manifest;
-        var path = source.Text("path");
+        var path = source.GetText("path");
         var obstacle = delivery.Obstacle ?? FindUnresolved(delivery, source) ?? FindObstacle(application, source);
-        var url = source.Text("repoURL");
+        var url = source.GetText("repoURL");
         if (FolderClaims.IsTemplated(url))
         {
             matcher.Claim(path);
         }
 
-        if (matcher.FindFolder(application, path, url, source.Text("targetRevision"), obstacle) is not { } folder)
+        if (matcher.FindFolder(application, path, url, source.GetText("targetRevision"), obstacle) is not { } folder)
         {
             return null;
         }
@@ -134,14 +140,14 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
             matcher.Skip(
                 application,
                 path,
-                $"{DisplayText.Quoted(path)} is not a folder of this repository. Create it, or exclude it in the generator"
+                $"{DisplayText.Quote(path)} is not a folder of this repository. Create it, or exclude it in the generator"
             );
             return null;
         }
 
         var entry = tree.Find(tree.IsFirstVersion ? folder : tree.Resolve("", folder, []).Path);
         var hasKustomization = entry is not null && Kustomization.FindFileName(entry) is not null;
-        var isDirectory = HasSettings(source.At("directory"));
+        var isDirectory = HasSettings(source.Find("directory"));
         if (!hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null)
         {
             matcher.SkipOwn(application, path, HelmObstacle);
@@ -149,19 +155,19 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         }
 
         WarnOfUnsupportedFiles(application, folder);
-        var location = (source.At("path") ?? source).Location;
-        var common = new ManifestSource(folder, location)
+        var location = (source.Find("path") ?? source).Location;
+        var baseSource = new ManifestSource(folder, location)
         {
-            DefaultNamespace = application.At("spec", "destination", "namespace") as YamlScalar,
+            DefaultNamespace = application.Find("spec", "destination", "namespace") as YamlScalar,
         };
         return hasKustomization && !isDirectory
-            ? common with
+            ? baseSource with
             {
-                Overrides = ReadOverrides(source.At("kustomize"), folder, location),
+                Overrides = ReadOverrides(source.Find("kustomize"), folder, location),
             }
-            : common with
+            : baseSource with
             {
-                Directory = ReadDirectory(source.At("directory")),
+                Directory = ReadDirectory(source.Find("directory")),
             };
     }
 
@@ -175,53 +181,53 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         {
             matcher.Warn(
                 application,
-                $"is rendered without {DisplayText.Quoted(unsupported)}, because Jsonnet and parameter override files are not supported"
+                $"is rendered without {DisplayText.Quote(unsupported)}, because Jsonnet and parameter override files are not supported"
             );
         }
     }
 
     private static DirectorySelection ReadDirectory(YamlNode? directory)
     {
-        var include = directory.Text("include") is { Length: > 0 } pattern ? ArgoGlob.Compile(pattern) : _ => true;
-        var exclude = ArgoGlob.Compile(directory.Text("exclude"));
+        var include = directory.GetText("include") is { Length: > 0 } pattern ? ArgoGlob.Compile(pattern) : _ => true;
+        var exclude = ArgoGlob.Compile(directory.GetText("exclude"));
         return new(directory.IsTrue("recurse"), path => include(path) && !exclude(path), $"directory {FlowYaml.Write(directory)}");
     }
 
     private YamlMapping ReadOverrides(YamlNode? options, string folder, SourceLocation location)
     {
         var includesSelectors = new YamlScalar(location, options.IsTrue("labelWithoutSelector") ? "false" : "true", plain: true);
-        var labels = options.At("commonLabels") is { } pairs
-            ? YamlTrees.Sequence(location, YamlTrees.Mapping(location, ("pairs", pairs), ("includeSelectors", includesSelectors)))
+        var labels = options.Find("commonLabels") is { } pairs
+            ? YamlTrees.ToSequence(location, YamlTrees.ToMapping(location, ("pairs", pairs), ("includeSelectors", includesSelectors)))
             : null;
         return ManifestSource.CreateOverrides(
             location,
-            ("namespace", options.At("namespace")),
-            ("namePrefix", options.At("namePrefix")),
-            ("nameSuffix", options.At("nameSuffix")),
-            ("patches", options.At("patches")),
-            ("images", YamlTrees.Sequence(location, options.Items("images").Select(ReadImage))),
+            ("namespace", options.Find("namespace")),
+            ("namePrefix", options.Find("namePrefix")),
+            ("nameSuffix", options.Find("nameSuffix")),
+            ("patches", options.Find("patches")),
+            ("images", YamlTrees.ToSequence(location, options.GetItems("images").Select(ReadImage))),
             ("components", ManifestSource.ReadComponents(tree, folder, options)),
             ("labels", labels),
-            ("commonAnnotations", options.At("commonAnnotations"))
+            ("commonAnnotations", options.Find("commonAnnotations"))
         );
     }
 
     /// <summary>Parses <c>[NAME=]IMAGE[:TAG][@DIGEST]</c>, the argument of <c>kustomize edit set image</c>.</summary>
     private static YamlMapping ReadImage(YamlNode node)
     {
-        var sides = node.Text().Split('=', 2);
-        var digested = sides[^1].Split('@', 2);
-        var colon = digested[0].LastIndexOf(':');
-        var hasTag = colon > digested[0].LastIndexOf('/');
-        var image = hasTag ? digested[0][..colon] : digested[0];
-        return YamlTrees.Mapping(
+        var sides = node.GetText().Split('=', 2);
+        var digestParts = sides[^1].Split('@', 2);
+        var colon = digestParts[0].LastIndexOf(':');
+        var hasTag = colon > digestParts[0].LastIndexOf('/');
+        var image = hasTag ? digestParts[0][..colon] : digestParts[0];
+        return YamlTrees.ToMapping(
             node.Location,
-            ("name", Text(sides.Length > 1 ? sides[0] : image)),
-            ("newName", sides.Length > 1 ? Text(image) : null),
-            ("newTag", hasTag ? Text(digested[0][(colon + 1)..]) : null),
-            ("digest", digested.Length > 1 ? Text(digested[1]) : null)
+            ("name", ToScalar(sides.Length > 1 ? sides[0] : image)),
+            ("newName", sides.Length > 1 ? ToScalar(image) : null),
+            ("newTag", hasTag ? ToScalar(digestParts[0][(colon + 1)..]) : null),
+            ("digest", digestParts.Length > 1 ? ToScalar(digestParts[1]) : null)
         );
 
-        YamlScalar Text(string text) => YamlTrees.Scalar(node.Location, text);
+        YamlScalar ToScalar(string text) => YamlTrees.ToScalar(node.Location, text);
     }
 }

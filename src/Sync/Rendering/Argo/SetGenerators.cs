@@ -13,49 +13,53 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
 {
     public IEnumerable<SetParameters> Generate(YamlNode generator)
     {
-        var entry = generator.Entries().Find(entry => entry.Key.Text != "selector");
+        var entry = generator.GetEntries().Find(entry => entry.Key.Text != "selector");
         var settings = inherited.Render(entry?.Value ?? generator, []);
-        var generated = entry?.Key.Text switch
+        var parameterSets = entry?.Key.Text switch
         {
-            "list" when settings.At("elementsYaml") is not null => [Reject(inherited, "list.elementsYaml")],
-            "list" => settings.Items("elements").Select(element => inherited.Add("", element)),
+            "list" when settings.Find("elementsYaml") is not null => [MarkUnsupported(inherited, "list.elementsYaml")],
+            "list" => settings.GetItems("elements").Select(element => inherited.Add("", element)),
             "git" => GenerateFromGit(settings)
-                .Select(parameters => parameters.Add("values", settings.At("values") is { } values ? parameters.Render(values, []) : null)),
-            "matrix" when settings.Items("generators") is [var first, var second] => Generate(first)
+                .Select(parameters =>
+                    parameters.Add("values", settings.Find("values") is { } values ? parameters.Render(values, []) : null)
+                ),
+            "matrix" when settings.GetItems("generators") is [var first, var second] => Generate(first)
                 .SelectMany(outer => new SetGenerators(tree, matcher, outer).Generate(second)),
             var name => settings
-                .Items("generators")
+                .GetItems("generators")
                 .SelectMany(Generate)
-                .DefaultIfEmpty(inherited.Add("values", settings.At("values")))
-                .Select(parameters => Reject(parameters, name ?? "")),
+                .DefaultIfEmpty(inherited.Add("values", settings.Find("values")))
+                .Select(parameters => MarkUnsupported(parameters, name ?? "")),
         };
-        return generator.Entries("selector") is [] ? generated : generated.Select(parameters => Reject(parameters, "selector"));
+        return generator.GetEntries("selector") is []
+            ? parameterSets
+            : parameterSets.Select(parameters => MarkUnsupported(parameters, "selector"));
     }
 
-    private static SetParameters Reject(SetParameters parameters, string feature) =>
+    private static SetParameters MarkUnsupported(SetParameters parameters, string feature) =>
         parameters with
         {
             Obstacle =
-                $"its ApplicationSet uses {DisplayText.Quoted(feature)}, but only list, git.directories and matrix generators are "
+                $"its ApplicationSet uses {DisplayText.Quote(feature)}, but only list, git.directories and matrix generators are "
                 + $"supported. {SourceMatcher.Workaround}",
         };
 
     private IEnumerable<SetParameters> GenerateFromGit(YamlNode git)
     {
-        var (url, prefix) = (git.Text("repoURL"), git.Text("pathParamPrefix"));
-        var patterns = git.Items("directories").ToLookup(item => item.IsTrue("exclude"), item => item.Text("path"));
+        var (url, prefix) = (git.GetText("repoURL"), git.GetText("pathParamPrefix"));
+        var patterns = git.GetItems("directories").ToLookup(item => item.IsTrue("exclude"), item => item.GetText("path"));
         if (patterns.Count == 0)
         {
-            return Guess(
-                Reject(inherited, "git.files"),
-                git.Items("files").Select(item => TreePath.Parent(item.Text("path"))).DefaultIfEmpty("*")
+            return GuessParameters(
+                MarkUnsupported(inherited, "git.files"),
+                git.GetItems("files").Select(item => TreePath.GetParent(item.GetText("path"))).DefaultIfEmpty("*")
             );
         }
 
         var obstacle =
             inherited.Obstacle
             ?? matcher.ExplainOtherRepository(url)
-            ?? matcher.ExplainOtherRevision(git.Text("revision"))
+            ?? matcher.ExplainOtherRevision(git.GetText("revision"))
             ?? (
                 patterns.SelectMany(group => group).Any(FolderClaims.IsTemplated)
                     ? "the operator cannot evaluate a directory pattern. Use a literal pattern"
@@ -64,13 +68,19 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
         var folders = obstacle is null ? patterns[false].SelectMany(FindFolders).ToList() : [];
         if (obstacle is not null || (folders is [] && !matcher.Identity.HasUrl(url)))
         {
-            return Guess(inherited with { Obstacle = obstacle ?? "cannot confirm that the source is this repository" }, patterns[false]);
+            return GuessParameters(
+                inherited with
+                {
+                    Obstacle = obstacle ?? "cannot confirm that the source is this repository",
+                },
+                patterns[false]
+            );
         }
 
         folders.ForEach(matcher.Claim);
         return folders.Except(patterns[true].SelectMany(FindFolders)).Select(folder => inherited.AddFolder(prefix, folder));
 
-        IEnumerable<SetParameters> Guess(SetParameters parameters, IEnumerable<string> globs) =>
+        IEnumerable<SetParameters> GuessParameters(SetParameters parameters, IEnumerable<string> globs) =>
             globs.Select(glob =>
                 parameters.AddFolder(
                     prefix,
@@ -88,7 +98,7 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
                 pattern
                     .Split('/')
                     .Aggregate<string, List<string>>([root], FindChildren)
-                    .ConvertAll(folder => TreePath.Relative(root, folder))
+                    .ConvertAll(folder => TreePath.GetRelative(root, folder))
             )
             .FirstOrDefault(folders => folders.Count > 0)
         ?? [];
@@ -96,12 +106,12 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
     private List<string> FindChildren(List<string> parents, string segment)
     {
         var isMatch = ArgoGlob.Compile(segment.Replace("{", "\\{", StringComparison.Ordinal).Replace("[^", "[!", StringComparison.Ordinal));
-        tree.Spend(0);
+        tree.ChargeBytes(0);
         return
         [
             .. from parent in parents
             from entry in tree.Find(parent)!.Entries
-            let path = TreePath.Child(parent, entry.Name)
+            let path = TreePath.GetChild(parent, entry.Name)
             where
                 !entry.Name.StartsWith('.')
                 && isMatch(entry.Name)

@@ -6,8 +6,8 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Argo;
 
 /// <summary>The parameters that a generator produces for one Application.</summary>
-/// <param name="Spend">Receives the size of all generated data, and throws if it exceeds a limit.</param>
-internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Spend)
+/// <param name="Charge">Receives the size of all generated data, and throws if it exceeds a limit.</param>
+internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Charge)
 {
     private const int NodeSize = 32;
 
@@ -19,14 +19,16 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Spe
     /// <summary>Adds a value and its nested fields. As in a matrix generator, an earlier value takes precedence.</summary>
     public SetParameters Add(string name, YamlNode? value)
     {
-        Spend(NodeSize + name.Length);
+        Charge(NodeSize + name.Length);
         return value switch
         {
             YamlMapping mapping => mapping.Entries.Aggregate(
                 this,
-                (all, entry) => all.Add($"{name}.{entry.Key.Text}".TrimStart('.'), entry.Value)
+                (parameters, entry) => parameters.Add($"{name}.{entry.Key.Text}".TrimStart('.'), entry.Value)
             ),
-            YamlSequence list => list.Items.Index().Aggregate(this, (all, entry) => all.Add($"{name}[{entry.Index}]", entry.Item)),
+            YamlSequence list => list
+                .Items.Index()
+                .Aggregate(this, (parameters, entry) => parameters.Add($"{name}[{entry.Index}]", entry.Item)),
             YamlScalar { Type: not ScalarType.Null } scalar => Add(name, scalar.Text),
             _ => this,
         };
@@ -36,36 +38,39 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Spe
     public SetParameters AddFolder(string prefix, string folder)
     {
         var name = $"{prefix}.path".TrimStart('.');
-        var basename = TreePath.Name(folder);
+        var basename = TreePath.GetName(folder);
         var normalized = FolderClaims.IsTemplated(basename)
             ? basename
             : string.Concat(
                     basename.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter == '.' ? char.ToLowerInvariant(letter) : '-')
                 )
                 .Trim('-', '.');
-        var named = Add(IsGoTemplate ? $"{name}.path" : name, folder)
+        var withNames = Add(IsGoTemplate ? $"{name}.path" : name, folder)
             .Add($"{name}.basename", basename)
             .Add($"{name}.basenameNormalized", normalized);
         return TreePath
             .Split(folder)
             .Index()
-            .Aggregate(named, (all, segment) => all.Add($"{name}{(IsGoTemplate ? ".segments" : "")}[{segment.Index}]", segment.Item));
+            .Aggregate(
+                withNames,
+                (parameters, segment) => parameters.Add($"{name}{(IsGoTemplate ? ".segments" : "")}[{segment.Index}]", segment.Item)
+            );
     }
 
     /// <param name="unresolved">Receives the expressions that are not plain references to parameters. They stay in the result.</param>
     public YamlNode Render(YamlNode node, HashSet<string> unresolved)
     {
-        Spend(NodeSize + node.Text().Length);
+        Charge(NodeSize + node.GetText().Length);
         return node switch
         {
-            YamlMapping mapping => YamlTrees.Mapping(
+            YamlMapping mapping => YamlTrees.ToMapping(
                 node.Location,
-                mapping.Entries.Select(entry => (Render(entry.Key, unresolved).Text(), (YamlNode?)Render(entry.Value, unresolved)))
+                mapping.Entries.Select(entry => (Render(entry.Key, unresolved).GetText(), (YamlNode?)Render(entry.Value, unresolved)))
             ),
-            YamlSequence list => YamlTrees.Sequence(node.Location, list.Items.Select(item => Render(item, unresolved))),
-            YamlScalar scalar when Expression().IsMatch(scalar.Text) => YamlTrees.Scalar(
+            YamlSequence list => YamlTrees.ToSequence(node.Location, list.Items.Select(item => Render(item, unresolved))),
+            YamlScalar scalar when ExpressionPattern().IsMatch(scalar.Text) => YamlTrees.ToScalar(
                 node.Location,
-                Expression().Replace(scalar.Text, Evaluate)
+                ExpressionPattern().Replace(scalar.Text, Evaluate)
             ),
             _ => node,
         };
@@ -73,15 +78,15 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Spe
         string Evaluate(Match expression)
         {
             var value = Values.GetValueOrDefault(ToName(expression.Groups["body"].Value.Trim()), expression.Value);
-            Spend(value.Length);
-            unresolved.UnionWith(Expression().Matches(value).Select(match => match.Value));
+            Charge(value.Length);
+            unresolved.UnionWith(ExpressionPattern().Matches(value).Select(match => match.Value));
             return value;
         }
     }
 
     private SetParameters Add(string name, string value)
     {
-        Spend(NodeSize);
+        Charge(NodeSize);
         return Values.ContainsKey(name) ? this : this with { Values = Values.Add(name, value) };
     }
 
@@ -97,5 +102,5 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Spe
 
     /// <summary>Also matches the start of an expression that is unclosed or contains braces.</summary>
     [GeneratedRegex(@"\{\{(?:(?<body>[^{}]*)\}\})?", RegexOptions.CultureInvariant)]
-    private static partial Regex Expression();
+    private static partial Regex ExpressionPattern();
 }

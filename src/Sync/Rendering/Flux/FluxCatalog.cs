@@ -30,11 +30,13 @@ internal sealed class FluxCatalog(FluxCatalog? previous)
             VariableSourceNames.Add(name);
         }
 
-        return previous?.FindOwn(kind, @namespace, name) is { Count: > 0 } earlier ? earlier : FindOwn(kind, @namespace, name);
+        return previous?.FindInThisPass(kind, @namespace, name) is { Count: > 0 } manifests
+            ? manifests
+            : FindInThisPass(kind, @namespace, name);
     }
 
-    private List<DeliveryManifest> FindOwn(string kind, string @namespace, string name) =>
+    private List<DeliveryManifest> FindInThisPass(string kind, string @namespace, string name) =>
         _manifests
             .GetValueOrDefault((kind, name), [])
-            .FindAll(one => one.Namespace == @namespace || one.Namespace == "" || @namespace == "");
+            .FindAll(manifest => manifest.Namespace == @namespace || manifest.Namespace == "" || @namespace == "");
 }

@@ -44,9 +44,12 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         }
 
         RejectMisplacedFields(manifest);
-        if ((manifest.At("spec", "patchesStrategicMerge") ?? manifest.At("spec", "patchesJson6902")) is { } removed)
+        if ((manifest.Find("spec", "patchesStrategicMerge") ?? manifest.Find("spec", "patchesJson6902")) is { } legacyPatches)
         {
-            throw new BuildException(removed.Location, "this patch field was removed in the Flux v1 API. Move the patches to spec.patches");
+            throw new BuildException(
+                legacyPatches.Location,
+                "this patch field was removed in the Flux v1 API. Move the patches to spec.patches"
+            );
         }
 
         if (manifest.IsTrue("spec", "suspend"))
@@ -57,7 +60,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
             );
         }
 
-        return new(folder, (manifest.At("spec", "path") ?? manifest).Location)
+        return new(folder, (manifest.Find("spec", "path") ?? manifest).Location)
         {
             Overrides = ReadOverrides(manifest, folder),
             Variables = FluxVariables.Read(kustomization, catalog),
@@ -68,17 +71,17 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     public void WarnOfPatchedRoot(YamlMapping instance)
     {
         var fields =
-            from patch in instance.Items("spec", "kustomize", "patches")
-            let text = patch.Text("patch")
-            where (patch.At("target") is { } target ? target.Text("kind") : text).Contains("Kustomization", StringComparison.Ordinal)
+            from patch in instance.GetItems("spec", "kustomize", "patches")
+            let text = patch.GetText("patch")
+            where (patch.Find("target") is { } target ? target.GetText("kind") : text).Contains("Kustomization", StringComparison.Ordinal)
             from field in AppliedFields.Except(["path"])
             where text.Contains(field, StringComparison.Ordinal)
             select field;
-        if (fields.FirstOrDefault() is { } patched)
+        if (fields.FirstOrDefault() is { } patchedField)
         {
             matcher.Warn(
                 instance,
-                $"patches {patched} in the root Kustomization, but the operator ignores that patch. "
+                $"patches {patchedField} in the root Kustomization, but the operator ignores that patch. "
                     + "Move the setting to a kustomization.yaml or a Flux Kustomization in Git"
             );
         }
@@ -87,15 +90,15 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     private string? FindFolder(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;
-        var reference = manifest.At("spec", "sourceRef");
-        var sourceNamespace = reference.Text("namespace") is { Length: > 0 } given ? given : kustomization.Namespace;
-        var source = catalog.Find("GitRepository", sourceNamespace, reference.Text("name")).FirstOrDefault()?.Manifest;
-        var revision = RefFields.Select(field => source.Text("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
-        var isBootstrapSource = reference.Text("name") == BootstrapSource;
+        var reference = manifest.Find("spec", "sourceRef");
+        var sourceNamespace = reference.GetText("namespace") is { Length: > 0 } specified ? specified : kustomization.Namespace;
+        var source = catalog.Find("GitRepository", sourceNamespace, reference.GetText("name")).FirstOrDefault()?.Manifest;
+        var revision = RefFields.Select(field => source.GetText("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
+        var isBootstrapSource = reference.GetText("name") == BootstrapSource;
         return matcher.FindFolder(
             manifest,
-            manifest.Text("spec", "path"),
-            source?.Text("spec", "url"),
+            manifest.GetText("spec", "path"),
+            source?.GetText("spec", "url"),
             revision,
             FindObstacle(manifest),
             isBootstrapSource
@@ -104,15 +107,15 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
 
     private static string? FindObstacle(YamlMapping manifest)
     {
-        if (manifest.At("spec", "kubeConfig") is not null)
+        if (manifest.Find("spec", "kubeConfig") is not null)
         {
             return "spec.kubeConfig targets another Kubernetes cluster";
         }
 
-        var kind = manifest.Text("spec", "sourceRef", "kind");
+        var kind = manifest.GetText("spec", "sourceRef", "kind");
         return kind == "GitRepository"
             ? null
-            : $"the source kind is {DisplayText.Quoted(kind)}, not GitRepository. {SourceMatcher.Workaround}";
+            : $"the source kind is {DisplayText.Quote(kind)}, not GitRepository. {SourceMatcher.Workaround}";
     }
 
     /// <summary>
@@ -123,32 +126,32 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     {
         var misindented = manifest.Entries.Select(entry => entry.Key).Where(key => AppliedFields.Contains(key.Text));
         var misspelled = manifest
-            .Entries("spec")
+            .GetEntries("spec")
             .Select(entry => entry.Key)
             .Where(key => key.Text.Length > 6 && !AppliedFields.Contains(key.Text))
-            .Where(key => AppliedFields.Any(field => NearestName.Distance(key.Text, field) <= 2));
+            .Where(key => AppliedFields.Any(field => NearestName.ComputeDistance(key.Text, field) <= 2));
         if (misindented.Concat(misspelled).FirstOrDefault() is { } field)
         {
-            throw new BuildException(field.Location, $"unknown field {DisplayText.Quoted(field.Text)}. Check its spelling and indentation");
+            throw new BuildException(field.Location, $"unknown field {DisplayText.Quote(field.Text)}. Check its spelling and indentation");
         }
     }
 
     private YamlMapping ReadOverrides(YamlMapping manifest, string folder)
     {
-        var spec = manifest.At("spec");
-        var labels = spec.At("commonMetadata", "labels") is { } pairs
-            ? YamlTrees.Sequence(pairs.Location, YamlTrees.Mapping(pairs.Location, ("pairs", pairs)))
+        var spec = manifest.Find("spec");
+        var labels = spec.Find("commonMetadata", "labels") is { } pairs
+            ? YamlTrees.ToSequence(pairs.Location, YamlTrees.ToMapping(pairs.Location, ("pairs", pairs)))
             : null;
         return ManifestSource.CreateOverrides(
             manifest.Location,
-            ("namespace", spec.At("targetNamespace")),
-            ("namePrefix", spec.At("namePrefix")),
-            ("nameSuffix", spec.At("nameSuffix")),
-            ("patches", spec.At("patches")),
-            ("images", spec.At("images")),
+            ("namespace", spec.Find("targetNamespace")),
+            ("namePrefix", spec.Find("namePrefix")),
+            ("nameSuffix", spec.Find("nameSuffix")),
+            ("patches", spec.Find("patches")),
+            ("images", spec.Find("images")),
             ("components", ManifestSource.ReadComponents(tree, folder, spec)),
             ("labels", labels),
-            ("commonAnnotations", spec.At("commonMetadata", "annotations"))
+            ("commonAnnotations", spec.Find("commonMetadata", "annotations"))
         );
     }
 }

@@ -10,23 +10,23 @@ internal static class FluxVariables
     /// <returns>The variables, or null if Flux skips substitution because no variable is defined.</returns>
     public static VariableSet? Read(DeliveryManifest kustomization, FluxCatalog catalog)
     {
-        var postBuild = kustomization.Manifest.At("spec", "postBuild");
+        var postBuild = kustomization.Manifest.Find("spec", "postBuild");
         var values = new SortedDictionary<string, string?>(StringComparer.Ordinal);
-        var missing = new List<string>();
+        var missingSources = new List<string>();
         var inputs = new List<string>();
         var hasUnknownValues = false;
-        foreach (var reference in postBuild.Items("substituteFrom"))
+        foreach (var reference in postBuild.GetItems("substituteFrom"))
         {
-            var definitions = catalog.Find(reference.Text("kind"), kustomization.Namespace, reference.Text("name"));
+            var definitions = catalog.Find(reference.GetText("kind"), kustomization.Namespace, reference.GetText("name"));
             if (definitions.Count == 0)
             {
-                missing.Add(DisplayText.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
+                missingSources.Add(DisplayText.Shorten($"{reference.GetText("kind")} {reference.GetText("name")}", 100));
             }
 
             // In substituteFrom, each entry overrides the entries before it. If a required ConfigMap is not in the repository, that
             // ConfigMap could override any variable that is defined so far. A missing Secret is assumed to contain only credentials and to
             // override no variables.
-            if (definitions.Count == 0 && reference.Text("kind") == "ConfigMap" && !reference.IsTrue("optional"))
+            if (definitions.Count == 0 && reference.GetText("kind") == "ConfigMap" && !reference.IsTrue("optional"))
             {
                 hasUnknownValues = true;
                 values.Keys.ToList().ForEach(name => values[name] = null);
@@ -36,42 +36,42 @@ internal static class FluxVariables
             foreach (var variable in definitions.SelectMany(ReadData).GroupBy(pair => pair.Name, pair => pair.Value))
             {
                 // A folder that covers several clusters can define the same ConfigMap twice. Conflicting values are treated as unknown.
-                values[variable.Key] = variable.Distinct().ToList() is [var only] ? only : null;
+                values[variable.Key] = variable.Distinct().ToList() is [var singleValue] ? singleValue : null;
             }
         }
 
-        foreach (var (name, value) in postBuild.Entries("substitute"))
+        foreach (var (name, value) in postBuild.GetEntries("substitute"))
         {
             values[name.Text] = ReadValue(kustomization, value);
         }
 
-        var isActive = values.Count > 0 || missing.Count > 0 || postBuild.Text("substituteStrategy") == "Always";
-        return isActive ? new(values, missing, inputs) { HasUnknownValues = hasUnknownValues } : null;
+        var isActive = values.Count > 0 || missingSources.Count > 0 || postBuild.GetText("substituteStrategy") == "Always";
+        return isActive ? new(values, missingSources, inputs) { HasUnknownValues = hasUnknownValues } : null;
     }
 
     /// <summary>Adds a finding for each variable in a manifest that the operator could not substitute the way Flux would.</summary>
     /// <param name="manifest">The manifest, whose nodes must already point to the source files.</param>
-    public static void Report(YamlNode manifest, IEnumerable<VariableProblem> problems, VariableSet variables, FindingList findings)
+    public static void ReportProblems(YamlNode manifest, IEnumerable<VariableProblem> problems, VariableSet variables, FindingList findings)
     {
         foreach (var problem in problems.Distinct().Take(MaxReported))
         {
-            if (Explain(problem, variables) is not var (severity, message))
+            if (ExplainProblem(problem, variables) is not var (severity, message))
             {
                 continue;
             }
 
             var fields = YamlScalars
-                .Below(manifest, "", text => IsMentioned(problem, text), [])
-                .ConvertAll(at => (at.Field, at.Scalar.Location));
+                .Find(manifest, "", text => IsMentioned(problem, text), [])
+                .ConvertAll(use => (use.Field, use.Scalar.Location));
             if (
-                manifest.Text("kind") == "PrometheusRule"
+                manifest.GetText("kind") == "PrometheusRule"
                 && problem.Kind is VariableProblemKind.Undefined or VariableProblemKind.DefaultUsed
                 && fields.Count > 0
                 && fields.TrueForAll(use => IsAlertAnnotation(use.Field))
             )
             {
-                var shown = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
-                var warning = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {shown}";
+                var displayed = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
+                var warning = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {displayed}";
                 findings.Add(
                     new(FindingSeverity.Warning, fields[0].Location, fields[0].Field, warning, DocumentRules.UnresolvedVariable.Id)
                     {
@@ -92,7 +92,8 @@ internal static class FluxVariables
     /// Returns true if a substitution problem is an error, because the operator's result may differ from the manifest that Flux would
     /// apply.
     /// </summary>
-    public static bool IsError(VariableProblem problem, VariableSet variables) => Explain(problem, variables) is (FindingSeverity.Error, _);
+    public static bool IsError(VariableProblem problem, VariableSet variables) =>
+        ExplainProblem(problem, variables) is (FindingSeverity.Error, _);
 
     private const int MaxReported = 50;
 
@@ -101,11 +102,11 @@ internal static class FluxVariables
     private static bool IsMentioned(VariableProblem problem, string text) =>
         problem.Expression.Length > 0 && text.Contains(problem.Expression, StringComparison.Ordinal);
 
-    private static (FindingSeverity Severity, string Message)? Explain(VariableProblem problem, VariableSet variables)
+    private static (FindingSeverity Severity, string Message)? ExplainProblem(VariableProblem problem, VariableSet variables)
     {
         const string Fix = "Define the variable in postBuild.substitute or in a ConfigMap in this repository";
         var expression = DisplayText.Shorten(problem.Expression);
-        var missing = string.Join(", ", variables.MissingSources.Take(3));
+        var missingSources = string.Join(", ", variables.MissingSources.Take(3));
         return problem.Kind switch
         {
             VariableProblemKind.InvalidSyntax => (
@@ -120,14 +121,14 @@ internal static class FluxVariables
                 FindingSeverity.Error,
                 $"unresolved variable {expression}: it is defined in a Secret, or its definitions conflict or cannot be resolved. {Fix}"
             ),
-            _ when variables.HasUnknownValues || (problem.Kind == VariableProblemKind.Undefined && missing.Length > 0) => (
+            _ when variables.HasUnknownValues || (problem.Kind == VariableProblemKind.Undefined && missingSources.Length > 0) => (
                 FindingSeverity.Error,
-                $"unresolved variable {expression}: it may be defined in {missing}, which is not in this repository. {Fix}"
+                $"unresolved variable {expression}: it may be defined in {missingSources}, which is not in this repository. {Fix}"
             ),
             VariableProblemKind.Undefined => (FindingSeverity.Error, $"unresolved variable {expression}. {Fix}, or escape it as $${{…}}"),
-            _ when missing.Length > 0 => (
+            _ when missingSources.Length > 0 => (
                 FindingSeverity.Warning,
-                $"using the default value for {expression}. Flux might use a different value from {missing}, "
+                $"using the default value for {expression}. Flux might use a different value from {missingSources}, "
                     + $"which is not in this repository. {Fix}"
             ),
             _ => null,
@@ -140,14 +141,14 @@ internal static class FluxVariables
     /// </summary>
     private static IEnumerable<(string Name, string? Value)> ReadData(DeliveryManifest source) =>
         source
-            .Manifest.Entries("data")
-            .Concat(source.Manifest.Entries("stringData"))
+            .Manifest.GetEntries("data")
+            .Concat(source.Manifest.GetEntries("stringData"))
             .Select(entry => (entry.Key.Text, source.Kind == "Secret" ? null : ReadValue(source, entry.Value)));
 
     /// <summary>Flux removes line breaks from every value.</summary>
     private static string? ReadValue(DeliveryManifest owner, YamlNode node)
     {
-        var value = node.Text();
+        var value = node.GetText();
         var isUnreadable =
             value.StartsWith("ENC[", StringComparison.Ordinal)
             || owner.UnresolvedExpressions.Any(expression => value.Contains(expression, StringComparison.Ordinal));

@@ -15,7 +15,7 @@ internal sealed class SubstitutionLimits
 
     public static void CheckDepth(int depth) => Require(depth <= MaxDepth);
 
-    public void Spend(long steps)
+    public void ChargeSteps(long steps)
     {
         _steps += steps;
         Require(_steps <= MaxSteps);

@@ -24,7 +24,7 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
                 return invalid.Text;
             case VariablePart variable:
                 var expanded = ExpandVariable(variable);
-                limits.Spend(expanded.Length);
+                limits.ChargeSteps(expanded.Length);
                 return expanded;
             default:
                 throw new UnreachableException();
@@ -102,16 +102,16 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
     {
         // Count a fixed number of steps against the work limit for each problem. A manifest can therefore produce at most about 30,000
         // problems, even if its expressions are short.
-        limits.Spend(1000 + problem.Expression.Length);
+        limits.ChargeSteps(1000 + problem.Expression.Length);
         _problems.Add(problem);
     }
 
     private bool IsNamedGroup(string name)
     {
-        _namedGroups ??= [.. NamedGroup().Matches(text).Select(match => match.Groups[1].Value)];
+        _namedGroups ??= [.. NamedGroupPattern().Matches(text).Select(match => match.Groups[1].Value)];
         return _namedGroups.Contains(name);
     }
 
     [GeneratedRegex(@"\(\?P?<(\w+)>")]
-    private static partial Regex NamedGroup();
+    private static partial Regex NamedGroupPattern();
 }

@@ -15,7 +15,7 @@ internal static class VariableOperators
     {
         // In the worst case, a search compares each character of the value with each character of the pattern.
         var patternLength = symbol is ['#' or '%' or '/', ..] ? arguments[0].Length : 0;
-        limits.Spend((value.Length + 1L) * (patternLength + 1L));
+        limits.ChargeSteps((value.Length + 1L) * (patternLength + 1L));
         SubstitutionLimits.CheckSize(Math.Max(value.Length, patternLength));
 
         return (symbol, arguments) switch
@@ -26,8 +26,8 @@ internal static class VariableOperators
             ("^", _) => ChangeFirst(value, Rune.ToUpperInvariant),
             (",", _) => ChangeFirst(value, Rune.ToLowerInvariant),
             (":", _) => Slice(value, arguments),
-            ("#" or "##", [var pattern]) => VariablePattern.RemovePrefix(value, pattern, longest: symbol == "##"),
-            ("%" or "%%", [var pattern]) => VariablePattern.RemoveSuffix(value, pattern, longest: symbol == "%%"),
+            ("#" or "##", [var pattern]) => VariablePattern.RemovePrefix(value, pattern, greedy: symbol == "##"),
+            ("%" or "%%", [var pattern]) => VariablePattern.RemoveSuffix(value, pattern, greedy: symbol == "%%"),
             ("/", _) => ReplaceFirst(value, arguments[0], arguments.ElementAtOrDefault(1) ?? ""),
             ("//", _) => ReplaceAll(value, arguments[0], arguments.ElementAtOrDefault(1) ?? ""),
             ("/#", [var old, var replacement]) when value.StartsWith(old, StringComparison.Ordinal) => replacement + value[old.Length..],

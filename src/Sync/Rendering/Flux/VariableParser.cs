@@ -48,10 +48,10 @@ internal sealed class VariableParser(string text)
         }
 
         var length = 2;
-        for (var open = 1; open > 0 && length < excerpt.Length && excerpt[length] is not ('\r' or '\n'); length++)
+        for (var depth = 1; depth > 0 && length < excerpt.Length && excerpt[length] is not ('\r' or '\n'); length++)
         {
-            open += excerpt[length..].StartsWith("${") ? 1 : 0;
-            open -= excerpt[length] == '}' ? 1 : 0;
+            depth += excerpt[length..].StartsWith("${") ? 1 : 0;
+            depth -= excerpt[length] == '}' ? 1 : 0;
         }
 
         var afterBrace = excerpt[2..].TrimStart('#');
@@ -80,7 +80,7 @@ internal sealed class VariableParser(string text)
         SubstitutionLimits.CheckDepth(depth);
         var start = _position;
         _position += "${".Length;
-        var isLength = Skip('#');
+        var isLength = TrySkip('#');
         var name = text.Substring(_position, MeasureName(Remaining));
         _position += name.Length;
         if (name.Length == 0)
@@ -90,7 +90,7 @@ internal sealed class VariableParser(string text)
 
         var symbol = isLength ? VariablePart.LengthOperator : ReadAny(Operators) ?? "";
         var arguments = ImmutableArray.CreateBuilder<TemplatePart>();
-        var isValid = ReadArguments(symbol, arguments, depth) && Skip('}');
+        var isValid = ReadArguments(symbol, arguments, depth) && TrySkip('}');
         return isValid ? new VariablePart(name, symbol, arguments.ToImmutable(), start.._position) : null;
     }
 
@@ -147,11 +147,11 @@ internal sealed class VariableParser(string text)
         return null;
     }
 
-    private bool Skip(char expected)
+    private bool TrySkip(char expected)
     {
-        var found = Remaining.StartsWith(expected);
-        _position += found ? 1 : 0;
-        return found;
+        var isMatch = Remaining.StartsWith(expected);
+        _position += isMatch ? 1 : 0;
+        return isMatch;
     }
 
     private bool SkipRepeated(char separator)

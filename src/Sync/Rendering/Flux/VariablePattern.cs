@@ -8,19 +8,19 @@ namespace GitOpsOperator.Sync.Rendering.Flux;
 /// </summary>
 internal static class VariablePattern
 {
-    public static string RemovePrefix(string value, string pattern, bool longest) =>
-        RemoveMatch([.. value.EnumerateRunes()], [.. pattern.EnumerateRunes()], longest) is { } rest ? string.Concat(rest) : value;
+    public static string RemovePrefix(string value, string pattern, bool greedy) =>
+        RemoveMatch([.. value.EnumerateRunes()], [.. pattern.EnumerateRunes()], greedy) is { } rest ? string.Concat(rest) : value;
 
     /// <summary>
     /// Removes a suffix that matches the pattern. Like Flux, this method reverses the whole pattern, including its brackets. As a result, a
     /// character class such as <c>[0-9]</c> does not work in a suffix pattern.
     /// </summary>
-    public static string RemoveSuffix(string value, string pattern, bool longest) =>
-        RemoveMatch([.. value.EnumerateRunes().Reverse()], [.. pattern.EnumerateRunes().Reverse()], longest) is { } rest
+    public static string RemoveSuffix(string value, string pattern, bool greedy) =>
+        RemoveMatch([.. value.EnumerateRunes().Reverse()], [.. pattern.EnumerateRunes().Reverse()], greedy) is { } rest
             ? string.Concat(Enumerable.Reverse(rest))
             : value;
 
-    private static Rune[]? RemoveMatch(Rune[] value, Rune[] pattern, bool longest)
+    private static Rune[]? RemoveMatch(Rune[] value, Rune[] pattern, bool greedy)
     {
         // The pattern is processed from left to right. matches[n] is true if the processed part of the pattern matches exactly the first n
         // characters of the value.
@@ -29,7 +29,7 @@ internal static class VariablePattern
         var remaining = new Queue<Rune>(pattern);
         while (remaining.Count > 0)
         {
-            if (Skip(remaining, '*'))
+            if (TrySkip(remaining, '*'))
             {
                 matches.AsSpan(Array.IndexOf(matches, true)).Fill(true);
                 continue;
@@ -40,9 +40,9 @@ internal static class VariablePattern
                 return null;
             }
 
-            for (var n = value.Length; n > 0; n--)
+            for (var i = value.Length; i > 0; i--)
             {
-                matches[n] = matches[n - 1] && accepts(value[n - 1]);
+                matches[i] = matches[i - 1] && accepts(value[i - 1]);
             }
 
             matches[0] = false;
@@ -53,18 +53,18 @@ internal static class VariablePattern
         }
 
         matches[0] = false;
-        var length = longest ? Array.LastIndexOf(matches, true) : Array.IndexOf(matches, true);
+        var length = greedy ? Array.LastIndexOf(matches, true) : Array.IndexOf(matches, true);
         return length < 0 ? null : value[length..];
     }
 
     private static Predicate<Rune>? ReadCharacterTest(Queue<Rune> pattern)
     {
-        if (Skip(pattern, '?'))
+        if (TrySkip(pattern, '?'))
         {
             return _ => true;
         }
 
-        if (Skip(pattern, '['))
+        if (TrySkip(pattern, '['))
         {
             return ReadClass(pattern);
         }
@@ -74,19 +74,19 @@ internal static class VariablePattern
 
     private static Predicate<Rune>? ReadClass(Queue<Rune> pattern)
     {
-        var isNegated = Skip(pattern, '^');
+        var isNegated = TrySkip(pattern, '^');
         var ranges = new List<(Rune First, Rune Last)>();
         do
         {
             var first = ReadClassMember(pattern);
-            var last = Skip(pattern, '-') ? ReadClassMember(pattern) : first;
+            var last = TrySkip(pattern, '-') ? ReadClassMember(pattern) : first;
             if (first is null || last is null)
             {
                 return null;
             }
 
             ranges.Add((first.Value, last.Value));
-        } while (!Skip(pattern, ']'));
+        } while (!TrySkip(pattern, ']'));
 
         return rune => ranges.Exists(range => range.First <= rune && rune <= range.Last) != isNegated;
     }
@@ -96,10 +96,10 @@ internal static class VariablePattern
 
     private static Rune? ReadCharacter(Queue<Rune> pattern)
     {
-        Skip(pattern, '\\');
+        TrySkip(pattern, '\\');
         return pattern.TryDequeue(out var rune) ? rune : null;
     }
 
-    private static bool Skip(Queue<Rune> pattern, char expected) =>
+    private static bool TrySkip(Queue<Rune> pattern, char expected) =>
         pattern.TryPeek(out var next) && next.Value == expected && pattern.TryDequeue(out _);
 }

@@ -20,12 +20,12 @@ internal static partial class DeliveryManifests
     /// negatives.
     /// </summary>
     public static bool MayContain(string text, ManifestFilter filter) =>
-        Has(text, $"{FluxKustomizeGroup}/v")
-        || (Has(text, $"{FluxSourceGroup}/v") && Has(text, "GitRepository"))
-        || (Has(text, $"{ArgoGroup}/v") && Has(text, "Application"))
-        || (Has(text, "HelmRelease") && filter.MigratableCharts.Any(chart => Has(text, chart)))
-        || (Has(text, "FluxInstance") && Has(text, "Kustomization"))
-        || Has(text, "ResourceSet");
+        Contains(text, $"{FluxKustomizeGroup}/v")
+        || (Contains(text, $"{FluxSourceGroup}/v") && Contains(text, "GitRepository"))
+        || (Contains(text, $"{ArgoGroup}/v") && Contains(text, "Application"))
+        || (Contains(text, "HelmRelease") && filter.MigratableCharts.Any(chart => Contains(text, chart)))
+        || (Contains(text, "FluxInstance") && Contains(text, "Kustomization"))
+        || Contains(text, "ResourceSet");
 
     /// <summary>
     /// Parses a YAML document. Flux and Argo CD manifests and their ConfigMaps must be well formed, because a partial parse would lose
@@ -39,7 +39,7 @@ internal static partial class DeliveryManifests
     public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate, bool readsSets)
     {
         var document = YamlTrees.Parse(path, part);
-        var error = document.Findings.Take(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
+        var error = document.Findings.ListFindings(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
         if (
             isTemplate
             && error is not null
@@ -49,14 +49,14 @@ internal static partial class DeliveryManifests
             return TemplatedSources.FromHelm(path, part);
         }
 
-        var isMalformed = error is not null && (!document.IsWhole || error.Rule == DocumentRules.DuplicateKey.Id);
-        return isMalformed && DecidingKind().Matches(part.Text).Any(match => readsSets || !match.Groups["set"].Success)
+        var isMalformed = error is not null && (!document.IsComplete || error.Rule == DocumentRules.DuplicateKey.Id);
+        return isMalformed && StrictKindPattern().Matches(part.Text).Any(match => readsSets || !match.Groups["set"].Success)
             ? throw new BuildException(error!.Location, $"cannot parse the manifest: {error.Message}", error.Field)
             : document.Root;
     }
 
-    public static bool IsOne(YamlMapping manifest) =>
-        (manifest.Group(), manifest.Text("kind"))
+    public static bool IsDelivery(YamlMapping manifest) =>
+        (manifest.GetGroup(), manifest.GetText("kind"))
             is
                 (FluxKustomizeGroup, "Kustomization")
                 or
@@ -68,13 +68,13 @@ internal static partial class DeliveryManifests
                 or
                 (FluxOperatorGroup, "ResourceSet" or "FluxInstance");
 
-    private static bool Has(string text, string marker) => text.Contains(marker, StringComparison.Ordinal);
+    private static bool Contains(string text, string marker) => text.Contains(marker, StringComparison.Ordinal);
 
     [GeneratedRegex(
         """^ {0,2}["']?kind["']?: *["']?(?:Kustomization|GitRepository|Application(?<set>Set)?|ConfigMap)\b""",
         RegexOptions.CultureInvariant | RegexOptions.Multiline
     )]
-    private static partial Regex DecidingKind();
+    private static partial Regex StrictKindPattern();
 }
 
 /// <summary>A Flux or Argo CD manifest, or a ConfigMap or Secret that may provide variables.</summary>
@@ -89,9 +89,9 @@ internal sealed record DeliveryManifest(YamlMapping Manifest, IReadOnlyList<stri
     /// <summary>The reason why the operator cannot determine whether Argo CD generates this Application, or null.</summary>
     public string? Obstacle { get; init; }
 
-    public string Kind => Manifest.Text("kind");
+    public string Kind => Manifest.GetText("kind");
 
-    public string Namespace => Manifest.Text("metadata", "namespace");
+    public string Namespace => Manifest.GetText("metadata", "namespace");
 
-    public string Name => Manifest.Text("metadata", "name");
+    public string Name => Manifest.GetText("metadata", "name");
 }

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// Collects the folders that belong to Flux or Argo CD sources. Their manifests must not be read directly, because they would lack the
 /// source's namespace, patches and exclusions.
 /// </summary>
-/// <param name="configured">The repository's configured folder.</param>
-internal sealed partial class FolderClaims(SourceTree tree, string configured)
+/// <param name="rootFolder">The repository's configured folder.</param>
+internal sealed partial class FolderClaims(SourceTree tree, string rootFolder)
 {
     /// <summary>An expression that stands for any text in a path.</summary>
     public const string Wildcard = "{{}}";
@@ -23,7 +23,7 @@ internal sealed partial class FolderClaims(SourceTree tree, string configured)
     /// <summary>The file through which the operator reached the source that adds claims. A claim must not hide its own origin.</summary>
     public string Origin { get; set; } = "";
 
-    public static bool IsTemplated(string text) => Expression().IsMatch(text);
+    public static bool IsTemplated(string text) => ExpressionPattern().IsMatch(text);
 
     /// <param name="path">A folder or file. It may contain template expressions.</param>
     /// <param name="appliesToFirstVersion">True if <see cref="RenderMode.KustomizeV1"/> also claims the folder.</param>
@@ -32,19 +32,19 @@ internal sealed partial class FolderClaims(SourceTree tree, string configured)
     {
         if (tree.IsFirstVersion)
         {
-            if (appliesToFirstVersion && path != configured && TreePath.IsWithin(path, configured))
+            if (appliesToFirstVersion && path != rootFolder && TreePath.IsWithin(path, rootFolder))
             {
                 _folders[path] = [];
             }
         }
         else if (IsTemplated(path))
         {
-            _patterns.Add(Expression().Replace(path, "*"));
+            _patterns.Add(ExpressionPattern().Replace(path, "*"));
         }
-        else if (tree.Resolve("", path, []) is (PathKind.Folder or PathKind.File, var target) && TreePath.IsWithin(target, configured))
+        else if (tree.Resolve("", path, []) is (PathKind.Folder or PathKind.File, var target) && TreePath.IsWithin(target, rootFolder))
         {
             _folders.TryAdd(target, []);
-            if (TreePath.Join(tree.ShownFrom, Origin) is { } origin && TreePath.IsWithin(origin, target))
+            if (TreePath.Join(tree.DisplayRoot, Origin) is { } origin && TreePath.IsWithin(origin, target))
             {
                 _folders[target].Add(isFollowed ? origin : target);
             }
@@ -53,17 +53,22 @@ internal sealed partial class FolderClaims(SourceTree tree, string configured)
 
     public bool Covers(string file) =>
         Count > 0
-        && TreePath.FromRoot(file).Any(path => _folders.ContainsKey(path) || (path != file && path != configured && MatchesPattern(path)));
+        && TreePath
+            .ListFromRoot(file)
+            .Any(path => _folders.ContainsKey(path) || (path != file && path != rootFolder && MatchesPattern(path)));
 
     /// <summary>Returns true if the operator must also ignore the Flux and Argo CD manifests in the file.</summary>
     public bool Hides(string file) =>
-        Count > 0 && TreePath.FromRoot(file).Any(path => _folders.TryGetValue(path, out var visible) && !visible.Overlaps([file, path]));
+        Count > 0
+        && TreePath
+            .ListFromRoot(file)
+            .Any(path => _folders.TryGetValue(path, out var visiblePaths) && !visiblePaths.Overlaps([file, path]));
 
     private bool MatchesPattern(string folder) =>
-        TreePath.IsWithin(folder, configured)
+        TreePath.IsWithin(folder, rootFolder)
         && _patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, folder, ignoreCase: false));
 
     /// <summary>Matches the expressions of Helm, ApplicationSets, ResourceSets and Flux variables.</summary>
     [GeneratedRegex(@"\{\{.{0,200}?\}\}|<<.{0,200}?>>|\$\{.{0,200}?\}", RegexOptions.CultureInvariant)]
-    private static partial Regex Expression();
+    private static partial Regex ExpressionPattern();
 }

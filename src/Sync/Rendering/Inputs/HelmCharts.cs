@@ -7,12 +7,12 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// <summary>Reports Helm charts, which the operator does not render.</summary>
 internal static class HelmCharts
 {
-    public static Finding Warn(SourceLocation location, string chart, ManifestFilter filter) =>
+    public static Finding CreateWarning(SourceLocation location, string chart, ManifestFilter filter) =>
         AdviseMigration(location, [chart], filter)
-        ?? RenderRules.Warn(
+        ?? RenderRules.CreateWarning(
             RenderRules.HelmSkipped,
             location,
-            $"skipped the Helm chart {DisplayText.Quoted(chart)}: the operator does not run Helm, so the chart's manifests are not read"
+            $"skipped the Helm chart {DisplayText.Quote(chart)}: the operator does not run Helm, so the chart's manifests are not read"
         );
 
     /// <summary>
@@ -21,11 +21,11 @@ internal static class HelmCharts
     /// </summary>
     public static Finding? AdviseMigration(YamlMapping manifest, ManifestFilter filter)
     {
-        var sources = manifest.Items("spec", "sources").Append(manifest.At("spec", "source"));
-        string[] names = manifest.Text("kind") switch
+        var sources = manifest.GetItems("spec", "sources").Append(manifest.Find("spec", "source"));
+        string[] names = manifest.GetText("kind") switch
         {
-            "HelmRelease" => [manifest.Text("spec", "chart", "spec", "chart"), manifest.Text("spec", "chartRef", "name")],
-            "Application" => [.. sources.Select(source => source.Text("chart") is { Length: > 0 } chart ? chart : HelmPathOf(source))],
+            "HelmRelease" => [manifest.GetText("spec", "chart", "spec", "chart"), manifest.GetText("spec", "chartRef", "name")],
+            "Application" => [.. sources.Select(source => source.GetText("chart") is { Length: > 0 } chart ? chart : GetHelmPath(source))],
             _ => [],
         };
         return AdviseMigration(manifest.Location, names, filter);
@@ -36,15 +36,15 @@ internal static class HelmCharts
         findings.DistinctBy(finding => finding.Rule == RenderRules.HelmMigration.Id ? finding with { Location = default } : finding);
 
     private static Finding? AdviseMigration(SourceLocation location, string[] names, ManifestFilter filter) =>
-        filter.MigratableCharts.FirstOrDefault(chart => names.Any(name => name.EndsWith(chart, StringComparison.Ordinal))) is { } found
-            ? RenderRules.Warn(
+        filter.MigratableCharts.FirstOrDefault(chart => names.Any(name => name.EndsWith(chart, StringComparison.Ordinal))) is { } chartName
+            ? RenderRules.CreateWarning(
                 RenderRules.HelmMigration,
                 location,
-                $"{found} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
+                $"{chartName} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
                     + "docs/monitoring/migration.md",
-                found
+                chartName
             )
             : null;
 
-    private static string HelmPathOf(YamlNode? source) => source.At("helm") is null ? "" : source.Text("path").TrimEnd('/');
+    private static string GetHelmPath(YamlNode? source) => source.Find("helm") is null ? "" : source.GetText("path").TrimEnd('/');
 }

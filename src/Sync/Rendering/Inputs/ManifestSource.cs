@@ -35,9 +35,9 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
 
     /// <summary>Creates <see cref="Overrides"/> from the fields that are not empty.</summary>
     public static YamlMapping CreateOverrides(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> fields) =>
-        YamlTrees.Mapping(
+        YamlTrees.ToMapping(
             location,
-            fields.Where(field => field.Value.Text().Length + field.Value.Items().Count + field.Value.Entries().Count > 0)
+            fields.Where(field => field.Value.GetText().Length + field.Value.GetItems().Count + field.Value.GetEntries().Count > 0)
         );
 
     /// <summary>
@@ -46,11 +46,11 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     public static YamlSequence? ReadComponents(SourceTree tree, string folder, YamlNode? options)
     {
         var components = options
-            .Items("components")
+            .GetItems("components")
             .FindAll(component =>
-                !options.IsTrue("ignoreMissingComponents") || tree.Resolve(folder, component.Text(), []).Kind != PathKind.Missing
+                !options.IsTrue("ignoreMissingComponents") || tree.Resolve(folder, component.GetText(), []).Kind != PathKind.Missing
             );
-        return components.Count == 0 ? null : YamlTrees.Sequence(components[0].Location, components);
+        return components.Count == 0 ? null : YamlTrees.ToSequence(components[0].Location, components);
     }
 }
 

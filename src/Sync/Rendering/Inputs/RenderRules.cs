@@ -36,6 +36,6 @@ public static class RenderRules
         ((Rule[])[SourceSkipped, RemoteBase, HelmSkipped, PluginSkipped, ManifestOmitted]).Any(rule => rule.Id == finding.Rule);
 
     /// <param name="cause">Distinguishes warnings of one rule that need different fixes.</param>
-    internal static Finding Warn(Rule rule, SourceLocation location, string message, string cause = "") =>
+    internal static Finding CreateWarning(Rule rule, SourceLocation location, string message, string cause = "") =>
         new(FindingSeverity.Warning, location, "", message, rule.Id) { Cause = cause };
 }

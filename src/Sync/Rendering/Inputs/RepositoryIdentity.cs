@@ -17,11 +17,11 @@ public sealed record RepositoryIdentity(ImmutableArray<string> Urls, string? Ref
     /// True if the repository has a remote URL. A local path cannot be compared with the URL that Flux or Argo CD uses for the same
     /// repository.
     /// </summary>
-    internal bool HasRemoteUrl => Urls.Any(url => !RepositoryUrl.IdentityOf(url).StartsWith('/'));
+    internal bool HasRemoteUrl => Urls.Any(url => !RepositoryUrl.GetIdentity(url).StartsWith('/'));
 
-    internal bool HasUrl(string url) => Urls.Any(own => RepositoryUrl.IdentityOf(own) == RepositoryUrl.IdentityOf(url));
+    internal bool HasUrl(string url) => Urls.Any(ownUrl => RepositoryUrl.GetIdentity(ownUrl) == RepositoryUrl.GetIdentity(url));
 
-    internal bool HasRevision(string revision) => Ref is null || revision is "" or "HEAD" || ShortName(revision) == ShortName(Ref);
+    internal bool HasRevision(string revision) => Ref is null || revision is "" or "HEAD" || ShortenRef(revision) == ShortenRef(Ref);
 
-    private static string ShortName(string name) => name.Split('/', 3) is ["refs", "heads" or "tags", var shortName] ? shortName : name;
+    private static string ShortenRef(string name) => name.Split('/', 3) is ["refs", "heads" or "tags", var shortName] ? shortName : name;
 }

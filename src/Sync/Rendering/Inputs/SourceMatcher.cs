@@ -46,7 +46,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
                 manifest,
                 path,
                 obstacle ?? otherRepository,
-                obstacle is null && FindSubfolder(path) is not null ? ShowUrl(url) : null
+                obstacle is null && FindSubfolder(path) is not null ? RedactUrl(url) : null
             );
         }
 
@@ -54,9 +54,9 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         obstacle ??= hasOwnUrl ? ExplainOtherRevision(revision) : null;
         if (obstacle is not null)
         {
-            if (hasOwnUrl && ResolveFromRoot(path) is { } own)
+            if (hasOwnUrl && ResolveFromRoot(path) is { } ownFolder)
             {
-                claims.Add(own);
+                claims.Add(ownFolder);
             }
 
             Claim(path);
@@ -74,7 +74,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
             return Skip(manifest, path, "cannot confirm that the source is this repository");
         }
 
-        var source = url is null ? "the referenced GitRepository" : ShowUrl(url);
+        var source = url is null ? "the referenced GitRepository" : RedactUrl(url);
         Warn(manifest, $"is assumed to use this repository, because the path exists here. Cannot confirm that {source} is this repository");
         return folder;
     }
@@ -82,20 +82,20 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     public string? ExplainOtherRepository(string url) =>
         identity.HasUrl(url) || !identity.HasRemoteUrl
             ? null
-            : $"the source points to a different repository, \"{ShowUrl(url)}\". If that is another URL for this repository, "
+            : $"the source points to a different repository, \"{RedactUrl(url)}\". If that is another URL for this repository, "
                 + "add it to formerUrls, or pass it to validate with --repository-url";
 
     public string? ExplainOtherRevision(string revision) =>
         identity.HasRevision(revision)
             ? null
-            : $"the source uses revision {DisplayText.Quoted(revision)}, but the operator tracks {identity.Ref}";
+            : $"the source uses revision {DisplayText.Quote(revision)}, but the operator tracks {identity.Ref}";
 
     /// <summary>Claims a path from the repository's root. The root itself is not claimed, because every repository has one.</summary>
     public void Claim(string path)
     {
         if (TreePath.Join("", path.TrimStart('/')) is { Length: > 0 } relative)
         {
-            tree.PossibleRoots.ToList().ForEach(root => claims.Add(TreePath.Child(root, relative)));
+            tree.PossibleRoots.ToList().ForEach(root => claims.Add(TreePath.GetChild(root, relative)));
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         {
             claims.Add(
                 folder,
-                appliesToFirstVersion: !TreePath.IsWithin(TreePath.Join(tree.ShownFrom, manifest.Location.Path) ?? "", folder)
+                appliesToFirstVersion: !TreePath.IsWithin(TreePath.Join(tree.DisplayRoot, manifest.Location.Path) ?? "", folder)
             );
         }
 
@@ -127,7 +127,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         ResolveFromRoot(path)
         ?? throw new BuildException(
             manifest.Location,
-            $"cannot render {DisplayText.Quoted(path)}: the path is outside the repository. Correct the path"
+            $"cannot render {DisplayText.Quote(path)}: the path is outside the repository. Correct the path"
         );
 
     /// <summary>
@@ -146,36 +146,36 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     public string? Skip(YamlMapping manifest, string path, string reason, string? cause = null)
     {
         warnings.Add(
-            RenderRules.Warn(
+            RenderRules.CreateWarning(
                 RenderRules.SourceSkipped,
                 manifest.Location,
                 $"skipped {Describe(manifest)}: {reason}",
-                cause ?? QuotedValue().Replace(reason, "")
+                cause ?? QuotedValuePattern().Replace(reason, "")
             )
         );
-        Skipped.Add(new(IdOf(manifest), path, warnings[^1]));
+        Skipped.Add(new(GetId(manifest), path, warnings[^1]));
         return null;
     }
 
-    public static string IdOf(YamlMapping manifest) =>
-        $"{manifest.Text("kind")} {manifest.Text("metadata", "namespace")}/{manifest.Text("metadata", "name")}";
+    public static string GetId(YamlMapping manifest) =>
+        $"{manifest.GetText("kind")} {manifest.GetText("metadata", "namespace")}/{manifest.GetText("metadata", "name")}";
 
-    public void Warn(YamlMapping manifest, string predicate) =>
+    public void Warn(YamlMapping manifest, string message) =>
         warnings.Add(
-            RenderRules.Warn(
+            RenderRules.CreateWarning(
                 RenderRules.SourceDiffers,
                 manifest.Location,
-                $"{Describe(manifest)} {predicate}",
-                QuotedValue().Replace(predicate, "")
+                $"{Describe(manifest)} {message}",
+                QuotedValuePattern().Replace(message, "")
             )
         );
 
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
-    public static string ShowUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
+    public static string RedactUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
 
     private static string Describe(YamlMapping manifest) =>
-        $"{manifest.Text("kind")} {DisplayText.Shorten(manifest.Text("metadata", "name"))}";
+        $"{manifest.GetText("kind")} {DisplayText.Shorten(manifest.GetText("metadata", "name"))}";
 
     [GeneratedRegex("\".*\"", RegexOptions.CultureInvariant)]
-    private static partial Regex QuotedValue();
+    private static partial Regex QuotedValuePattern();
 }

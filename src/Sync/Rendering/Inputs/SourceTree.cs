@@ -10,17 +10,17 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// Provides access to the files of a revision or working copy while manifests are rendered. Files outside the root folder are never
 /// accessible.
 /// </summary>
-/// <param name="spend">
+/// <param name="chargeBytes">
 /// A callback that receives the number of bytes kept in memory. The callback throws if the repository's memory budget is exhausted.
 /// </param>
-internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, ManifestFilter filter, Action<long>? spend)
+internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, ManifestFilter filter, Action<long>? chargeBytes)
 {
     private const int MaxLinks = 16;
     private const int MaxCachedBytes = 4 * 1024 * 1024;
 
     private readonly Dictionary<string, SourceEntry?> _entries = new(StringComparer.Ordinal) { [""] = root };
     private readonly Dictionary<string, string> _blobIds = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string> _kept = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _retainedTexts = new(StringComparer.Ordinal);
     private readonly Dictionary<string, byte[]> _cached = new(StringComparer.Ordinal);
     private long _cachedBytes;
     private long _readBytes;
@@ -32,7 +32,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     public ManifestFilter Filter => filter;
 
     /// <summary>The base folder for the relative paths in findings. CLI commands use the folder that the user specified.</summary>
-    public string ShownFrom { get; init; } = "";
+    public string DisplayRoot { get; init; } = "";
 
     /// <summary>
     /// True if the folder on disk is not in a Git working copy. The root of the file system then serves as the root of the tree.
@@ -43,7 +43,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     public bool IsFirstVersion { get; set; }
 
     /// <summary>The folders that may be the repository's root, starting with the nearest.</summary>
-    public IEnumerable<string> PossibleRoots => IsRootUnknown ? TreePath.FromRoot(ShownFrom).Skip(1).Reverse() : [""];
+    public IEnumerable<string> PossibleRoots => IsRootUnknown ? TreePath.ListFromRoot(DisplayRoot).Skip(1).Reverse() : [""];
 
     /// <summary>Decodes a file as Kustomize, Flux and Argo CD do, which all accept UTF-16.</summary>
     public string Decode(ReadOnlySpan<byte> content) =>
@@ -55,20 +55,24 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
             _ => Encoding.UTF8.GetString(content).TrimStart('\uFEFF'),
         };
 
-    public string Show(string path) => ShownFrom.Length == 0 ? path : TreePath.Relative(ShownFrom, path);
+    public string ToDisplay(string path) => DisplayRoot.Length == 0 ? path : TreePath.GetRelative(DisplayRoot, path);
 
-    public SourceFile Show(SourceFile file) => file with { Path = Show(file.Path) };
+    public SourceFile ToDisplay(SourceFile file) => file with { Path = ToDisplay(file.Path) };
 
-    public Finding Show(Finding finding) => finding with { Location = finding.Location with { Path = Show(finding.Location.Path) } };
+    public Finding ToDisplay(Finding finding) =>
+        finding with
+        {
+            Location = finding.Location with { Path = ToDisplay(finding.Location.Path) },
+        };
 
-    public SourceLocation StartOf(string path) => new(Show(path), 1, 1);
+    public SourceLocation GetStart(string path) => new(ToDisplay(path), 1, 1);
 
     /// <summary>Returns the entry at a path without following symbolic links. Null if it does not exist.</summary>
     public SourceEntry? Find(string path)
     {
-        if (_entries.TryGetValue(path, out var known))
+        if (_entries.TryGetValue(path, out var entry))
         {
-            return known;
+            return entry;
         }
 
         if (_entries.Count > limits.MaxTreeEntries)
@@ -76,9 +80,9 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
             throw new RenderLimitException($"refers to more than {limits.MaxTreeEntries} files and folders");
         }
 
-        var name = TreePath.Name(path);
-        var isUsable = EntryName.Error(name) is null && path.AsSpan().Count('/') <= limits.MaxTreeDepth;
-        return _entries[path] = isUsable ? Find(TreePath.Parent(path))?.FindChild(name) : null;
+        var name = TreePath.GetName(path);
+        var isUsable = EntryName.FindError(name) is null && path.AsSpan().Count('/') <= limits.MaxTreeDepth;
+        return _entries[path] = isUsable ? Find(TreePath.GetParent(path))?.FindChild(name) : null;
     }
 
     public bool IsFolder(string path) => path.Length == 0 || Find(path)?.Kind == SourceEntryKind.Folder;
@@ -88,14 +92,14 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     public (PathKind Kind, string Path) Resolve(string folder, string reference, ICollection<string> links)
     {
         var path = TreePath.Join(folder, reference);
-        for (var followed = 0; path is not null && followed <= MaxLinks; followed++)
+        for (var linkCount = 0; path is not null && linkCount <= MaxLinks; linkCount++)
         {
             if (path.AsSpan().Count('/') > limits.MaxTreeDepth)
             {
                 return (PathKind.Missing, path);
             }
 
-            var step = TreePath.FromRoot(path).FirstOrDefault(step => !IsFolder(step));
+            var step = TreePath.ListFromRoot(path).FirstOrDefault(step => !IsFolder(step));
             switch (step is null ? SourceEntryKind.Folder : Find(step)?.Kind)
             {
                 case SourceEntryKind.Folder:
@@ -108,7 +112,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
                     links.Add(step!);
                     var target = Find(step!)!.ReadLink();
                     _blobIds[step!] = target;
-                    path = TreePath.Join(TreePath.Parent(step!), target + path[step!.Length..]);
+                    path = TreePath.Join(TreePath.GetParent(step!), target + path[step!.Length..]);
                     break;
                 default:
                     return (PathKind.Missing, path);
@@ -130,13 +134,13 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         var entry = Find(path)!;
         if (entry.Size is not { } size)
         {
-            throw new CorruptMirrorException($"The local Git mirror is missing the content of {Redaction.Printable(path)}.");
+            throw new CorruptMirrorException($"The local Git mirror is missing the content of {Redaction.Sanitize(path)}.");
         }
 
         if (size > RepositoryLimits.MaxInspectedFileBytes)
         {
             throw new BuildException(
-                StartOf(path),
+                GetStart(path),
                 $"cannot build: the file is {size} bytes, but the limit is {RepositoryLimits.MaxInspectedFileBytes} bytes. Split the file"
             );
         }
@@ -149,7 +153,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
             );
         }
 
-        Spend(0);
+        ChargeBytes(0);
         (_blobIds[path], var content) = entry.Read();
         if (_cachedBytes + size <= MaxCachedBytes)
         {
@@ -160,25 +164,25 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         return content;
     }
 
-    public string ReadText(string path) => _kept.GetValueOrDefault(path) ?? Decode(ReadBytes(path)).TrimStart('\uFEFF');
+    public string ReadText(string path) => _retainedTexts.GetValueOrDefault(path) ?? Decode(ReadBytes(path)).TrimStart('\uFEFF');
 
     /// <summary>
     /// Reads a file and keeps the text in memory for use after the repository is closed. Each file counts against the memory budget only
     /// once.
     /// </summary>
-    public string KeepText(string path)
+    public string RetainText(string path)
     {
-        if (!_kept.TryGetValue(path, out var text))
+        if (!_retainedTexts.TryGetValue(path, out var text))
         {
-            _kept[path] = text = ReadText(path);
-            Spend(text.Length * (long)sizeof(char));
+            _retainedTexts[path] = text = ReadText(path);
+            ChargeBytes(text.Length * (long)sizeof(char));
         }
 
         return text;
     }
 
     /// <summary>Returns a value that changes whenever the file's content changes.</summary>
-    public string BlobIdOf(string path)
+    public string GetBlobId(string path)
     {
         if (!_blobIds.ContainsKey(path))
         {
@@ -188,7 +192,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         return _blobIds[path];
     }
 
-    public void Spend(long bytes) => spend?.Invoke(bytes);
+    public void ChargeBytes(long bytes) => chargeBytes?.Invoke(bytes);
 }
 
 internal enum PathKind

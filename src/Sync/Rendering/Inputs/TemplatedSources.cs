@@ -13,19 +13,21 @@ internal static partial class TemplatedSources
     public static YamlMapping? FromHelm(string path, DocumentSplitter.Part part)
     {
         var location = new SourceLocation(path, part.FirstLine, 1);
-        return SourceKind().IsMatch(part.Text)
-            ? Wrap("kind", HelmKind).With("metadata", Wrap("name", TreePath.Name(path))).With("spec", Wrap("resourcesTemplate", part.Text))
+        return SourceKindPattern().IsMatch(part.Text)
+            ? Wrap("kind", HelmKind)
+                .With("metadata", Wrap("name", TreePath.GetName(path)))
+                .With("spec", Wrap("resourcesTemplate", part.Text))
             : null;
 
-        YamlMapping Wrap(string key, string text) => YamlTrees.Mapping(location, (key, YamlTrees.Scalar(location, text)));
+        YamlMapping Wrap(string key, string text) => YamlTrees.ToMapping(location, (key, YamlTrees.ToScalar(location, text)));
     }
 
     public static void Skip(YamlMapping manifest, SourceMatcher matcher)
     {
-        var paths = PathField()
-            .Matches(manifest.Text("spec", "resourcesTemplate"))
+        var paths = PathFieldPattern()
+            .Matches(manifest.GetText("spec", "resourcesTemplate"))
             .Select(match => match.Groups["path"].Value.Trim().Trim('"', '\''))
-            .Concat(manifest.Items("spec", "resources").Select(resource => resource.Text("spec", "path")))
+            .Concat(manifest.GetItems("spec", "resources").Select(resource => resource.GetText("spec", "path")))
             .Where(path => path.Length > 0);
         foreach (var path in paths.DefaultIfEmpty(""))
         {
@@ -35,8 +37,8 @@ internal static partial class TemplatedSources
     }
 
     [GeneratedRegex("^kind: *(?:Application|Kustomization)", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
-    private static partial Regex SourceKind();
+    private static partial Regex SourceKindPattern();
 
     [GeneratedRegex("^[ -]*path:(?<path>[^#\n]+)", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
-    private static partial Regex PathField();
+    private static partial Regex PathFieldPattern();
 }

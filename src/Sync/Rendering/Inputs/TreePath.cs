@@ -35,24 +35,24 @@ public static class TreePath
     public static bool IsWithin(string path, string folder) =>
         folder.Length == 0 || path == folder || path.StartsWith($"{folder}/", StringComparison.Ordinal);
 
-    internal static string Child(string folder, string name) => folder.Length == 0 ? name : $"{folder}/{name}";
+    internal static string GetChild(string folder, string name) => folder.Length == 0 ? name : $"{folder}/{name}";
 
-    internal static string Parent(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];
+    internal static string GetParent(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];
 
-    internal static string Name(string path) => path[(path.LastIndexOf('/') + 1)..];
+    internal static string GetName(string path) => path[(path.LastIndexOf('/') + 1)..];
 
     /// <summary>Returns the relative path from a folder to another path.</summary>
-    internal static string Relative(string folder, string path)
+    internal static string GetRelative(string folder, string path)
     {
-        var from = Split(folder);
-        var to = Split(path);
-        var common = from.Zip(to).TakeWhile(pair => pair.First == pair.Second).Count();
-        var relative = string.Join('/', Enumerable.Repeat("..", from.Length - common).Concat(to[common..]));
+        var folderParts = Split(folder);
+        var pathParts = Split(path);
+        var common = folderParts.Zip(pathParts).TakeWhile(pair => pair.First == pair.Second).Count();
+        var relative = string.Join('/', Enumerable.Repeat("..", folderParts.Length - common).Concat(pathParts[common..]));
         return relative.Length == 0 ? "." : relative;
     }
 
     /// <summary>Returns each folder on the path from the root to the given folder.</summary>
-    internal static IEnumerable<string> FromRoot(string folder) =>
+    internal static IEnumerable<string> ListFromRoot(string folder) =>
         Enumerable.Range(0, Split(folder).Length + 1).Select(count => string.Join('/', Split(folder)[..count]));
 
     internal static string[] Split(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries);

@@ -19,69 +19,70 @@ internal static class YamlTrees
         Parse("", new(text, 1), root => root["kind"] is not null && root["metadata"] is not null).Root;
 
     /// <summary>Returns the manifests in a text. A Kubernetes list is replaced by its items.</summary>
-    /// <param name="isWanted">Receives the text of each YAML document and returns true if the document must be parsed.</param>
-    public static IEnumerable<YamlMapping> ParseManifests(string path, string text, Func<string, bool> isWanted) =>
-        DocumentSplitter.Split(text).Where(part => isWanted(part.Text)).SelectMany(part => Flatten(Parse(path, part).Root));
+    /// <param name="shouldParse">Receives the text of each YAML document and returns true if the document must be parsed.</param>
+    public static IEnumerable<YamlMapping> ParseManifests(string path, string text, Func<string, bool> shouldParse) =>
+        DocumentSplitter.Split(text).Where(part => shouldParse(part.Text)).SelectMany(part => Flatten(Parse(path, part).Root));
 
     public static IEnumerable<YamlMapping> Flatten(YamlNode? root) =>
         root switch
         {
-            YamlMapping list when list.Text("kind").EndsWith("List", StringComparison.Ordinal) => list.Items("items").OfType<YamlMapping>(),
+            YamlMapping list when list.GetText("kind").EndsWith("List", StringComparison.Ordinal) => list.GetItems("items")
+                .OfType<YamlMapping>(),
             YamlMapping manifest => [manifest],
             _ => [],
         };
 
     /// <summary>Returns the node at a path of keys, or null if the node is missing or has a null value.</summary>
-    public static YamlNode? At(this YamlNode? node, params string[] keys) =>
-        keys.Aggregate(node, (current, key) => (current as YamlMapping)?[key]) is { } found and not YamlScalar { Type: ScalarType.Null }
-            ? found
+    public static YamlNode? Find(this YamlNode? node, params string[] keys) =>
+        keys.Aggregate(node, (current, key) => (current as YamlMapping)?[key]) is { } match and not YamlScalar { Type: ScalarType.Null }
+            ? match
             : null;
 
     /// <summary>Returns the scalar at a path of keys, or an empty string.</summary>
-    public static string Text(this YamlNode? node, params string[] keys) => (node.At(keys) as YamlScalar)?.Text ?? "";
+    public static string GetText(this YamlNode? node, params string[] keys) => (node.Find(keys) as YamlScalar)?.Text ?? "";
 
-    public static bool IsTrue(this YamlNode? node, params string[] keys) => node.Text(keys) is "true" or "True" or "TRUE";
+    public static bool IsTrue(this YamlNode? node, params string[] keys) => node.GetText(keys) is "true" or "True" or "TRUE";
 
-    public static List<YamlNode> Items(this YamlNode? node, params string[] keys) => (node.At(keys) as YamlSequence)?.Items ?? [];
+    public static List<YamlNode> GetItems(this YamlNode? node, params string[] keys) => (node.Find(keys) as YamlSequence)?.Items ?? [];
 
-    public static List<YamlEntry> Entries(this YamlNode? node, params string[] keys) => (node.At(keys) as YamlMapping)?.Entries ?? [];
+    public static List<YamlEntry> GetEntries(this YamlNode? node, params string[] keys) => (node.Find(keys) as YamlMapping)?.Entries ?? [];
 
-    public static string Group(this YamlNode manifest) => manifest.Text("apiVersion").Split('/') is [var group, _] ? group : "";
+    public static string GetGroup(this YamlNode manifest) => manifest.GetText("apiVersion").Split('/') is [var group, _] ? group : "";
 
     /// <summary>Returns a copy of the mapping with a new value for the key. A null value removes the key.</summary>
     public static YamlMapping With(this YamlMapping mapping, string key, YamlNode? value)
     {
-        var copy = new YamlMapping(mapping.Location) { IsWhole = mapping.IsWhole };
-        copy.Ambiguous.UnionWith(mapping.Ambiguous);
+        var copy = new YamlMapping(mapping.Location) { IsComplete = mapping.IsComplete };
+        copy.DuplicateKeys.UnionWith(mapping.DuplicateKeys);
         copy.Entries.AddRange(mapping.Entries.Where(entry => entry.Key.Text != key));
         if (value is not null)
         {
             var index = mapping.Entries.FindIndex(entry => entry.Key.Text == key);
-            var name = index < 0 ? Scalar(value.Location, key) : mapping.Entries[index].Key;
+            var name = index < 0 ? ToScalar(value.Location, key) : mapping.Entries[index].Key;
             copy.Entries.Insert(index < 0 ? copy.Entries.Count : index, new(name, value));
         }
 
         return copy;
     }
 
-    public static YamlScalar Scalar(SourceLocation location, string text) => new(location, text, plain: false);
+    public static YamlScalar ToScalar(SourceLocation location, string text) => new(location, text, plain: false);
 
     /// <summary>Creates a mapping from the entries whose value is not null.</summary>
-    public static YamlMapping Mapping(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> entries)
+    public static YamlMapping ToMapping(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> entries)
     {
-        var mapping = new YamlMapping(location) { IsWhole = true };
+        var mapping = new YamlMapping(location) { IsComplete = true };
         foreach (var (key, value) in entries)
         {
             if (value is not null)
             {
-                mapping.Entries.Add(new(Scalar(value.Location, key), value));
+                mapping.Entries.Add(new(ToScalar(value.Location, key), value));
             }
         }
 
         return mapping;
     }
 
-    public static YamlSequence Sequence(SourceLocation location, params IEnumerable<YamlNode> items)
+    public static YamlSequence ToSequence(SourceLocation location, params IEnumerable<YamlNode> items)
     {
         var sequence = new YamlSequence(location);
         sequence.Items.AddRange(items);

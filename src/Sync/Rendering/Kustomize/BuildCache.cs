@@ -26,47 +26,49 @@ internal sealed class BuildCache(TimeProvider time)
     /// The number of revisions whose build results are cached. While a change is rolled out in waves, the operator renders both the newest
     /// revision and older revisions.
     /// </summary>
-    private const int KeptReadings = 4;
+    private const int MaxRevisions = 4;
 
     private const long MaxPullRequestBytes = 8 * 1024 * 1024;
 
     private readonly Lock _lock = new();
-    private readonly List<Dictionary<string, BuildResult>> _readings = [];
+    private readonly List<Dictionary<string, BuildResult>> _revisions = [];
     private readonly OrderedDictionary<string, BuildResult> _pullRequests = [];
 
     public BuildResult? Find(string key, bool isPullRequest)
     {
         lock (_lock)
         {
-            var followed = _readings.Select(reading => reading.GetValueOrDefault(key)).LastOrDefault(IsUsable);
-            var proposed = _pullRequests.GetValueOrDefault(key);
+            var branchResult = _revisions.Select(revision => revision.GetValueOrDefault(key)).LastOrDefault(IsUsable);
+            var pullResult = _pullRequests.GetValueOrDefault(key);
 
             // A pull request has a lower time limit, so a build that failed for a pull request may succeed after the merge.
-            return followed ?? (IsUsable(proposed) && (isPullRequest || proposed!.Error is null) ? proposed : null);
+            return branchResult ?? (IsUsable(pullResult) && (isPullRequest || pullResult!.Error is null) ? pullResult : null);
         }
     }
 
     /// <summary>Stores the build results that were used to render one revision.</summary>
-    public void Keep(Dictionary<string, BuildResult> results, bool isPullRequest)
+    public void Store(Dictionary<string, BuildResult> results, bool isPullRequest)
     {
         lock (_lock)
         {
             if (isPullRequest)
             {
-                KeepForPullRequest(results);
+                StoreForPullRequest(results);
                 return;
             }
 
-            _readings.RemoveAll(reading => reading.Keys.All(results.ContainsKey));
-            _readings.Add(results);
-            _readings.RemoveRange(0, Math.Max(0, _readings.Count - KeptReadings));
+            _revisions.RemoveAll(revision => revision.Keys.All(results.ContainsKey));
+            _revisions.Add(results);
+            _revisions.RemoveRange(0, Math.Max(0, _revisions.Count - MaxRevisions));
         }
     }
 
-    private void KeepForPullRequest(Dictionary<string, BuildResult> results)
+    private void StoreForPullRequest(Dictionary<string, BuildResult> results)
     {
         foreach (
-            var (key, result) in results.Where(entry => !_readings.Exists(reading => reading.GetValueOrDefault(entry.Key) == entry.Value))
+            var (key, result) in results.Where(entry =>
+                !_revisions.Exists(revision => revision.GetValueOrDefault(entry.Key) == entry.Value)
+            )
         )
         {
             _pullRequests.Remove(key);

@@ -21,11 +21,11 @@ internal static partial class BuildErrors
     {
         var lines = errors.Split('\n').Where(line => !line.StartsWith("# Warning", StringComparison.Ordinal));
         var text = string.Join(' ', lines).Replace($"{buildFolder}/", keepsRoot ? "/" : "", StringComparison.Ordinal);
-        text = IncludeChain().Replace(text.Replace(buildFolder, ".", StringComparison.Ordinal), "").Trim();
-        return Redaction.Printable(text.Length <= MaxLength ? text : $"{text[..(MaxLength / 3)]} … {text[^(MaxLength * 2 / 3)..]}");
+        text = IncludeChainPattern().Replace(text.Replace(buildFolder, ".", StringComparison.Ordinal), "").Trim();
+        return Redaction.Sanitize(text.Length <= MaxLength ? text : $"{text[..(MaxLength / 3)]} … {text[^(MaxLength * 2 / 3)..]}");
     }
 
-    public static BuildException Locate(SourceTree tree, Kustomization root, string error)
+    public static BuildException CreateException(SourceTree tree, Kustomization root, string error)
     {
         var location = FindSyntaxError(tree, root, error) ?? FindPatch(tree, root, error) ?? FindResource(tree, root, error);
         var hint =
@@ -38,9 +38,9 @@ internal static partial class BuildErrors
     private static SourceLocation? FindSyntaxError(SourceTree tree, Kustomization root, string error) =>
         (
             from file in root.Inputs
-            where Mentions(error, TreePath.Name(file)) && root.All.Any(one => one.StagedFiles.ContainsValue(file))
+            where Mentions(error, TreePath.GetName(file)) && root.All.Any(kustomization => kustomization.StagedFiles.ContainsValue(file))
             from part in DocumentSplitter.Split(tree.ReadText(file))
-            from finding in YamlTrees.Parse(tree.Show(file), part).Findings.Take(null, 1)
+            from finding in YamlTrees.Parse(tree.ToDisplay(file), part).Findings.ListFindings(null, 1)
             where finding.Severity == FindingSeverity.Error
             select (SourceLocation?)finding.Location
         ).FirstOrDefault();
@@ -48,20 +48,24 @@ internal static partial class BuildErrors
     private static SourceLocation? FindPatch(SourceTree tree, Kustomization root, string error)
     {
         return root
-            .All.SelectMany(one => Patch.ReadAll(tree, one))
+            .All.SelectMany(kustomization => Patch.ReadAll(tree, kustomization))
             .FirstOrDefault(patch =>
-                IsNamed(patch.Content) || patch.Content.Items().Exists(operation => Mentions(error, operation.Text("path")))
+                IsNamed(patch.Content) || patch.Content.GetItems().Exists(operation => Mentions(error, operation.GetText("path")))
             )
             ?.Content.Location;
 
         bool IsNamed(YamlNode patch) =>
-            Mentions(error, "patch") && Mentions(error, patch.Text("kind")) && Mentions(error, $"/{patch.Text("metadata", "name")}.");
+            Mentions(error, "patch") && Mentions(error, patch.GetText("kind")) && Mentions(error, $"/{patch.GetText("metadata", "name")}.");
     }
 
     private static SourceLocation? FindResource(SourceTree tree, Kustomization root, string error) =>
-        root.All.SelectMany(one => one.Resources).Where(file => Mentions(error, $"/{TreePath.Name(file)}")).Distinct().ToList()
-            is [var only]
-            ? tree.StartOf(only)
+        root
+            .All.SelectMany(kustomization => kustomization.Resources)
+            .Where(file => Mentions(error, $"/{TreePath.GetName(file)}"))
+            .Distinct()
+            .ToList()
+            is [var resource]
+            ? tree.GetStart(resource)
             : null;
 
     private static bool Mentions(string error, string text) => text.Length > 0 && error.Contains(text, StringComparison.Ordinal);
@@ -71,5 +75,5 @@ internal static partial class BuildErrors
             + @"|recursed accumulation of path '[^']*': ",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex IncludeChain();
+    private static partial Regex IncludeChainPattern();
 }

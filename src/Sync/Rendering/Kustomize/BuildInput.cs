@@ -20,20 +20,20 @@ internal sealed class BuildInput
     public BuildInput(SourceTree tree, Kustomization root, bool withoutSecrets = false)
     {
         _tree = tree;
-        _resources = [.. root.All.SelectMany(one => one.Resources)];
+        _resources = [.. root.All.SelectMany(kustomization => kustomization.Resources)];
         Root = root;
-        foreach (var (staged, file) in root.All.SelectMany(one => one.StagedFiles))
+        foreach (var (stagedPath, file) in root.All.SelectMany(kustomization => kustomization.StagedFiles))
         {
-            _files[staged] = file;
+            _files[stagedPath] = file;
         }
 
-        var isIncomplete = root.All.Any(one => one.Skipped.Count > 0);
-        _kustomizations = root.All.ToDictionary(one => one.Path, Write);
+        var isIncomplete = root.All.Any(kustomization => kustomization.Skipped.Count > 0);
+        _kustomizations = root.All.ToDictionary(kustomization => kustomization.Path, Serialize);
 
-        string Write(Kustomization one)
+        string Serialize(Kustomization kustomization)
         {
-            var fields = isIncomplete ? TolerateMissingTargets(one) : one.Fields;
-            fields = withoutSecrets && one.GeneratesSecrets ? RemoveSecrets(fields) : fields;
+            var fields = isIncomplete ? TolerateMissingTargets(kustomization) : kustomization.Fields;
+            fields = withoutSecrets && kustomization.GeneratesSecrets ? RemoveSecrets(fields) : fields;
             return FlowYaml.Write(fields);
         }
     }
@@ -42,13 +42,13 @@ internal sealed class BuildInput
 
     /// <summary>Two inputs with the same key produce the same output.</summary>
     public string Key =>
-        field ??= Digest([
+        field ??= ComputeDigest([
             Root.Path,
             .. _kustomizations.Select(entry => $"{entry.Key}\0{entry.Value}"),
-            .. _files.Select(entry => $"{entry.Key}\0{entry.Value}\0{_tree.BlobIdOf(entry.Value)}"),
+            .. _files.Select(entry => $"{entry.Key}\0{entry.Value}\0{_tree.GetBlobId(entry.Value)}"),
         ]);
 
-    public static string Digest(IEnumerable<string> parts) =>
+    public static string ComputeDigest(IEnumerable<string> parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))))[..40];
 
     public bool IsResource(string file) => _resources.Contains(file);
@@ -57,20 +57,20 @@ internal sealed class BuildInput
     public void WriteTo(string folder)
     {
         var bytes = 0L;
-        var settings = Root.All.SelectMany(one => one.Settings).ToHashSet();
-        foreach (var (staged, file) in _files)
+        var settings = Root.All.SelectMany(kustomization => kustomization.Settings).ToHashSet();
+        foreach (var (stagedPath, file) in _files)
         {
-            Write(staged, ReadMarked(file, settings));
+            WriteFile(stagedPath, ReadAnnotated(file, settings));
         }
 
         // Write the kustomizations last. If a generator lists a kustomization as an input file, the validated version must overwrite that
         // copy.
         foreach (var (path, text) in _kustomizations)
         {
-            Write(path, Encoding.UTF8.GetBytes(text));
+            WriteFile(path, Encoding.UTF8.GetBytes(text));
         }
 
-        void Write(string path, byte[] content)
+        void WriteFile(string path, byte[] content)
         {
             bytes += content.Length;
             if (bytes > _tree.Limits.MaxTotalBytes)
@@ -88,7 +88,7 @@ internal sealed class BuildInput
     /// Reads a file and annotates each manifest with the file's path. If the file is also used as a patch or a generator input, no
     /// annotations are added.
     /// </summary>
-    private byte[] ReadMarked(string file, HashSet<string> settings)
+    private byte[] ReadAnnotated(string file, HashSet<string> settings)
     {
         var content = _tree.ReadBytes(file);
         var text = content is [0xFF or 0xFE, ..] ? _tree.Decode(content) : YamlText.Decode(content, out _);
@@ -109,11 +109,14 @@ internal sealed class BuildInput
     private static YamlMapping RemoveSecrets(YamlMapping fields)
     {
         var generators = fields
-            .Items("secretGenerator")
+            .GetItems("secretGenerator")
             .Select(generator =>
-                YamlTrees.Mapping(generator.Location, ((string[])["name", "namespace", "behavior"]).Select(key => (key, generator.At(key))))
+                YamlTrees.ToMapping(
+                    generator.Location,
+                    ((string[])["name", "namespace", "behavior"]).Select(key => (key, generator.Find(key)))
+                )
             );
-        return fields.With("secretGenerator", YamlTrees.Sequence(fields.Location, generators)).With("generators", null);
+        return fields.With("secretGenerator", YamlTrees.ToSequence(fields.Location, generators)).With("generators", null);
     }
 
     /// <summary>
@@ -127,25 +130,29 @@ internal sealed class BuildInput
         var patches = Patch
             .ReadAll(_tree, kustomization)
             .Where(patch => patch.Field != "patchesJson6902")
-            .Select(patch => patch.Target is null ? Rewrite(patch, isOptional: !MustMatch(patch.Content.Text("kind"))) : patch.Entry)
+            .Select(patch =>
+                patch.Target is null ? RewritePatch(patch, isOptional: !MustMatch(patch.Content.GetText("kind"))) : patch.Entry
+            )
             .Distinct();
-        fields = fields.With("patchesStrategicMerge", null).With("patches", YamlTrees.Sequence(fields.Location, patches));
+        fields = fields.With("patchesStrategicMerge", null).With("patches", YamlTrees.ToSequence(fields.Location, patches));
         foreach (var field in (string[])["configMapGenerator", "secretGenerator"])
         {
-            var generators = fields.Items(field).Where(one => one.Text("behavior") is not ("merge" or "replace") || HasBase(field, one));
-            fields = fields.With(field, YamlTrees.Sequence(fields.Location, generators));
+            var generators = fields
+                .GetItems(field)
+                .Where(generator => generator.GetText("behavior") is not ("merge" or "replace") || HasBase(field, generator));
+            fields = fields.With(field, YamlTrees.ToSequence(fields.Location, generators));
         }
 
         // Replacements can depend on each other, so they are removed only if none of them matters.
         var needsReplacements =
-            _tree.IsFirstVersion || Root.All.SelectMany(part => part.Fields.Items("replacements")).Any(MayAffectManifests);
+            _tree.IsFirstVersion || Root.All.SelectMany(part => part.Fields.GetItems("replacements")).Any(MayAffectManifests);
         return needsReplacements ? fields : fields.With("replacements", null);
     }
 
     private bool MayAffectManifests(YamlNode replacement) =>
         replacement
-            .Items("targets")
-            .Select(target => target.Text("select", "kind"))
+            .GetItems("targets")
+            .Select(target => target.GetText("select", "kind"))
             .DefaultIfEmpty("")
             .Any(kind =>
                 _tree.Filter.IsOwnKind(kind)
@@ -153,14 +160,14 @@ internal sealed class BuildInput
             );
 
     private bool HasBase(string field, YamlNode generator) =>
-        Root.All.SelectMany(one => one.Fields.Items(field))
-            .Any(other => other.Text("name") == generator.Text("name") && other.Text("behavior") is "" or "create")
-        || Root.All.SelectMany(one => one.Resources).Any(file => Defines(file, generator.Text("name")));
+        Root.All.SelectMany(kustomization => kustomization.Fields.GetItems(field))
+            .Any(other => other.GetText("name") == generator.GetText("name") && other.GetText("behavior") is "" or "create")
+        || Root.All.SelectMany(kustomization => kustomization.Resources).Any(file => DefinesData(file, generator.GetText("name")));
 
-    private bool Defines(string file, string name) =>
+    private bool DefinesData(string file, string name) =>
         YamlTrees
             .ParseManifests(file, _tree.ReadText(file), text => text.Contains(name, StringComparison.Ordinal))
-            .Any(manifest => manifest.Text("kind") is "ConfigMap" or "Secret" && manifest.Text("metadata", "name") == name);
+            .Any(manifest => manifest.GetText("kind") is "ConfigMap" or "Secret" && manifest.GetText("metadata", "name") == name);
 
     /// <summary>
     /// Returns true if a patch for the given Kubernetes kind must match an object. If the build includes objects of that kind, a patch that
@@ -175,26 +182,26 @@ internal sealed class BuildInput
         && _resources.Any(file =>
             YamlTrees
                 .ParseManifests(file, _tree.ReadText(file), text => text.Contains(kind, StringComparison.Ordinal))
-                .Any(one => one.Text("kind") == kind)
+                .Any(manifest => manifest.GetText("kind") == kind)
         );
 
-    private static YamlMapping Rewrite(Patch patch, bool isOptional)
+    private static YamlMapping RewritePatch(Patch patch, bool isOptional)
     {
-        var at = patch.Entry.Location;
-        var target = YamlTrees.Mapping(
-            at,
-            ("group", Literal(patch.Content.Group())),
-            ("kind", Literal(patch.Content.Text("kind"))),
-            ("name", Literal(patch.Content.Text("metadata", "name"))),
-            ("namespace", Literal(patch.Content.Text("metadata", "namespace")))
+        var location = patch.Entry.Location;
+        var target = YamlTrees.ToMapping(
+            location,
+            ("group", ToPattern(patch.Content.GetGroup())),
+            ("kind", ToPattern(patch.Content.GetText("kind"))),
+            ("name", ToPattern(patch.Content.GetText("metadata", "name"))),
+            ("namespace", ToPattern(patch.Content.GetText("metadata", "namespace")))
         );
-        return YamlTrees.Mapping(
-            at,
-            ("patch", YamlTrees.Scalar(at, patch.Text)),
+        return YamlTrees.ToMapping(
+            location,
+            ("patch", YamlTrees.ToScalar(location, patch.Text)),
             ("target", isOptional && target.Entries.Count > 0 ? target : null),
-            ("options", patch.Entry.At("options"))
+            ("options", patch.Entry.Find("options"))
         );
 
-        YamlScalar? Literal(string text) => text.Length == 0 ? null : YamlTrees.Scalar(at, Regex.Escape(text));
+        YamlScalar? ToPattern(string text) => text.Length == 0 ? null : YamlTrees.ToScalar(location, Regex.Escape(text));
     }
 }

@@ -37,51 +37,54 @@ internal static partial class BuildOutput
     {
         var manifests = new List<BuiltManifest>();
         var secretValues = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var text in Split(file))
+        foreach (var text in ReadDocuments(file))
         {
             checkBudget();
             var isOwn = filter.ContainsOwnManifest(text);
-            var kind = TopLevelKind().Match(text).Groups["kind"].Value;
+            var kind = TopLevelKindPattern().Match(text).Groups["kind"].Value;
             if (!isOwn && kind is not ("ConfigMap" or "Secret") && !DeliveryManifests.MayContain(text, filter))
             {
                 continue;
             }
 
             var root = isOwn ? YamlTrees.ParseHeader(text) : YamlTrees.Parse("", new(text, 1)).Root;
-            var kept = isOwn ? text : Reduce(kind, text, root);
+            var reducedText = isOwn ? text : Reduce(kind, text, root);
             if (kind == "Secret")
             {
-                secretValues.UnionWith(root.Entries("data").Select(entry => entry.Value.Text().Trim()));
+                secretValues.UnionWith(root.GetEntries("data").Select(entry => entry.Value.GetText().Trim()));
             }
 
-            if (kept is not null)
+            if (reducedText is not null)
             {
-                manifests.Add(Describe(kept, kind, root, isOwn));
+                manifests.Add(CreateManifest(reducedText, kind, root, isOwn));
             }
         }
 
         secretValues.RemoveWhere(value => value.Length < MinSecretLength);
-        return [.. manifests.Select(manifest => manifest with { ContainsSecret = ContainsAny(manifest, secretValues, checkBudget) })];
+        return
+        [
+            .. manifests.Select(manifest => manifest with { ContainsSecret = ContainsSecretValue(manifest, secretValues, checkBudget) }),
+        ];
     }
 
     /// <summary>
     /// Returns true if a manifest contains a value from a Secret. Kustomize replacements copy the value in its base64 form. Long values are
     /// wrapped across lines, so only the first line is compared.
     /// </summary>
-    private static bool ContainsAny(BuiltManifest manifest, HashSet<string> secretValues, Action checkBudget)
+    private static bool ContainsSecretValue(BuiltManifest manifest, HashSet<string> secretValues, Action checkBudget)
     {
         checkBudget();
         return manifest.Kind != "Secret"
             && secretValues.Any(value => manifest.Text.Contains(value.Split('\n')[0], StringComparison.Ordinal));
     }
 
-    private static BuiltManifest Describe(string text, string kind, YamlNode? root, bool isOwn)
+    private static BuiltManifest CreateManifest(string text, string kind, YamlNode? root, bool isOwn)
     {
-        return new(text, kind, root.Text("metadata", "namespace"), root.Text("metadata", "name"), SourceAnnotation.Read(root), isOwn)
+        return new(text, kind, root.GetText("metadata", "namespace"), root.GetText("metadata", "name"), SourceAnnotation.Read(root), isOwn)
         {
             SkipsSubstitution =
-                root.Text("metadata", "labels", SubstitutionSwitch) == "disabled"
-                || root.Text("metadata", "annotations", SubstitutionSwitch) == "disabled",
+                root.GetText("metadata", "labels", SubstitutionSwitch) == "disabled"
+                || root.GetText("metadata", "annotations", SubstitutionSwitch) == "disabled",
         };
     }
 
@@ -98,13 +101,13 @@ internal static partial class BuildOutput
 
         if (kind is not ("ConfigMap" or "Secret"))
         {
-            return DeliveryManifests.IsOne(manifest) ? text : null;
+            return DeliveryManifests.IsDelivery(manifest) ? text : null;
         }
 
         // Skip a ConfigMap or Secret whose keys are file names, as for dashboards. File names contain a dot, so Flux does not accept them
         // as variable names.
-        var keys = manifest.Entries("data").Concat(manifest.Entries("stringData")).Select(entry => entry.Key.Text).ToList();
-        if (!keys.TrueForAll(key => VariableName().IsMatch(key)))
+        var keys = manifest.GetEntries("data").Concat(manifest.GetEntries("stringData")).Select(entry => entry.Key.Text).ToList();
+        if (!keys.TrueForAll(key => VariableNamePattern().IsMatch(key)))
         {
             return null;
         }
@@ -114,20 +117,26 @@ internal static partial class BuildOutput
 
     private static string WithoutValues(YamlMapping secret, List<string> keys)
     {
-        var at = secret.Location;
-        var metadata = YamlTrees.Mapping(at, ("name", Copy("metadata", "name")), ("namespace", Copy("metadata", "namespace")));
-        var data = YamlTrees.Mapping(at, keys.Distinct().Select(key => (key, (YamlNode?)YamlTrees.Scalar(at, ""))));
+        var location = secret.Location;
+        var metadata = YamlTrees.ToMapping(location, ("name", Copy("metadata", "name")), ("namespace", Copy("metadata", "namespace")));
+        var data = YamlTrees.ToMapping(location, keys.Distinct().Select(key => (key, (YamlNode?)YamlTrees.ToScalar(location, ""))));
         return FlowYaml.Write(
-            YamlTrees.Mapping(at, ("apiVersion", Copy("apiVersion")), ("kind", Copy("kind")), ("metadata", metadata), ("data", data))
+            YamlTrees.ToMapping(
+                location,
+                ("apiVersion", Copy("apiVersion")),
+                ("kind", Copy("kind")),
+                ("metadata", metadata),
+                ("data", data)
+            )
         );
 
-        YamlScalar Copy(params string[] path) => YamlTrees.Scalar(at, secret.Text(path));
+        YamlScalar Copy(params string[] path) => YamlTrees.ToScalar(location, secret.GetText(path));
     }
 
     /// <summary>
     /// Reads Kustomize's output one manifest at a time. The output can be large, and most of its manifests are not for this operator.
     /// </summary>
-    private static IEnumerable<string> Split(string file)
+    private static IEnumerable<string> ReadDocuments(string file)
     {
         var text = new StringBuilder();
         foreach (var line in File.ReadLines(file))
@@ -146,8 +155,8 @@ internal static partial class BuildOutput
     }
 
     [GeneratedRegex(@"^kind: (?<kind>\w+)$", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
-    private static partial Regex TopLevelKind();
+    private static partial Regex TopLevelKindPattern();
 
     [GeneratedRegex(@"\A[_A-Za-z][_A-Za-z0-9]*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex VariableName();
+    private static partial Regex VariableNamePattern();
 }

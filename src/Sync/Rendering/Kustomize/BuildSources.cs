@@ -28,8 +28,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     /// All input files of the build, if any kustomization uses one of the <c>GlobalFields</c>. Otherwise, the value is null, and the input
     /// files are determined separately for each manifest.
     /// </summary>
-    private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(one =>
-        GlobalFields.Any(field => one.Fields.Items(field).Count > 0)
+    private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(kustomization =>
+        GlobalFields.Any(field => kustomization.Fields.GetItems(field).Count > 0)
     )
         ? [.. input.Root.Inputs]
         : null;
@@ -39,26 +39,30 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         var file = input.IsResource(manifest.SourceFile) ? manifest.SourceFile : SearchFile(manifest);
         var chain = FindChain(file, manifest);
         var inputs = _allInputs ?? FindInputs(file is null ? input.Root.All : chain);
-        var shownFile = file ?? input.Root.Path;
-        var start = file is null ? input.Root.Fields.Location : tree.StartOf(file);
+        var displayFile = file ?? input.Root.Path;
+        var start = file is null ? input.Root.Fields.Location : tree.GetStart(file);
         if (manifest.Kind is "ConfigMap" or "Secret")
         {
-            return new(shownFile, inputs, built => SourceMap.Apply(built, [], start));
+            return new(displayFile, inputs, builtNode => SourceMap.Apply(builtNode, [], start));
         }
 
-        var manifests = file is null ? null : ParseLater(file);
-        var edits = chain.ConvertAll(one => (one.Fields, Patches: PatchesOf(one)));
+        var manifests = file is null ? null : ParseLazily(file);
+        var edits = chain.ConvertAll(kustomization => (kustomization.Fields, Patches: GetPatches(kustomization)));
         return new(
-            shownFile,
+            displayFile,
             inputs,
-            built =>
+            builtNode =>
             {
                 var source = manifests?.Value[manifest.Kind].MaxBy(candidate => Score(candidate, manifest));
-                var name = source is null ? manifest.Name : source.Text("metadata", "name");
+                var name = source is null ? manifest.Name : source.GetText("metadata", "name");
                 var layers = edits.SelectMany(edit =>
                     ToLayers(edit.Fields, edit.Patches.Where(patch => patch.MayApplyTo(manifest.Kind, name, manifest.Name)))
                 );
-                return SourceMap.Apply(SourceAnnotation.Remove(built, source), [source ?? YamlTrees.Mapping(start), .. layers], start);
+                return SourceMap.Apply(
+                    SourceAnnotation.Remove(builtNode, source),
+                    [source ?? YamlTrees.ToMapping(start), .. layers],
+                    start
+                );
             }
         );
     }
@@ -76,14 +80,14 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
         if (!_filesByKind.TryGetValue(manifest.Kind, out var files))
         {
-            var resources = input.Root.All.SelectMany(one => one.Resources).Distinct();
+            var resources = input.Root.All.SelectMany(kustomization => kustomization.Resources).Distinct();
             _filesByKind[manifest.Kind] = files = [
                 .. resources.Where(file => tree.ReadText(file).Contains(manifest.Kind, StringComparison.Ordinal)),
             ];
         }
 
         var sources = files.SelectMany(
-            file => ParseLater(file).Value[manifest.Kind],
+            file => ParseLazily(file).Value[manifest.Kind],
             (file, source) => (File: file, Score: Score(source, manifest))
         );
         return sources.Where(source => source.Score.NameLength >= 0).OrderByDescending(source => source.Score).FirstOrDefault().File;
@@ -104,33 +108,37 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         Kustomization? FindIncluding(Kustomization parent) =>
             file is null ? null : parent.Bases.Where(child => child.Includes(file)).MaxBy(child => child.All.Sum(CountEvidence));
 
-        int CountEvidence(Kustomization one) =>
-            (one.Fields.Text("namespace") is { Length: > 0 } name && name == manifest.Namespace ? 1 : 0)
+        int CountEvidence(Kustomization kustomization) =>
+            (kustomization.Fields.GetText("namespace") is { Length: > 0 } name && name == manifest.Namespace ? 1 : 0)
             + ((string[])["namePrefix", "nameSuffix"])
-                .Select(field => one.Fields.Text(field))
+                .Select(field => kustomization.Fields.GetText(field))
                 .Where(affix => affix.Length > 0)
                 .Sum(affix => manifest.Name.Contains(affix, StringComparison.Ordinal) ? 1 : -1);
     }
 
     private IReadOnlyList<string> FindInputs(IReadOnlyList<Kustomization> chain)
     {
-        var key = string.Join('\0', chain.Select(one => one.Path));
-        return _inputs.TryGetValue(key, out var known) ? known : _inputs[key] = [.. chain.SelectMany(one => one.Settings).Distinct()];
+        var key = string.Join('\0', chain.Select(kustomization => kustomization.Path));
+        return _inputs.TryGetValue(key, out var inputs)
+            ? inputs
+            : _inputs[key] = [.. chain.SelectMany(kustomization => kustomization.Settings).Distinct()];
     }
 
-    private List<Patch> PatchesOf(Kustomization kustomization) =>
-        _patches.TryGetValue(kustomization, out var known) ? known : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
+    private List<Patch> GetPatches(Kustomization kustomization) =>
+        _patches.TryGetValue(kustomization, out var patches) ? patches : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
 
     /// <summary>
     /// Reads a file immediately but defers parsing until the result is used. <c>DocumentReader</c> skips manifests that it has already
     /// read, so an unchanged file may never need to be parsed.
     /// </summary>
-    private Lazy<ILookup<string, YamlMapping>> ParseLater(string file)
+    private Lazy<ILookup<string, YamlMapping>> ParseLazily(string file)
     {
         if (!_files.TryGetValue(file, out var manifests))
         {
-            var (path, text) = (tree.Show(file), tree.KeepText(file));
-            _files[file] = manifests = new(() => YamlTrees.ParseManifests(path, text, IsNoCrd).ToLookup(one => one.Text("kind")));
+            var (path, text) = (tree.ToDisplay(file), tree.RetainText(file));
+            _files[file] = manifests = new(() =>
+                YamlTrees.ParseManifests(path, text, IsNoCrd).ToLookup(manifest => manifest.GetText("kind"))
+            );
         }
 
         return manifests;
@@ -144,24 +152,28 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     /// </summary>
     private static (int NameLength, bool HasNamespace) Score(YamlMapping source, BuiltManifest manifest)
     {
-        var name = source.Text("metadata", "name");
+        var name = source.GetText("metadata", "name");
         return (
             manifest.Name.Contains(name, StringComparison.Ordinal) ? name.Length : -1,
-            source.Text("metadata", "namespace") == manifest.Namespace
+            source.GetText("metadata", "namespace") == manifest.Namespace
         );
     }
 
     /// <summary>Returns the values that one kustomization sets: first its patches, then its namespace, labels and annotations.</summary>
     private static IEnumerable<YamlNode> ToLayers(YamlMapping fields, IEnumerable<Patch> patches)
     {
-        var labels = fields.Items("labels").Select(entry => entry.At("pairs")).Append(fields.At("commonLabels"));
+        var labels = fields.GetItems("labels").Select(entry => entry.Find("pairs")).Append(fields.Find("commonLabels"));
         var metadata = labels
-            .Select(pairs => YamlTrees.Mapping(fields.Location, ("labels", pairs)))
+            .Select(pairs => YamlTrees.ToMapping(fields.Location, ("labels", pairs)))
             .Append(
-                YamlTrees.Mapping(fields.Location, ("namespace", fields.At("namespace")), ("annotations", fields.At("commonAnnotations")))
+                YamlTrees.ToMapping(
+                    fields.Location,
+                    ("namespace", fields.Find("namespace")),
+                    ("annotations", fields.Find("commonAnnotations"))
+                )
             );
         return patches
             .SelectMany(patch => patch.ToLayers())
-            .Concat(metadata.Select(set => YamlTrees.Mapping(fields.Location, ("metadata", set))));
+            .Concat(metadata.Select(set => YamlTrees.ToMapping(fields.Location, ("metadata", set))));
     }
 }

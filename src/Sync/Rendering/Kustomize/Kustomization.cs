@@ -14,7 +14,7 @@ internal sealed class Kustomization(string path, YamlMapping fields)
 
     public string Path => path;
 
-    public string Folder { get; } = TreePath.Parent(path);
+    public string Folder { get; } = TreePath.GetParent(path);
 
     /// <summary>
     /// The fields to pass to Kustomize. The fields refer only to <see cref="StagedFiles"/> and to other validated kustomizations.
@@ -48,18 +48,18 @@ internal sealed class Kustomization(string path, YamlMapping fields)
 
     public bool GeneratesSecrets { get; set; }
 
-    public bool IsComponent => Fields.Text("kind") == "Component";
+    public bool IsComponent => Fields.GetText("kind") == "Component";
 
     /// <summary>This kustomization and every kustomization that it includes, without duplicates.</summary>
     public IReadOnlyList<Kustomization> All =>
         field ??= [.. Bases.Concat(Components).Concat(PluginFolders).SelectMany(child => child.All).Prepend(this).Distinct()];
 
     /// <summary>Every repository file that the build reads.</summary>
-    public IEnumerable<string> Inputs => All.SelectMany(one => one.Resources.Concat(one.Settings)).Distinct();
+    public IEnumerable<string> Inputs => All.SelectMany(kustomization => kustomization.Resources.Concat(kustomization.Settings)).Distinct();
 
     /// <summary>Returns the name of a folder's kustomization file, or null if the folder has no such file.</summary>
     public static string? FindFileName(SourceEntry folder) =>
         Array.Find(FileNames, name => folder.FindChild(name)?.Kind is SourceEntryKind.File or SourceEntryKind.SymbolicLink);
 
-    public bool Includes(string resource) => All.Any(one => one.Resources.Contains(resource));
+    public bool Includes(string resource) => All.Any(kustomization => kustomization.Resources.Contains(resource));
 }

@@ -56,10 +56,10 @@ internal static class KustomizationFile
     ];
 
     /// <exception cref="BuildException">The text is not a valid kustomization.</exception>
-    public static YamlMapping Parse(string shownPath, string text)
+    public static YamlMapping Parse(string displayPath, string text)
     {
-        var document = DocumentSplitter.Split(text) is [var first, ..] ? YamlTrees.Parse(shownPath, first) : null;
-        if (document?.Findings.Take(null, 1).FirstOrDefault(IsSyntaxError) is { } error)
+        var document = DocumentSplitter.Split(text) is [var first, ..] ? YamlTrees.Parse(displayPath, first) : null;
+        if (document?.Findings.ListFindings(null, 1).FirstOrDefault(IsSyntaxError) is { } error)
         {
             throw new BuildException(error.Location, $"invalid kustomization: {error.Message}", error.Field);
         }
@@ -67,12 +67,12 @@ internal static class KustomizationFile
         if (document?.Root is not YamlMapping root || root.Entries.TrueForAll(IsHeaderOrNull))
         {
             throw new BuildException(
-                new(shownPath, 1, 1),
+                new(displayPath, 1, 1),
                 "invalid kustomization: the file is empty. Restore its content, or set \"resources: []\" if this is intentional"
             );
         }
 
-        var hasOtherContent = root.Entries.Exists(entry => entry.Value.Items().Count > 0);
+        var hasOtherContent = root.Entries.Exists(entry => entry.Value.GetItems().Count > 0);
         if (!hasOtherContent && text.TrimEnd().EndsWith("\nresources:", StringComparison.Ordinal))
         {
             throw new BuildException(
@@ -86,11 +86,11 @@ internal static class KustomizationFile
         {
             if (!Fields.Contains(key.Text))
             {
-                var hint = NearestName.Find(key.Text, Fields) is { } meant ? $"Did you mean \"{meant}\"?" : "Remove it";
-                throw new BuildException(key.Location, $"invalid kustomization: unknown field {DisplayText.Quoted(key.Text)}. {hint}");
+                var hint = NearestName.Find(key.Text, Fields) is { } suggestion ? $"Did you mean \"{suggestion}\"?" : "Remove it";
+                throw new BuildException(key.Location, $"invalid kustomization: unknown field {DisplayText.Quote(key.Text)}. {hint}");
             }
 
-            if (ListFields.Contains(key.Text) && value.At() is not (null or YamlSequence))
+            if (ListFields.Contains(key.Text) && value.Find() is not (null or YamlSequence))
             {
                 throw new BuildException(value.Location, "invalid kustomization: the value must be a list", key.Text);
             }
@@ -102,22 +102,22 @@ internal static class KustomizationFile
     /// <summary>
     /// Normalizes the case of the known keys. Kustomize ignores case in field names, so <c>Path</c> needs the same checks as <c>path</c>.
     /// </summary>
-    public static YamlMapping NormalizeKeys(YamlMapping mapping, string[] known)
+    public static YamlMapping NormalizeKeys(YamlMapping mapping, string[] knownKeys)
     {
-        var normalized = new YamlMapping(mapping.Location) { IsWhole = true };
-        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        var normalized = new YamlMapping(mapping.Location) { IsComplete = true };
+        var seenKeys = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (key, value) in mapping.Entries)
         {
-            if (!seen.Add(key.Text) || !key.Text.All(char.IsAscii))
+            if (!seenKeys.Add(key.Text) || !key.Text.All(char.IsAscii))
             {
                 throw new BuildException(
                     key.Location,
-                    $"invalid kustomization: duplicate or unknown field {DisplayText.Quoted(key.Text)}. Remove it"
+                    $"invalid kustomization: duplicate or unknown field {DisplayText.Quote(key.Text)}. Remove it"
                 );
             }
 
-            var name = Array.Find(known, name => name.Equals(key.Text, StringComparison.OrdinalIgnoreCase)) ?? key.Text;
-            normalized.Entries.Add(new(YamlTrees.Scalar(key.Location, name), value));
+            var name = Array.Find(knownKeys, name => name.Equals(key.Text, StringComparison.OrdinalIgnoreCase)) ?? key.Text;
+            normalized.Entries.Add(new(YamlTrees.ToScalar(key.Location, name), value));
         }
 
         return normalized;
@@ -128,38 +128,41 @@ internal static class KustomizationFile
     /// top-level kustomization.
     /// </summary>
     public static YamlMapping Override(YamlMapping fields, YamlMapping? overrides) =>
-        overrides.Entries().Aggregate(fields, (edited, entry) => edited.With(entry.Key.Text, Merge(edited, entry)));
+        overrides.GetEntries().Aggregate(fields, (edited, entry) => edited.With(entry.Key.Text, Merge(edited, entry)));
 
-    private static YamlNode Merge(YamlMapping fields, YamlEntry added) =>
-        (added.Key.Text, fields.At(added.Key.Text), added.Value) switch
+    private static YamlNode Merge(YamlMapping fields, YamlEntry entry) =>
+        (entry.Key.Text, fields.Find(entry.Key.Text), entry.Value) switch
         {
-            ("images", YamlSequence images, YamlSequence changed) => MergeImages(images, changed),
-            (_, YamlSequence own, YamlSequence more) => YamlTrees.Sequence(own.Location, own.Items.Concat(more.Items)),
-            (_, YamlMapping own, YamlMapping more) => Override(own, more),
-            _ => added.Value,
+            ("images", YamlSequence images, YamlSequence overrides) => MergeImages(images, overrides),
+            (_, YamlSequence original, YamlSequence additions) => YamlTrees.ToSequence(
+                original.Location,
+                original.Items.Concat(additions.Items)
+            ),
+            (_, YamlMapping original, YamlMapping additions) => Override(original, additions),
+            _ => entry.Value,
         };
 
-    private static YamlSequence MergeImages(YamlSequence images, YamlSequence changed)
+    private static YamlSequence MergeImages(YamlSequence images, YamlSequence overrides)
     {
         var merged = images.Items.ToList();
-        foreach (var image in changed.Items.OfType<YamlMapping>())
+        foreach (var image in overrides.Items.OfType<YamlMapping>())
         {
-            var own = merged.OfType<YamlMapping>().FirstOrDefault(own => own.Text("name") == image.Text("name"));
-            if (own is null)
+            var original = merged.OfType<YamlMapping>().FirstOrDefault(original => original.GetText("name") == image.GetText("name"));
+            if (original is null)
             {
                 merged.Add(image);
                 continue;
             }
 
-            var setsVersion = (image.At("newTag") ?? image.At("digest")) is not null;
-            merged[merged.IndexOf(own)] = Override(setsVersion ? own.With("newTag", null).With("digest", null) : own, image);
+            var setsVersion = (image.Find("newTag") ?? image.Find("digest")) is not null;
+            merged[merged.IndexOf(original)] = Override(setsVersion ? original.With("newTag", null).With("digest", null) : original, image);
         }
 
-        return YamlTrees.Sequence(images.Location, merged);
+        return YamlTrees.ToSequence(images.Location, merged);
     }
 
     private static bool IsSyntaxError(Finding finding) =>
         finding.Severity == FindingSeverity.Error && finding.Rule != DocumentRules.ControlCharacter.Id;
 
-    private static bool IsHeaderOrNull(YamlEntry entry) => entry.Key.Text is "apiVersion" or "kind" || entry.Value.At() is null;
+    private static bool IsHeaderOrNull(YamlEntry entry) => entry.Key.Text is "apiVersion" or "kind" || entry.Value.Find() is null;
 }

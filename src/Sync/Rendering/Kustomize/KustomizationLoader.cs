@@ -15,16 +15,16 @@ internal sealed class KustomizationLoader(SourceTree tree)
     public Kustomization Load(string folder, SourceLocation reference, YamlMapping? overrides = null)
     {
         var isShared = overrides is not { Entries.Count: > 0 };
-        if (isShared && _loaded.TryGetValue(folder, out var known))
+        if (isShared && _loaded.TryGetValue(folder, out var cached))
         {
-            return known;
+            return cached;
         }
 
         var name =
             Kustomization.FindFileName(tree.Find(folder)!)
             ?? throw new BuildException(
                 reference,
-                $"cannot build: the folder {DisplayText.Quoted(tree.Show(folder))} has no kustomization.yaml. "
+                $"cannot build: the folder {DisplayText.Quote(tree.ToDisplay(folder))} has no kustomization.yaml. "
                     + "Add one, or replace this entry with the paths of the individual files"
             );
         var links = new List<string>();
@@ -34,8 +34,8 @@ internal sealed class KustomizationLoader(SourceTree tree)
             throw new BuildException(reference, $"cannot build: {name} is a broken symbolic link. Replace it with a file");
         }
 
-        var fields = KustomizationFile.Override(KustomizationFile.Parse(tree.Show(file), tree.ReadText(file)), overrides);
-        var kustomization = new Kustomization(TreePath.Child(folder, name), fields);
+        var fields = KustomizationFile.Override(KustomizationFile.Parse(tree.ToDisplay(file), tree.ReadText(file)), overrides);
+        var kustomization = new Kustomization(TreePath.GetChild(folder, name), fields);
         kustomization.Settings.UnionWith([file, .. links]);
         Resolve(kustomization, reference);
         return isShared ? _loaded[folder] = kustomization : kustomization;
@@ -48,7 +48,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
     {
         try
         {
-            return Load(folder, tree.StartOf(folder));
+            return Load(folder, tree.GetStart(folder));
         }
         catch (BuildException)
         {
@@ -60,10 +60,10 @@ internal sealed class KustomizationLoader(SourceTree tree)
     /// <param name="resources">The paths of the files and Kustomize folders to list as resources.</param>
     public Kustomization Generate(ManifestSource source, IEnumerable<string> resources)
     {
-        var listed = resources.Select(path => YamlTrees.Scalar(source.Location, TreePath.Relative(source.Folder, path)));
-        var fields = YamlTrees.Mapping(source.Location, ("resources", YamlTrees.Sequence(source.Location, listed)));
+        var entries = resources.Select(path => YamlTrees.ToScalar(source.Location, TreePath.GetRelative(source.Folder, path)));
+        var fields = YamlTrees.ToMapping(source.Location, ("resources", YamlTrees.ToSequence(source.Location, entries)));
         var kustomization = new Kustomization(
-            TreePath.Child(source.Folder, Kustomization.FileNames[0]),
+            TreePath.GetChild(source.Folder, Kustomization.FileNames[0]),
             KustomizationFile.Override(fields, source.Overrides)
         );
         Resolve(kustomization, source.Location);
@@ -81,13 +81,13 @@ internal sealed class KustomizationLoader(SourceTree tree)
         {
             throw new BuildException(
                 reference,
-                $"cannot build: {DisplayText.Quoted(tree.Show(kustomization.Path))} includes itself. Remove this entry"
+                $"cannot build: {DisplayText.Quote(tree.ToDisplay(kustomization.Path))} includes itself. Remove this entry"
             );
         }
 
         try
         {
-            new ReferenceResolver(tree, kustomization, (folder, at) => Load(folder, at)).ResolveAll();
+            new ReferenceResolver(tree, kustomization, (folder, location) => Load(folder, location)).ResolveAll();
         }
         finally
         {

@@ -10,15 +10,15 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     /// <summary>The delay before a failed build is retried. Without this delay, every poll would repeat the build.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(5);
 
-    private readonly Dictionary<string, BuildResult> _used = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, BuildResult> _results = new(StringComparer.Ordinal);
 
     /// <exception cref="BuildException">The build failed.</exception>
     public ImmutableArray<BuiltManifest> Build(BuildInput input)
     {
-        if (!_used.TryGetValue(input.Key, out var result))
+        if (!_results.TryGetValue(input.Key, out var result))
         {
-            _used[input.Key] = result = cache.Find(input.Key, budget.IsPullRequest) ?? WithRetry(RunWithSafeError(input));
-            tree.Spend(result.Bytes);
+            _results[input.Key] = result = cache.Find(input.Key, budget.IsPullRequest) ?? WithRetry(RunWithSafeError(input));
+            tree.ChargeBytes(result.Bytes);
         }
 
         if (result.Error is null)
@@ -27,14 +27,14 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
         }
 
         throw !result.IsAborted
-            ? BuildErrors.Locate(tree, input.Root, result.Error)
+            ? BuildErrors.CreateException(tree, input.Root, result.Error)
             : new BuildException(input.Root.Fields.Location, $"cannot build: {result.Error}");
     }
 
     /// <summary>
     /// Stores the results in the cache. Call this method even after a failed render, so that the next attempt can reuse completed builds.
     /// </summary>
-    public void KeepResults() => cache.Keep(_used, budget.IsPullRequest);
+    public void CacheResults() => cache.Store(_results, budget.IsPullRequest);
 
     /// <summary>
     /// Runs a build and keeps Secret values out of the error message. Kustomize quotes invalid input in its errors. If a build that
@@ -43,15 +43,15 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     private BuildResult RunWithSafeError(BuildInput input)
     {
         var result = Run(input);
-        if (result.Error is null || result.IsAborted || !input.Root.All.Any(one => one.GeneratesSecrets))
+        if (result.Error is null || result.IsAborted || !input.Root.All.Any(kustomization => kustomization.GeneratesSecrets))
         {
             return result;
         }
 
-        var repeated = Run(new(tree, input.Root, withoutSecrets: true));
-        return repeated.Error is null
+        var redactedResult = Run(new(tree, input.Root, withoutSecrets: true));
+        return redactedResult.Error is null
             ? new([], "invalid secretGenerator. The details are hidden because they could expose secrets. To see them, run kustomize build")
-            : repeated;
+            : redactedResult;
     }
 
     private BuildResult WithRetry(BuildResult result) =>
@@ -70,7 +70,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
             var exit = program.Run(Path.Combine(files, input.Root.Folder), output, budget);
             return exit switch
             {
-                { Error: null } => new(BuildOutput.Read(output, tree.Filter, () => tree.Spend(0)), Error: null),
+                { Error: null } => new(BuildOutput.Read(output, tree.Filter, () => tree.ChargeBytes(0)), Error: null),
                 { IsAborted: true } => new([], exit.Error) { IsAborted = true },
                 _ => new([], BuildErrors.Shorten(exit.Error, files, tree.IsRootUnknown)),
             };

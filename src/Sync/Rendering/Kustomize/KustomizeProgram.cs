@@ -37,12 +37,12 @@ internal sealed class KustomizeProgram(params string[] candidates)
     {
         if (budget.RemainingTime <= TimeSpan.Zero)
         {
-            return KustomizeExit.Aborted(budget.ExplainTimeLimit());
+            return KustomizeExit.CreateAborted(budget.ExplainTimeLimit());
         }
 
         if (candidates.Select(ProgramFile.Find).FirstOrDefault(File.Exists) is not { } program)
         {
-            return KustomizeExit.Aborted(
+            return KustomizeExit.CreateAborted(
                 "neither kustomize nor kubectl is on the PATH. Install one of them, or set \"render: plain\" to read the "
                     + "files as plain YAML"
             );
@@ -50,49 +50,52 @@ internal sealed class KustomizeProgram(params string[] candidates)
 
         try
         {
-            using var process = OfflineProcess.Start(Describe(program, folder, output, budget.Limits));
+            using var process = OfflineProcess.Start(CreateStartInfo(program, folder, output, budget.Limits));
             Interlocked.Increment(ref _runs);
             var exit = Supervise(process, budget);
             return File.Exists(output) && new FileInfo(output).Length >= budget.Limits.MaxTotalBytes
-                ? KustomizeExit.Aborted(
+                ? KustomizeExit.CreateAborted(
                     $"the output exceeds {budget.Limits.MaxTotalBytes} bytes. Split the build, or raise limits.maxTotalBytes"
                 )
                 : exit;
         }
         catch (Win32Exception error)
         {
-            return KustomizeExit.Aborted($"cannot start {program}: {error.Message}");
+            return KustomizeExit.CreateAborted($"cannot start {program}: {error.Message}");
         }
     }
 
-    private static ProcessStartInfo Describe(string program, string folder, string output, RepositoryLimits limits)
+    private static ProcessStartInfo CreateStartInfo(string program, string folder, string output, RepositoryLimits limits)
     {
-        var start = new ProcessStartInfo(program, [Path.GetFileName(program) == "kubectl" ? "kustomize" : "build", ".", "--output", output])
+        var startInfo = new ProcessStartInfo(
+            program,
+            [Path.GetFileName(program) == "kubectl" ? "kustomize" : "build", ".", "--output", output]
+        )
         {
             WorkingDirectory = folder,
             RedirectStandardError = true,
         };
-        start.Environment.Clear();
+        startInfo.Environment.Clear();
 
         // The shims of version managers such as asdf need PATH and HOME.
-        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
-        start.Environment["HOME"] = Environment.GetEnvironmentVariable("HOME");
-        start.Environment["KUBECONFIG"] = "/dev/null";
+        startInfo.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
+        startInfo.Environment["HOME"] = Environment.GetEnvironmentVariable("HOME");
+        startInfo.Environment["KUBECONFIG"] = "/dev/null";
 
         // Limit the number of threads, because thread stacks count against the memory limit. Apart from garbage collection, a build uses
         // only one thread.
-        start.Environment["GOMAXPROCS"] = "2";
-        start.Environment["GOGC"] = "400";
-        start.Environment["GOMEMLIMIT"] = $"{limits.MaxMemoryBytes / 2}";
-        return start;
+        startInfo.Environment["GOMAXPROCS"] = "2";
+        startInfo.Environment["GOGC"] = "400";
+        startInfo.Environment["GOMEMLIMIT"] = $"{limits.MaxMemoryBytes / 2}";
+        return startInfo;
     }
 
     private static KustomizeExit Supervise(Process process, BuildBudget budget)
     {
         using var errors = process.StandardError;
-        using var watched = budget.Share?.Children.Watch(budget.Share.Repository, process.Id, () => Kill(process), "kustomize");
-        var started = Stopwatch.GetTimestamp();
-        var used = SampleInterval;
+        using var watch = budget.Share?.Children.Watch(budget.Share.Repository, process.Id, () => Kill(process), "kustomize");
+        var startedAt = Stopwatch.GetTimestamp();
+        var cpuTime = SampleInterval;
         try
         {
             if (OperatingSystem.IsLinux())
@@ -103,20 +106,20 @@ internal sealed class KustomizeProgram(params string[] candidates)
             var message = ReadErrorsAsync(errors);
             while (!process.WaitForExit(SampleInterval))
             {
-                used = SampleCpuTime(process) is { } sampled && sampled > used ? sampled : used;
-                if (used > budget.RemainingTime || Stopwatch.GetElapsedTime(started) > (budget.RemainingTime * 2) + WallClockMargin)
+                cpuTime = SampleCpuTime(process) is { } sample && sample > cpuTime ? sample : cpuTime;
+                if (cpuTime > budget.RemainingTime || Stopwatch.GetElapsedTime(startedAt) > (budget.RemainingTime * 2) + WallClockMargin)
                 {
-                    return KustomizeExit.Aborted(budget.ExplainTimeLimit());
+                    return KustomizeExit.CreateAborted(budget.ExplainTimeLimit());
                 }
             }
 
-            return Classify(process.ExitCode, message.GetAwaiter().GetResult(), watched?.Excess, budget.Limits);
+            return Classify(process.ExitCode, message.GetAwaiter().GetResult(), watch?.TerminationReason, budget.Limits);
         }
         finally
         {
             Kill(process);
             process.WaitForExit();
-            budget.Charge(used);
+            budget.Charge(cpuTime);
         }
     }
 
@@ -124,7 +127,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
     /// Classifies the result of a build. Kustomize exits with code 1 for invalid input. Any other nonzero code indicates a crash or a
     /// signal.
     /// </summary>
-    private static KustomizeExit Classify(int exitCode, string errors, string? excess, RepositoryLimits limits)
+    private static KustomizeExit Classify(int exitCode, string errors, string? killReason, RepositoryLimits limits)
     {
         var isOutOfMemory =
             errors.Contains("out of memory", StringComparison.Ordinal) || errors.Contains("cannot allocate", StringComparison.Ordinal);
@@ -132,12 +135,12 @@ internal sealed class KustomizeProgram(params string[] candidates)
         {
             0 => new(Error: null, IsAborted: false),
             1 => new(errors, IsAborted: false),
-            _ when excess is not null => KustomizeExit.Aborted(excess),
-            _ when isOutOfMemory => KustomizeExit.Aborted(
+            _ when killReason is not null => KustomizeExit.CreateAborted(killReason),
+            _ when isOutOfMemory => KustomizeExit.CreateAborted(
                 $"kustomize needs more than {ByteCount.Format(limits.MaxMemoryBytes)} of memory. Split the build, or raise "
                     + "limits.maxMemoryBytes"
             ),
-            _ => KustomizeExit.Aborted(
+            _ => KustomizeExit.CreateAborted(
                 $"kustomize crashed or was killed (exit code {exitCode}). Run kustomize build on the folder for details"
             ),
         };
@@ -180,5 +183,5 @@ internal sealed class KustomizeProgram(params string[] candidates)
 /// </param>
 internal sealed record KustomizeExit(string? Error, bool IsAborted)
 {
-    public static KustomizeExit Aborted(string reason) => new(reason, IsAborted: true);
+    public static KustomizeExit CreateAborted(string reason) => new(reason, IsAborted: true);
 }

@@ -26,11 +26,11 @@ internal static class OfflineProcess
     private const uint FailWithAccessDenied = 0x00050000 | 13;
 
     /// <exception cref="Win32Exception">The program cannot be started.</exception>
-    public static Process Start(ProcessStartInfo start)
+    public static Process Start(ProcessStartInfo startInfo)
     {
         if (!OperatingSystem.IsLinux())
         {
-            return Process.Start(start)!;
+            return Process.Start(startInfo)!;
         }
 
         // Register a signal handler to make .NET create its signal handling thread now. Otherwise, the first call to Process.Start would
@@ -44,7 +44,7 @@ internal static class OfflineProcess
             try
             {
                 DenySocketsOnThisThread();
-                process = Process.Start(start);
+                process = Process.Start(startInfo);
             }
             catch (Exception error) when (error is Win32Exception or IOException)
             {

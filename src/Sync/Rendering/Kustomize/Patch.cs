@@ -12,10 +12,10 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
     /// <summary>The fields that list patches, in the order in which Kustomize applies them.</summary>
     public static readonly string[] Fields = ["patchesStrategicMerge", "patches", "patchesJson6902"];
 
-    public YamlNode? Target => Entry.At("target");
+    public YamlNode? Target => Entry.Find("target");
 
     public static List<Patch> ReadAll(SourceTree tree, Kustomization kustomization) =>
-        [.. Fields.SelectMany(field => kustomization.Fields.Items(field).SelectMany(entry => Read(tree, kustomization, field, entry)))];
+        [.. Fields.SelectMany(field => kustomization.Fields.GetItems(field).SelectMany(entry => Read(tree, kustomization, field, entry)))];
 
     /// <summary>
     /// Returns true if the patch may apply to a manifest. Label and annotation selectors are not evaluated, because the result is used only
@@ -27,10 +27,10 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
     {
         if (Target is null)
         {
-            return Content.Text("kind") == kind && IsSameName(Content.Text("metadata", "name"));
+            return Content.GetText("kind") == kind && IsSameName(Content.GetText("metadata", "name"));
         }
 
-        return Matches(Target.Text("kind"), kind) && (IsSameName(Target.Text("name")) || Matches(Target.Text("name"), sourceName));
+        return Matches(Target.GetText("kind"), kind) && (IsSameName(Target.GetText("name")) || Matches(Target.GetText("name"), sourceName));
 
         bool IsSameName(string name) =>
             name == sourceName
@@ -44,35 +44,35 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
         Content is YamlSequence operations
             ? from operation in operations.Items
             let value = (operation as YamlMapping)?["value"]
-            where operation.Text("op") is "add" or "replace" && value is not null
-            select operation.Text("path").Split('/').Skip(1).Take(MaxPathLength).Reverse().Aggregate(value, Nest)
+            where operation.GetText("op") is "add" or "replace" && value is not null
+            select operation.GetText("path").Split('/').Skip(1).Take(MaxPathLength).Reverse().Aggregate(value, Nest)
             : [Content];
 
     private const int MaxPathLength = 64;
 
     private static YamlNode Nest(YamlNode value, string key) =>
-        YamlTrees.Mapping(
+        YamlTrees.ToMapping(
             value.Location,
             (key.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal), value)
         );
 
     private static IEnumerable<Patch> Read(SourceTree tree, Kustomization kustomization, string field, YamlNode entry)
     {
-        var inline = ReferenceResolver.IsInline(entry) ? entry : entry.At("patch");
-        var staged = TreePath.Join(kustomization.Folder, entry is YamlScalar ? entry.Text() : entry.Text("path"));
-        if (inline is null && kustomization.StagedFiles.TryGetValue(staged ?? "", out var file))
+        var inline = ReferenceResolver.IsInline(entry) ? entry : entry.Find("patch");
+        var stagedPath = TreePath.Join(kustomization.Folder, entry is YamlScalar ? entry.GetText() : entry.GetText("path"));
+        if (inline is null && kustomization.StagedFiles.TryGetValue(stagedPath ?? "", out var file))
         {
-            return Parse(tree.Show(file), tree.KeepText(file), firstLine: 1);
+            return Parse(tree.ToDisplay(file), tree.RetainText(file), firstLine: 1);
         }
 
         // The content of a block scalar starts on the line after its indicator.
-        var text = inline.Text();
+        var text = inline.GetText();
         return inline is null ? [] : Parse(inline.Location.Path, text, inline.Location.Line + (text.Contains('\n') ? 1 : 0));
 
         IEnumerable<Patch> Parse(string path, string text, int firstLine) =>
             from part in DocumentSplitter.Split(text)
             let content = YamlTrees.Parse(path, part with { FirstLine = part.FirstLine + firstLine - 1 }).Root
-            where content.At() is not null
+            where content.Find() is not null
             select new Patch(field, entry, part.Text, content);
     }
 

@@ -22,13 +22,18 @@ internal static class PluginConfigurations
         {
             return
             [
-                .. from part in DocumentSplitter.Split(entry.Text())
+                .. from part in DocumentSplitter.Split(entry.GetText())
                 from plugin in YamlTrees.Flatten(YamlTrees.Parse(entry.Location.Path, part with { FirstLine = entry.Location.Line }).Root)
                 select plugin,
             ];
         }
 
-        if (folder?.All.SelectMany(one => one.Fields.Entries).FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is { } edit)
+        if (
+            folder
+                ?.All.SelectMany(kustomization => kustomization.Fields.Entries)
+                .FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is
+            { } edit
+        )
         {
             throw new BuildException(
                 edit.Key.Location,
@@ -38,23 +43,23 @@ internal static class PluginConfigurations
             );
         }
 
-        var files = folder?.All.SelectMany(one => one.Resources) ?? [locateFile(entry)];
-        return [.. files.SelectMany(file => YamlTrees.ParseManifests(tree.Show(file), tree.ReadText(file), _ => true))];
+        var files = folder?.All.SelectMany(kustomization => kustomization.Resources) ?? [locateFile(entry)];
+        return [.. files.SelectMany(file => YamlTrees.ParseManifests(tree.ToDisplay(file), tree.ReadText(file), _ => true))];
     }
 
     public static bool IsBuiltIn(YamlMapping plugin) =>
-        plugin.Text("apiVersion") == "builtin"
-        && plugin.Text("kind") != "HelmChartInflationGenerator"
+        plugin.GetText("apiVersion") == "builtin"
+        && plugin.GetText("kind") != "HelmChartInflationGenerator"
         && !plugin
-            .Entries("metadata", "annotations")
+            .GetEntries("metadata", "annotations")
             .Exists(annotation => annotation.Key.Text.EndsWith("/function", StringComparison.Ordinal));
 
     /// <summary>Returns the paths of the files that a built-in plugin loads.</summary>
     public static IEnumerable<YamlNode> FindFiles(YamlMapping plugin) =>
-        from owner in plugin.Items("replacements").OfType<YamlMapping>().Prepend(plugin)
+        from owner in plugin.GetItems("replacements").OfType<YamlMapping>().Prepend(plugin)
         from field in KustomizationFile.NormalizeKeys(owner, FileKeys).Entries
         where FileKeys.Contains(field.Key.Text)
         from value in field.Value is YamlSequence list ? list.Items : [field.Value]
-        where value.Text().Length > 0 && !ReferenceResolver.IsInline(value)
-        select YamlTrees.Scalar(value.Location, field.Key.Text == "files" ? value.Text().Split('=', 2)[^1] : value.Text());
+        where value.GetText().Length > 0 && !ReferenceResolver.IsInline(value)
+        select YamlTrees.ToScalar(value.Location, field.Key.Text == "files" ? value.GetText().Split('=', 2)[^1] : value.GetText());
 }

@@ -22,9 +22,9 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
 
     public void ResolveAll()
     {
-        Rewrite("resources", ResolveResource);
-        Rewrite("bases", ResolveResource);
-        Rewrite("components", entry => ResolveFolder(entry, target.Components));
+        RewriteField("resources", ResolveResource);
+        RewriteField("bases", ResolveResource);
+        RewriteField("components", entry => ResolveFolder(entry, target.Components));
         try
         {
             ResolveSettings();
@@ -37,39 +37,39 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
 
     private void ResolveSettings()
     {
-        Rewrite("crds", ResolveFile);
-        Rewrite("configurations", ResolveFile);
-        Rewrite("patchesStrategicMerge", entry => IsInline(entry) ? entry : ResolveFile(entry));
+        RewriteField("crds", ResolveFile);
+        RewriteField("configurations", ResolveFile);
+        RewriteField("patchesStrategicMerge", entry => IsInline(entry) ? entry : ResolveFile(entry));
         foreach (var field in (string[])["patches", "patchesJson6902", "replacements", "configMapGenerator", "secretGenerator"])
         {
-            Rewrite(field, ResolveFileFields);
+            RewriteField(field, ResolveFileFields);
         }
 
-        Rewrite("generators", entry => ResolvePlugin(entry, isGenerator: true));
-        Rewrite("transformers", entry => ResolvePlugin(entry, isGenerator: false));
-        Rewrite("helmCharts", SkipChart);
-        Rewrite("helmChartInflationGenerator", SkipChart);
+        RewriteField("generators", entry => ResolvePlugin(entry, isGenerator: true));
+        RewriteField("transformers", entry => ResolvePlugin(entry, isGenerator: false));
+        RewriteField("helmCharts", SkipChart);
+        RewriteField("helmChartInflationGenerator", SkipChart);
 
         // Remove the validator plugins, because they cannot change the output.
-        Rewrite("validators", _ => null);
-        if (target.Fields.At("openapi") is { } schema)
+        RewriteField("validators", _ => null);
+        if (target.Fields.Find("openapi") is { } schema)
         {
             target.Fields = target.Fields.With("openapi", ResolveFileFields(schema));
         }
 
-        target.GeneratesSecrets |= target.Fields.Items("secretGenerator").Count > 0;
+        target.GeneratesSecrets |= target.Fields.GetItems("secretGenerator").Count > 0;
     }
 
     /// <summary>Returns true if a list entry contains YAML instead of a path.</summary>
-    public static bool IsInline(YamlNode entry) => entry.Text().Contains('\n') || entry.Text().TrimStart().StartsWith('{');
+    public static bool IsInline(YamlNode entry) => entry.GetText().Contains('\n') || entry.GetText().TrimStart().StartsWith('{');
 
     /// <param name="resolve">Returns the entry's replacement, or null to remove the entry.</param>
-    private void Rewrite(string field, Func<YamlNode, YamlNode?> resolve)
+    private void RewriteField(string field, Func<YamlNode, YamlNode?> resolve)
     {
-        if (target.Fields.At(field) is YamlSequence list)
+        if (target.Fields.Find(field) is YamlSequence list)
         {
-            var entries = list.Items.Where(entry => entry.At() is not null).Select(resolve).OfType<YamlNode>();
-            target.Fields = target.Fields.With(field, YamlTrees.Sequence(list.Location, entries));
+            var entries = list.Items.Where(entry => entry.Find() is not null).Select(resolve).OfType<YamlNode>();
+            target.Fields = target.Fields.With(field, YamlTrees.ToSequence(list.Location, entries));
         }
     }
 
@@ -84,25 +84,25 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         return Stage(entry, path);
     }
 
-    private YamlScalar? ResolveFolder(YamlNode entry, List<Kustomization> loaded)
+    private YamlScalar? ResolveFolder(YamlNode entry, List<Kustomization> children)
     {
         var (kind, path) = Locate(entry);
         if (kind == PathKind.Folder)
         {
-            loaded.Add(load(path, entry.Location));
-            return Reference(entry, path);
+            children.Add(load(path, entry.Location));
+            return CreateReference(entry, path);
         }
 
         if (kind != PathKind.Submodule && !IsRemote(entry))
         {
-            throw Unusable(entry, kind);
+            throw CreatePathError(entry, kind);
         }
 
-        var what = kind == PathKind.Submodule ? "Git submodule" : "remote base";
+        var sourceKind = kind == PathKind.Submodule ? "Git submodule" : "remote base";
         Skip(
             RenderRules.RemoteBase,
             entry,
-            $"skipped the {what} {SourceMatcher.ShowUrl(entry.Text())}: the operator does not fetch external sources. "
+            $"skipped the {sourceKind} {SourceMatcher.RedactUrl(entry.GetText())}: the operator does not fetch external sources. "
                 + "If the source contains manifests or patches for this operator, copy them into this repository"
         );
         return null;
@@ -113,7 +113,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         var (kind, path) = Locate(entry);
         if (kind != PathKind.File)
         {
-            throw Unusable(entry, kind);
+            throw CreatePathError(entry, kind);
         }
 
         target.Settings.Add(path);
@@ -129,13 +129,13 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         }
 
         var fields = KustomizationFile.NormalizeKeys(mapping, FileKeys);
-        foreach (var key in FileKeys.Where(key => fields.At(key) is not (null or YamlScalar { Text: "" })))
+        foreach (var key in FileKeys.Where(key => fields.Find(key) is not (null or YamlScalar { Text: "" })))
         {
             Func<YamlNode, YamlNode> resolve = key == "files" ? ResolveGeneratorFile : ResolveFile;
             var value = fields[key]!;
             fields = fields.With(
                 key,
-                value is YamlSequence list ? YamlTrees.Sequence(list.Location, list.Items.Select(resolve)) : resolve(value)
+                value is YamlSequence list ? YamlTrees.ToSequence(list.Location, list.Items.Select(resolve)) : resolve(value)
             );
         }
 
@@ -145,9 +145,9 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
     /// <summary>Resolves an input file of a generator, which is written as <c>PATH</c> or <c>KEY=PATH</c>.</summary>
     private YamlScalar ResolveGeneratorFile(YamlNode entry)
     {
-        var parts = entry.Text().Split('=', 2);
-        var staged = ResolveFile(YamlTrees.Scalar(entry.Location, parts[^1]));
-        return YamlTrees.Scalar(entry.Location, $"{(parts.Length > 1 ? parts[0] : TreePath.Name(parts[0]))}={staged.Text}");
+        var parts = entry.GetText().Split('=', 2);
+        var stagedPath = ResolveFile(YamlTrees.ToScalar(entry.Location, parts[^1]));
+        return YamlTrees.ToScalar(entry.Location, $"{(parts.Length > 1 ? parts[0] : TreePath.GetName(parts[0]))}={stagedPath.Text}");
     }
 
     private YamlNode? ResolvePlugin(YamlNode entry, bool isGenerator)
@@ -156,7 +156,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         var plugins = PluginConfigurations.Read(tree, entry, folder, LocateFile);
         if (plugins.Find(plugin => !PluginConfigurations.IsBuiltIn(plugin)) is { } external)
         {
-            var name = DisplayText.Quoted(external.Text("kind"));
+            var name = DisplayText.Quote(external.GetText("kind"));
             if (!isGenerator)
             {
                 throw new BuildException(
@@ -170,7 +170,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
             return null;
         }
 
-        target.GeneratesSecrets |= plugins.Exists(plugin => plugin.Text("kind") == "SecretGenerator");
+        target.GeneratesSecrets |= plugins.Exists(plugin => plugin.GetText("kind") == "SecretGenerator");
         foreach (var file in plugins.SelectMany(PluginConfigurations.FindFiles))
         {
             StageInPlace(file);
@@ -182,7 +182,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         }
 
         target.PluginFolders.Add(folder);
-        return Reference(entry, folder.Folder);
+        return CreateReference(entry, folder.Folder);
     }
 
     /// <summary>
@@ -192,7 +192,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
     private void StageInPlace(YamlNode entry)
     {
         var path = LocateFile(entry);
-        if (TreePath.Join(target.Folder, entry.Text()) is not { } staged || !TreePath.IsWithin(staged, target.Folder))
+        if (TreePath.Join(target.Folder, entry.GetText()) is not { } stagedPath || !TreePath.IsWithin(stagedPath, target.Folder))
         {
             throw new BuildException(
                 entry.Location,
@@ -201,41 +201,41 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         }
 
         target.Settings.Add(path);
-        target.StagedFiles[staged] = path;
+        target.StagedFiles[stagedPath] = path;
     }
 
     private YamlNode? SkipChart(YamlNode chart)
     {
-        var name = chart.Text("name") + chart.Text("chartName");
-        target.Skipped.Add(new(target.Path, name, HelmCharts.Warn(chart.Location, name, tree.Filter)));
+        var name = chart.GetText("name") + chart.GetText("chartName");
+        target.Skipped.Add(new(target.Path, name, HelmCharts.CreateWarning(chart.Location, name, tree.Filter)));
         return null;
     }
 
     private void Skip(Rule rule, YamlNode entry, string message) =>
-        target.Skipped.Add(new(target.Path, entry.Text(), RenderRules.Warn(rule, entry.Location, message)));
+        target.Skipped.Add(new(target.Path, entry.GetText(), RenderRules.CreateWarning(rule, entry.Location, message)));
 
     private (PathKind Kind, string Path) Locate(YamlNode entry) =>
-        entry.Text() is { Length: > 0 } reference
+        entry.GetText() is { Length: > 0 } reference
             ? tree.Resolve(target.Folder, reference, target.Settings)
             : throw new BuildException(entry.Location, "invalid kustomization: the entry must be the path of a file or folder");
 
     private string LocateFile(YamlNode entry) =>
-        Locate(entry) is var (kind, path) && kind == PathKind.File ? path : throw Unusable(entry, kind);
+        Locate(entry) is var (kind, path) && kind == PathKind.File ? path : throw CreatePathError(entry, kind);
 
     private YamlScalar Stage(YamlNode entry, string path)
     {
-        var staged = TreePath.IsWithin(path, target.Folder) ? path : TreePath.Child(target.Folder, $"{OutsideFolder}/{path}");
-        target.StagedFiles[staged] = path;
-        return Reference(entry, staged);
+        var stagedPath = TreePath.IsWithin(path, target.Folder) ? path : TreePath.GetChild(target.Folder, $"{OutsideFolder}/{path}");
+        target.StagedFiles[stagedPath] = path;
+        return CreateReference(entry, stagedPath);
     }
 
     /// <summary>The leading <c>./</c> prevents Kustomize from reading a path such as <c>github.com/a/b</c> as a URL.</summary>
-    private YamlScalar Reference(YamlNode entry, string path) =>
-        YamlTrees.Scalar(entry.Location, $"./{TreePath.Relative(target.Folder, path)}");
+    private YamlScalar CreateReference(YamlNode entry, string path) =>
+        YamlTrees.ToScalar(entry.Location, $"./{TreePath.GetRelative(target.Folder, path)}");
 
-    private static bool IsRemote(YamlNode entry) => RemoteReference().IsMatch(entry.Text());
+    private static bool IsRemote(YamlNode entry) => RemoteReferencePattern().IsMatch(entry.GetText());
 
-    private static BuildException Unusable(YamlNode entry, PathKind kind)
+    private static BuildException CreatePathError(YamlNode entry, PathKind kind)
     {
         var problem = kind switch
         {
@@ -246,12 +246,12 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
             PathKind.File => "is a file. Specify the folder that contains the component",
             _ => "does not exist. Correct the path, or remove the entry",
         };
-        return new(entry.Location, $"cannot build: {SourceMatcher.ShowUrl(entry.Text())} {problem}");
+        return new(entry.Location, $"cannot build: {SourceMatcher.RedactUrl(entry.GetText())} {problem}");
     }
 
     [GeneratedRegex(
         @"\A(?:git::|[a-z][a-z0-9+.-]*://|[\w.-]+@[\w.-]+[:/]|(?:github\.com|gitlab\.com|bitbucket\.org)[:/])",
         RegexOptions.CultureInvariant | RegexOptions.IgnoreCase
     )]
-    private static partial Regex RemoteReference();
+    private static partial Regex RemoteReferencePattern();
 }

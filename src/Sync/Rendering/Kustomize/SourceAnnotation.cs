@@ -18,40 +18,40 @@ internal static partial class SourceAnnotation
     /// Inserts the source annotation by editing the text instead of rewriting the YAML. Kustomize therefore sees the rest of the file
     /// exactly as written.
     /// </summary>
-    /// <param name="isWanted">Receives the text of each YAML document and returns true if the document must be annotated.</param>
-    public static string Add(string text, string file, Func<string, bool> isWanted)
+    /// <param name="shouldAnnotate">Receives the text of each YAML document and returns true if the document must be annotated.</param>
+    public static string Add(string text, string file, Func<string, bool> shouldAnnotate)
     {
-        var marked = new StringBuilder(text.Length);
+        var output = new StringBuilder(text.Length);
         var position = 0;
         foreach (var part in DocumentSplitter.Split(text))
         {
             var start = text.IndexOf(part.Text, position, StringComparison.Ordinal);
-            marked.Append(text, position, start - position).Append(isWanted(part.Text) ? AddToManifest(part.Text, file) : part.Text);
+            output.Append(text, position, start - position).Append(shouldAnnotate(part.Text) ? AddToManifest(part.Text, file) : part.Text);
             position = start + part.Text.Length;
         }
 
-        return marked.Append(text, position, text.Length - position).ToString();
+        return output.Append(text, position, text.Length - position).ToString();
     }
 
     /// <returns>The source file, or an empty string if the manifest has no source annotation.</returns>
-    public static string Read(YamlNode? manifest) => Uri.UnescapeDataString(manifest.Text("metadata", "annotations", Key));
+    public static string Read(YamlNode? manifest) => Uri.UnescapeDataString(manifest.GetText("metadata", "annotations", Key));
 
     /// <param name="source">
     /// The manifest as written in the repository. An empty <c>annotations</c> field is kept only if the source has that field.
     /// </param>
-    public static YamlNode Remove(YamlNode built, YamlMapping? source)
+    public static YamlNode Remove(YamlNode builtNode, YamlMapping? source)
     {
         if (
-            built is not YamlMapping root
-            || root.At("metadata") is not YamlMapping metadata
-            || metadata.At("annotations") is not YamlMapping all
+            builtNode is not YamlMapping root
+            || root.Find("metadata") is not YamlMapping metadata
+            || metadata.Find("annotations") is not YamlMapping builtAnnotations
         )
         {
-            return built;
+            return builtNode;
         }
 
-        var annotations = all.With(Key, null);
-        var isKept = annotations.Entries.Count > 0 || source.At("metadata", "annotations") is YamlMapping { Entries.Count: 0 };
+        var annotations = builtAnnotations.With(Key, null);
+        var isKept = annotations.Entries.Count > 0 || source.Find("metadata", "annotations") is YamlMapping { Entries.Count: 0 };
         return root.With("metadata", metadata.With("annotations", isKept ? annotations : null));
     }
 
@@ -62,19 +62,19 @@ internal static partial class SourceAnnotation
     private static string AddToManifest(string text, string file)
     {
         var root = YamlTrees.ParseHeader(text);
-        if (root.At("metadata") is not YamlMapping metadata || root.Text("kind").EndsWith("List", StringComparison.Ordinal))
+        if (root.Find("metadata") is not YamlMapping metadata || root.GetText("kind").EndsWith("List", StringComparison.Ordinal))
         {
             return text;
         }
 
         var entry = $"\"{Key}\": \"{Uri.EscapeDataString(file)}\"";
-        var (mapping, inserted) = metadata["annotations"] is { } annotations
+        var (mapping, insertion) = metadata["annotations"] is { } annotations
             ? (annotations, entry)
             : (metadata, $"\"annotations\": {{{entry}}}");
         if (
             mapping is not YamlMapping
-            || mapping.At(Key) is not null
-            || SharedNode().IsMatch(text)
+            || mapping.Find(Key) is not null
+            || SharedNodePattern().IsMatch(text)
             || FindOffset(text, mapping) is not { } offset
         )
         {
@@ -82,8 +82,8 @@ internal static partial class SourceAnnotation
         }
 
         return text[offset] == '{'
-            ? text.Insert(offset + 1, $"{inserted}, ")
-            : text.Insert(offset, $"{inserted}\n{new string(' ', mapping.Location.Column - 1)}");
+            ? text.Insert(offset + 1, $"{insertion}, ")
+            : text.Insert(offset, $"{insertion}\n{new string(' ', mapping.Location.Column - 1)}");
     }
 
     /// <summary>Returns the offset of a flow mapping's brace or a block mapping's first key. Returns null for any other syntax.</summary>
@@ -110,5 +110,5 @@ internal static partial class SourceAnnotation
     /// Matches metadata or annotations that use a YAML alias. Adding the annotation there would also change the anchored node.
     /// </summary>
     [GeneratedRegex(@"(?:metadata|annotations|<<): *\*", RegexOptions.CultureInvariant)]
-    private static partial Regex SharedNode();
+    private static partial Regex SharedNodePattern();
 }

@@ -33,9 +33,9 @@ internal static class SourceMap
         var source = layers.LastOrDefault(layer => CountMatches(built, layer) > 0) ?? (layers.Count > 0 ? layers[^1] : null);
 
         // Kustomize silently reads 010 as 8. Keep the text from the source file, so that validation can report the ambiguous number.
-        if (built.Type == ScalarType.Integer && source is YamlScalar { Plain: true } written && CoreSchema.IsAmbiguous(written.Text))
+        if (built.Type == ScalarType.Integer && source is YamlScalar { Plain: true } sourceNode && CoreSchema.IsAmbiguous(sourceNode.Text))
         {
-            return written;
+            return sourceNode;
         }
 
         return new(source?.Location ?? fallback, built.Text, built.Plain)
@@ -46,13 +46,15 @@ internal static class SourceMap
 
     private static YamlMapping MapMapping(YamlMapping built, List<YamlMapping> layers, SourceLocation fallback)
     {
-        var mapped = new YamlMapping(layers.Count > 0 ? layers[0].Location : fallback) { IsWhole = built.IsWhole };
+        var mapped = new YamlMapping(layers.Count > 0 ? layers[0].Location : fallback) { IsComplete = built.IsComplete };
         var sources = layers.SelectMany(layer => layer.Entries).Index().ToLookup(entry => entry.Item.Key.Text);
 
         // Kustomize sorts keys. Restore the order from the source file, so that a manifest produces the same configuration with and without
         // Kustomize.
         foreach (
-            var (key, value) in built.Entries.OrderBy(entry => sources[entry.Key.Text].Select(one => (int?)one.Index).Min() ?? int.MaxValue)
+            var (key, value) in built.Entries.OrderBy(entry =>
+                sources[entry.Key.Text].Select(source => (int?)source.Index).Min() ?? int.MaxValue
+            )
         )
         {
             var entries = sources[key.Text].Select(source => source.Item).ToList();
@@ -67,7 +69,7 @@ internal static class SourceMap
     private static YamlSequence MapSequence(YamlSequence built, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
     {
         var location = layers.OfType<YamlSequence>().LastOrDefault()?.Location ?? fallback;
-        return YamlTrees.Sequence(
+        return YamlTrees.ToSequence(
             location,
             built.Items.Select((item, index) => Apply(item, FindItemLayers(item, index, layers), location))
         );
@@ -79,7 +81,7 @@ internal static class SourceMap
     /// </summary>
     private static List<YamlNode> FindItemLayers(YamlNode item, int index, IReadOnlyList<YamlNode> layers)
     {
-        var complete = CountMatches(item, item);
+        var maxScore = CountMatches(item, item);
         var position = index.ToString(CultureInfo.InvariantCulture);
         var (best, bestLayer, bestScore) = ((YamlNode?)null, -1, -1);
         foreach (var (layerIndex, layer) in layers.Index())
@@ -87,12 +89,12 @@ internal static class SourceMap
             foreach (var candidate in FindCandidates(layer, index, position))
             {
                 var score = CountMatches(item, candidate);
-                if (score > bestScore || (score == bestScore && (score == complete || (layer is YamlSequence && layerIndex > bestLayer))))
+                if (score > bestScore || (score == bestScore && (score == maxScore || (layer is YamlSequence && layerIndex > bestLayer))))
                 {
                     (best, bestLayer, bestScore) = (candidate, layerIndex, score);
                 }
 
-                if (score == complete)
+                if (score == maxScore)
                 {
                     break;
                 }
@@ -109,7 +111,7 @@ internal static class SourceMap
             YamlSequence list => list.Items.Skip(index).Take(1).Concat(list.Items.Count <= MaxSearchedItems ? list.Items : []),
             YamlMapping jsonPatch => jsonPatch
                 .Entries.Where(entry => entry.Key.Text == position || entry.Key.Text == "-")
-                .Select(e => e.Value),
+                .Select(entry => entry.Value),
             _ => [],
         };
 
@@ -121,13 +123,13 @@ internal static class SourceMap
     {
         switch (built, source)
         {
-            case (YamlScalar value, YamlScalar written):
-                return value.Text == written.Text || written.Text.Contains("${", StringComparison.Ordinal) ? 1 : 0;
-            case (YamlMapping mapping, YamlMapping written):
-                var values = written.Entries.ToLookup(entry => entry.Key.Text, entry => entry.Value);
+            case (YamlScalar value, YamlScalar sourceNode):
+                return value.Text == sourceNode.Text || sourceNode.Text.Contains("${", StringComparison.Ordinal) ? 1 : 0;
+            case (YamlMapping mapping, YamlMapping sourceNode):
+                var values = sourceNode.Entries.ToLookup(entry => entry.Key.Text, entry => entry.Value);
                 return mapping.Entries.Sum(entry => CountMatches(entry.Value, values[entry.Key.Text].FirstOrDefault()));
-            case (YamlSequence list, YamlSequence written):
-                return list.Items.Zip(written.Items, CountMatches).Sum();
+            case (YamlSequence list, YamlSequence sourceNode):
+                return list.Items.Zip(sourceNode.Items, CountMatches).Sum();
             default:
                 return 0;
         }

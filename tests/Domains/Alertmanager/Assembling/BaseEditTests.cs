@@ -26,7 +26,7 @@ public sealed class BaseEditTests
 
         Assert.Null(rendered.Files);
         Assert.Contains("Secret monitoring/alertmanager-main", rendered.Refusal, StringComparison.Ordinal);
-        Assert.Empty(rendered.LeftOut);
+        Assert.Empty(rendered.SkippedResources);
         Assert.Equal((await RenderTeamsAsync(receiver, "new", WithGlobals, null)).Files, rendered.Fallback);
         Assert.Equal(rendered.Fallback, (await RenderTeamsAsync(receiver, "new", edited, rendered.Fallback)).Fallback);
     }
@@ -50,7 +50,7 @@ public sealed class BaseEditTests
         var rendered = await RenderTeamsAsync("slackConfigs: [{channel: x, apiURL: {name: s, key: url}}]", "old", Base, loaded);
 
         Assert.Null(rendered.Refusal);
-        Assert.Empty(rendered.LeftOut);
+        Assert.Empty(rendered.SkippedResources);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class BaseEditTests
         var rendered = await RenderTeamsAsync(Slack, "old", Base, loaded);
 
         Assert.Null(rendered.Refusal);
-        Assert.True(Assert.Single(rendered.LeftOut).KeepsLastKnownGood);
+        Assert.True(Assert.Single(rendered.SkippedResources).KeepsLastKnownGood);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class BaseEditTests
             Team("chat", receiver),
             Team("hook", $"webhookConfigs: [{{url: 'https://example.org/{hook}'}}]")
         );
-        var stored = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.Data(confirmed, null) });
+        var stored = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.CreateSecretData(confirmed, null) });
         return RenderAsync(
             desired,
             text,

@@ -25,7 +25,7 @@ public sealed class ConfigSelectionTests
 
         var rendered = await RenderAsync(desired, cluster: new SomeNamespaces());
 
-        Assert.Equal(isIn, Assert.Single(rendered.Selection).IsIn);
+        Assert.Equal(isIn, Assert.Single(rendered.Selection).IsIncluded);
         Assert.Equal(isIn, rendered.Files!.Text.Contains("pay/team/web", StringComparison.Ordinal));
         Assert.Equal(isReported, rendered.Notes.Any(note => note.Contains("namespace labels", StringComparison.Ordinal)));
     }
@@ -49,7 +49,7 @@ public sealed class ConfigSelectionTests
     {
         public bool WatchesObjects => true;
 
-        public SelectableObjects Now => SelectableObjects.None with { Objects = objects };
+        public SelectableObjects Current => SelectableObjects.None with { Objects = objects };
     }
 
     private sealed class SomeNamespaces : ISelectableObjects
@@ -58,6 +58,6 @@ public sealed class ConfigSelectionTests
 
         public bool KnowsNamespaces => false;
 
-        public SelectableObjects Now => SelectableObjects.None;
+        public SelectableObjects Current => SelectableObjects.None;
     }
 }

@@ -44,7 +44,7 @@ public sealed class GitAndClusterCopyTests
         var active = (await RenderAsync(before)).Files;
         var broken = Read(Broken[error]);
 
-        foreach (var document in (AlertmanagerDocument[])[(AlertmanagerDocument)broken.After(before), broken])
+        foreach (var document in (AlertmanagerDocument[])[(AlertmanagerDocument)broken.WithLastKnownGood(before), broken])
         {
             var rendered = await RenderAsync(document, active);
             AssertLoadedOnce("git", rendered);
@@ -84,7 +84,7 @@ public sealed class GitAndClusterCopyTests
 
     private static Task<RenderedConfiguration> RenderAsync(AlertmanagerDocument document, ConfigurationFiles? active = null)
     {
-        var objects = new DocumentReader([AlertmanagerConfigKind.InCluster]).Read([File("object.yaml", Manifest("cluster"))]).Parts;
+        var objects = new DocumentReader([AlertmanagerConfigKind.InCluster]).Read([File("object.yaml", Manifest("cluster"))]).Resources;
         return AlertmanagerScene.RenderAsync(
             AlertmanagerScene.Desired("") with
             {
@@ -95,5 +95,5 @@ public sealed class GitAndClusterCopyTests
         );
     }
 
-    private sealed record Cluster(bool WatchesObjects, SelectableObjects Now) : ISelectableObjects;
+    private sealed record Cluster(bool WatchesObjects, SelectableObjects Current) : ISelectableObjects;
 }

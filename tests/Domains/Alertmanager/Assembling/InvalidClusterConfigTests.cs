@@ -33,10 +33,10 @@ public sealed class InvalidClusterConfigTests
         Assert.NotEqual((await RenderAsync(Selecting)).Files, loaded);
         Assert.Equal(loaded, rendered.Files);
         Assert.Equal(loaded, (await RenderInClusterAsync(Selecting, Invalid, rendered.Files)).Files);
-        Assert.Equal(SelectableObjects.Place, Assert.Single(rendered.Selection).Place);
-        Assert.True(Assert.Single(rendered.LeftOut).KeepsLastKnownGood);
+        Assert.Equal(SelectableObjects.LocationText, Assert.Single(rendered.Selection).Location);
+        Assert.True(Assert.Single(rendered.SkippedResources).KeepsLastKnownGood);
         var live = await ReachedAsync(Selecting) with { Rendered = rendered };
-        Assert.True(ServerConditions.Degraded(new AlertmanagerComparison(Selecting, live, AlertmanagerHashes.Rendered)).Status);
+        Assert.True(ServerConditions.CreateDegraded(new AlertmanagerComparison(Selecting, live, AlertmanagerHashes.Rendered)).Status);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class InvalidClusterConfigTests
         var rendered = await RenderInClusterAsync(Selecting, Invalid, (await RenderAsync(Selecting)).Files);
 
         Assert.NotNull(rendered.Files);
-        Assert.False(Assert.Single(rendered.LeftOut).KeepsLastKnownGood);
+        Assert.False(Assert.Single(rendered.SkippedResources).KeepsLastKnownGood);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class InvalidClusterConfigTests
         var rendered = await RenderInClusterAsync(narrowed, Invalid, loaded);
 
         Assert.Equal((await RenderAsync(narrowed)).Files, rendered.Files);
-        Assert.Empty(rendered.LeftOut);
+        Assert.Empty(rendered.SkippedResources);
     }
 
     [Fact]
@@ -70,20 +70,20 @@ public sealed class InvalidClusterConfigTests
 
         Assert.Null(rendered.Files);
         Assert.Equal(loaded, rendered.Fallback);
-        Assert.Contains(Assert.Single(rendered.LeftOut).Error!, rendered.Refusal, StringComparison.Ordinal);
+        Assert.Contains(Assert.Single(rendered.SkippedResources).Error!, rendered.Refusal, StringComparison.Ordinal);
     }
 
     private static Task<RenderedConfiguration> RenderInClusterAsync(AlertmanagerDesired desired, string spec, ConfigurationFiles? confirmed)
     {
         var text = Encoding.UTF8.GetBytes(Config("monitoring", "team", spec));
         var read = new DocumentReader([AlertmanagerConfigKind.InCluster]).Read([new("object.yaml", "", text)]);
-        var stored = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.Data(confirmed, null) });
+        var stored = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.CreateSecretData(confirmed, null) });
         return RenderAsync(
             desired,
             live: new() { Cluster = desired.Cluster, Confirmed = stored },
-            cluster: new Cluster(WatchesObjects: true, SelectableObjects.None with { Objects = read.Parts, Findings = read.Findings })
+            cluster: new Cluster(WatchesObjects: true, SelectableObjects.None with { Objects = read.Resources, Findings = read.Findings })
         );
     }
 
-    private sealed record Cluster(bool WatchesObjects, SelectableObjects Now) : ISelectableObjects;
+    private sealed record Cluster(bool WatchesObjects, SelectableObjects Current) : ISelectableObjects;
 }

@@ -75,7 +75,7 @@ public sealed class MountedTemplateTests
         live = await FollowAsync(live, AlertmanagerBlockers.RenderingRefused.Id);
 
         Assert.Contains($"{kind} monitoring/texts", live.Rendered.Refusal, StringComparison.Ordinal);
-        Assert.Empty(live.Rendered.LeftOut);
+        Assert.Empty(live.Rendered.SkippedResources);
         Assert.Empty(live.Suspects.ByName);
         Assert.Equal(reloads, _steps.OfType<ServerStep.Reload>().Count());
 

@@ -55,24 +55,24 @@ public sealed class UnreadConfigTests
             ["c.yaml"] = Config("team-a", "more", Team.Replace("job", "instance", StringComparison.Ordinal)),
         };
         var before = Read(main, files);
-        var atWork = await RenderAsync(before, null);
+        var active = await RenderAsync(before, null);
 
         // Another team removes an unrelated AlertmanagerConfig in the same commit.
         files.Remove("b.yaml");
-        var expected = await RenderAsync(Read(main, files), atWork);
+        var expected = await RenderAsync(Read(main, files), active);
         var damaged = Read(main, files, ("a.yaml", Damages[damage](files["a.yaml"])));
 
-        Assert.Equal(expected.Text, (await RenderAsync((AlertmanagerDocument)damaged.After(before), atWork)).Text);
-        foreach (var life in (AlertmanagerDocument[])[(AlertmanagerDocument)damaged.After(before), damaged])
+        Assert.Equal(expected.Text, (await RenderAsync((AlertmanagerDocument)damaged.WithLastKnownGood(before), active)).Text);
+        foreach (var life in (AlertmanagerDocument[])[(AlertmanagerDocument)damaged.WithLastKnownGood(before), damaged])
         {
             // The resource must be reported as outdated, so that users do not assume that the commit was fully applied.
-            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut);
-            var kept = Assert.Single(told, item => item is not null)!;
+            var errors = (await RenderConfigurationAsync(life, active)).Selection.Select(item => item.Skipped);
+            var kept = Assert.Single(errors, item => item is not null)!;
             Assert.Equal("AlertmanagerConfig team-a/alerts", kept.Name);
             Assert.True(kept.KeepsLastKnownGood);
         }
 
-        var after = await RenderAsync(damaged, atWork);
+        var after = await RenderAsync(damaged, active);
         Assert.Equal(expected.Text, after.Text);
         Assert.Equal(expected.Others, after.Others);
 
@@ -81,8 +81,8 @@ public sealed class UnreadConfigTests
         if (strategy == "OnNamespace" || !damaged.Unread.IsEmpty)
         {
             Assert.Equal(
-                Lines(damaged.Unread.IsEmpty ? expected : atWork),
-                Lines(await RenderAsync(damaged, atWork with { Sources = null }))
+                Lines(damaged.Unread.IsEmpty ? expected : active),
+                Lines(await RenderAsync(damaged, active with { Sources = null }))
             );
         }
     }
@@ -96,7 +96,7 @@ public sealed class UnreadConfigTests
 
         var truncated = Read(Main, new() { ["all.yaml"] = text[..text.IndexOf("spec:", StringComparison.Ordinal)] });
 
-        Assert.Equal(active.Text, (await RenderAsync((AlertmanagerDocument)truncated.After(before), active)).Text);
+        Assert.Equal(active.Text, (await RenderAsync((AlertmanagerDocument)truncated.WithLastKnownGood(before), active)).Text);
         Assert.Equal(active.Text, (await RenderAsync(truncated, active)).Text);
     }
 
@@ -116,7 +116,7 @@ public sealed class UnreadConfigTests
                     .Read([
                         new("main.yaml", "blob", Encoding.UTF8.GetBytes(main)),
                         .. files
-                            .Where(file => damaged.All(one => one.Path != file.Key))
+                            .Where(file => damaged.All(damagedFile => damagedFile.Path != file.Key))
                             .Select(file => new SourceFile(file.Key, "blob", Encoding.UTF8.GetBytes(file.Value))),
                         .. damaged.Select(file => new SourceFile(file.Path, "blob", file.Content)),
                     ])
@@ -124,15 +124,15 @@ public sealed class UnreadConfigTests
             )
         );
 
-    private static async Task<ConfigurationFiles> RenderAsync(AlertmanagerDocument document, ConfigurationFiles? atWork) =>
-        Assert.IsType<ConfigurationFiles>((await RenderWholeAsync(document, atWork)).Files);
+    private static async Task<ConfigurationFiles> RenderAsync(AlertmanagerDocument document, ConfigurationFiles? active) =>
+        Assert.IsType<ConfigurationFiles>((await RenderConfigurationAsync(document, active)).Files);
 
-    private static Task<RenderedConfiguration> RenderWholeAsync(AlertmanagerDocument document, ConfigurationFiles? atWork) =>
+    private static Task<RenderedConfiguration> RenderConfigurationAsync(AlertmanagerDocument document, ConfigurationFiles? active) =>
         AlertmanagerScene.RenderAsync(
             Desired("") with
             {
                 Document = document,
             },
-            live: new AlertmanagerLive { Cluster = document.Key, Confirmed = atWork }
+            live: new AlertmanagerLive { Cluster = document.Key, Confirmed = active }
         );
 }

@@ -33,7 +33,7 @@ public sealed class AmtoolTests
 
         Assert.Empty(rendered.Notes);
         Assert.Null(rendered.Refusal);
-        Assert.True(Assert.Single(rendered.Selection).IsIn);
+        Assert.True(Assert.Single(rendered.Selection).IsIncluded);
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class AmtoolTests
         );
 
         Assert.Null(rendered.Refusal);
-        Assert.True(Assert.Single(rendered.Selection).IsIn, string.Join('\n', rendered.Notes));
+        Assert.True(Assert.Single(rendered.Selection).IsIncluded, string.Join('\n', rendered.Notes));
         Assert.Contains(rendered.Notes, note => note.Contains("msteamsConfigs is ignored", StringComparison.Ordinal));
         Assert.Contains("webex_configs", rendered.Files!.Text, StringComparison.Ordinal);
     }
@@ -103,7 +103,7 @@ public sealed class AmtoolTests
             amtool: Folder
         );
 
-        Assert.True(Assert.Single(rendered.Selection).IsIn);
+        Assert.True(Assert.Single(rendered.Selection).IsIncluded);
         Assert.Contains("url: https://example.org/hook", rendered.Files!.Text, StringComparison.Ordinal);
     }
 
@@ -237,7 +237,7 @@ public sealed class AmtoolTests
         var desired = Desired($"{All}0.99.0");
         var rendered = await RenderAsync(desired, $"{Base}\n{addition}", isInstalled ? Folder : "/there/is/none");
 
-        var plan = AlertmanagerForecast.Unfold(desired, new() { Cluster = desired.Cluster, Rendered = rendered });
+        var plan = AlertmanagerForecast.ForecastPlan(desired, new() { Cluster = desired.Cluster, Rendered = rendered });
 
         Assert.Null(plan.Stop);
         Assert.Equal(reason is null, plan.Assumptions.Any(line => line.Contains("amtool", StringComparison.Ordinal)));

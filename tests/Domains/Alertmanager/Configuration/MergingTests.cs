@@ -163,7 +163,7 @@ public sealed class MergingTests
         var rendered = await RenderAsync(Desired("replicas: 1", Config("monitoring", "a", Spec)), written);
 
         Assert.EndsWith(written, rendered.Files!.Text, StringComparison.Ordinal);
-        Assert.False(Assert.Single(rendered.Selection).IsIn);
+        Assert.False(Assert.Single(rendered.Selection).IsIncluded);
     }
 
     [Fact]
@@ -213,8 +213,8 @@ public sealed class MergingTests
         using var amtool = new AmtoolCheck("/there/is/none");
         var assembly = new ConfigurationAssembly(amtool, objects, time);
         var desired = Desired(Everywhere, Config("pay", "a", Hook), Config("shop", "a", Hook));
-        ConfigurationFiles? atWork = null;
-        atWork = await RenderAsync(desired);
+        ConfigurationFiles? active = null;
+        active = await RenderAsync(desired);
 
         objects.Missing = new(IsSecret: true, "pay", "hook");
         var changed = Desired(Everywhere, Config("pay", "a", Hook), Config("shop", "a", Hook), Config("shop", "b", Spec));
@@ -228,16 +228,16 @@ public sealed class MergingTests
 
         Assert.DoesNotContain("pay/a/web", (await RenderAsync(changed)).Text, StringComparison.Ordinal);
         objects.Missing = null;
-        Assert.Equal(atWork, await RenderAsync(desired));
+        Assert.Equal(active, await RenderAsync(desired));
 
         // The grace period restarts if the Secret is restored and then deleted again.
         objects.Missing = new(IsSecret: true, "pay", "hook");
-        Assert.Equal(atWork, await RenderAsync(desired));
+        Assert.Equal(active, await RenderAsync(desired));
 
-        async Task<ConfigurationFiles> RenderAsync(AlertmanagerDesired wanted)
+        async Task<ConfigurationFiles> RenderAsync(AlertmanagerDesired target)
         {
-            var live = new AlertmanagerLive { Cluster = wanted.Cluster, Confirmed = atWork };
-            var rendered = await assembly.RenderAsync(wanted.Document, live, TestContext.Current.CancellationToken);
+            var live = new AlertmanagerLive { Cluster = target.Cluster, Confirmed = active };
+            var rendered = await assembly.RenderAsync(target.Document, live, TestContext.Current.CancellationToken);
             return Assert.IsType<ConfigurationFiles>(rendered.Files);
         }
     }
@@ -245,7 +245,7 @@ public sealed class MergingTests
     [Theory]
     [InlineData(HttpStatusCode.Forbidden)]
     [InlineData(HttpStatusCode.InternalServerError)]
-    public async Task Config_with_an_unreadable_Secret_stays_active_indefinitely(HttpStatusCode answer)
+    public async Task Config_with_an_unreadable_Secret_stays_active_indefinitely(HttpStatusCode response)
     {
         var time = new FakeTimeProvider();
         var objects = new Objects();
@@ -255,7 +255,7 @@ public sealed class MergingTests
         var live = new AlertmanagerLive { Cluster = desired.Cluster };
         var before = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken);
 
-        objects.Answer = answer;
+        objects.Response = response;
         foreach (var days in new[] { 0, 1, 1 })
         {
             time.Advance(TimeSpan.FromDays(days));
@@ -285,9 +285,9 @@ public sealed class MergingTests
         Assert.StartsWith(CannotRead("monitoring/alertmanager-main"), refused.Refusal, StringComparison.Ordinal);
 
         string CannotRead(string secret) =>
-            answer == HttpStatusCode.Forbidden
+            response == HttpStatusCode.Forbidden
                 ? $"cannot read Secret {secret}: the operator needs permission to get"
-                : $"Kubernetes refused to read Secret {secret}: {(int)answer}";
+                : $"Kubernetes refused to read Secret {secret}: {(int)response}";
     }
 
     [Fact]
@@ -321,7 +321,7 @@ public sealed class MergingTests
         };
         var rendered = await RenderWithCaAsync(desired, secrets);
 
-        Assert.Equal([true, false, false, true], rendered.Selection.Select(config => config.IsIn));
+        Assert.Equal([true, false, false, true], rendered.Selection.Select(config => config.IsIncluded));
         Assert.Equal([secrets["a"], secrets["c"]], rendered.Files!.Others.Values);
         Assert.Contains(
             "clusters/main.yaml:17: AlertmanagerConfig big/hooks is skipped: adding this resource would push the configuration "
@@ -335,7 +335,7 @@ public sealed class MergingTests
     {
         var before = Desired(Everywhere, Config("a", "hooks", WithCa), Config("big", "hooks", WithCa));
         var secrets = new Dictionary<string, string> { ["a"] = new('a', 100 << 10), ["big"] = new('b', 700 << 10) };
-        var atWork = (await RenderWithCaAsync(before, secrets)).Files!;
+        var active = (await RenderWithCaAsync(before, secrets)).Files!;
 
         // One CA has grown and another CA is new. Both are smaller than the large CA that is already active.
         secrets["a"] = new('A', 400 << 10);
@@ -343,11 +343,11 @@ public sealed class MergingTests
         var rendered = await RenderWithCaAsync(
             Desired(Everywhere, Config("a", "hooks", WithCa), Config("big", "hooks", WithCa), Config("new", "hooks", WithCa)),
             secrets,
-            atWork
+            active
         );
 
-        Assert.Equal(atWork, rendered.Files);
-        Assert.Equal([true, true, false], rendered.Selection.Select(config => config.IsIn));
+        Assert.Equal(active, rendered.Files);
+        Assert.Equal([true, true, false], rendered.Selection.Select(config => config.IsIncluded));
         Assert.Contains(
             rendered.Notes,
             note =>
@@ -430,13 +430,13 @@ public sealed class MergingTests
     private static async Task<RenderedConfiguration> RenderWithCaAsync(
         AlertmanagerDesired desired,
         IReadOnlyDictionary<string, string> authorities,
-        ConfigurationFiles? atWork = null
+        ConfigurationFiles? active = null
     )
     {
         using var amtool = new AmtoolCheck("/there/is/none");
         return await new ConfigurationAssembly(amtool, new Objects { Authorities = authorities }, new FakeTimeProvider()).RenderAsync(
             desired.Document,
-            new() { Cluster = desired.Cluster, Confirmed = atWork },
+            new() { Cluster = desired.Cluster, Confirmed = active },
             TestContext.Current.CancellationToken
         );
     }
@@ -447,7 +447,7 @@ public sealed class MergingTests
         public ReferencedObject? Missing { get; set; }
 
         /// <summary>The HTTP error that reading a receiver's Secret fails with, or null if reads succeed.</summary>
-        public HttpStatusCode? Answer { get; set; }
+        public HttpStatusCode? Response { get; set; }
 
         public bool IsBaseRefused { get; set; }
 
@@ -456,9 +456,9 @@ public sealed class MergingTests
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
         {
             var isBase = reference.Name == "alertmanager-main";
-            if (Answer is { } answer && (!isBase || IsBaseRefused))
+            if (Response is { } response && (!isBase || IsBaseRefused))
             {
-                throw new KubernetesCallException($"read {reference}", new("refused") { Response = new(new(answer), "") });
+                throw new KubernetesCallException($"read {reference}", new("refused") { Response = new(new(response), "") });
             }
 
             return Task.FromResult<IReadOnlyDictionary<string, string>?>(

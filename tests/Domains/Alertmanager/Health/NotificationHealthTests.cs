@@ -55,7 +55,7 @@ public sealed class NotificationHealthTests : IAsyncDisposable
 
         Assert.Equal(ProblemState.Unresolved, Assert.Single(health.Results[0].Blocking).State);
         Assert.True(Assert.Single(health.Conditions).Status);
-        Assert.Empty(health.Explain());
+        Assert.Empty(health.ExplainProblems());
         _active.Counters = (1, 0, 0);
         Assert.Null(await StateAsync(30));
     }
@@ -155,7 +155,7 @@ public sealed class NotificationHealthTests : IAsyncDisposable
     private sealed class Peer : IAsyncDisposable
     {
         private readonly int _ordinal;
-        private readonly ServerAnswers _server;
+        private readonly StubHttpServer _server;
 
         public Peer(int ordinal)
         {

@@ -62,12 +62,12 @@ public sealed class AlertmanagerEndpointsTests
         var time = new FakeTimeProvider();
         var start = time.GetUtcNow().AddSeconds(-ageInSeconds);
         var body = Encoding.UTF8.GetBytes($$"""{"versionInfo": {"version": "0.33.1"}, "uptime": "{{start:O}}", "cluster": {{cluster}} }""");
-        await using var server = new ServerAnswers(async response =>
+        await using var server = new StubHttpServer(async response =>
         {
             response.StatusCode = (int)status;
             await response.OutputStream.WriteAsync(body);
         });
         using var endpoints = new AlertmanagerEndpoints(time);
-        return await endpoints.StatusAsync(new(server.Root, null), TestContext.Current.CancellationToken);
+        return await endpoints.GetStatusAsync(new(server.Root, null), TestContext.Current.CancellationToken);
     }
 }

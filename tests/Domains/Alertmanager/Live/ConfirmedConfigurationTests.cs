@@ -12,13 +12,13 @@ public sealed class ConfirmedConfigurationTests
     {
         var files = ConfigurationFiles.Create("route: {}\n", [new("a.tmpl", "{{ define \"a\" }}ü{{ end }}")]);
         var rejected = new RejectedFiles("0123456789abcdef", "no such file");
-        var secret = new V1Secret { Data = ConfirmedConfiguration.Data(files, rejected) };
+        var secret = new V1Secret { Data = ConfirmedConfiguration.CreateSecretData(files, rejected) };
 
         var read = ConfirmedConfiguration.Read(secret);
         Assert.Equal(files, read);
         Assert.Equal(files.Others, read!.Others);
-        Assert.Equal(rejected, ConfirmedConfiguration.Rejection(secret));
-        Assert.Null(ConfirmedConfiguration.Read(new V1Secret { Data = ConfirmedConfiguration.Data(null, rejected) }));
+        Assert.Equal(rejected, ConfirmedConfiguration.ReadRejection(secret));
+        Assert.Null(ConfirmedConfiguration.Read(new V1Secret { Data = ConfirmedConfiguration.CreateSecretData(null, rejected) }));
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class ConfirmedConfigurationTests
         Assert.Equal("# files 0a\nroute: {}\n", files.Text);
         Assert.Equal(new("a.tmpl", "text"), Assert.Single(files.Others));
         Assert.Null(files.Spec);
-        Assert.Equal(new("0123456789abcdef", "no such file"), ConfirmedConfiguration.Rejection(secret));
+        Assert.Equal(new("0123456789abcdef", "no such file"), ConfirmedConfiguration.ReadRejection(secret));
     }
 
     /// <summary>The expected value is the hash that Alertmanager 0.25 and 0.33 report for exactly this text.</summary>

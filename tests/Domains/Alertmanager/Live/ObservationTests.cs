@@ -28,7 +28,7 @@ public sealed class ObservationTests : IAsyncLifetime
         _cluster = await ObservedCluster.StartAsync(_desired, Token);
         var converged = await ReachedAsync(_desired);
         await _cluster.CreateAsync(Objects(new(_desired, converged, AlertmanagerHashes.Rendered)), converged);
-        await _cluster.ApplyAsync(AlertmanagerRendering.Configuration(_desired, converged.Confirmed!));
+        await _cluster.ApplyAsync(AlertmanagerRendering.RenderConfigSecret(_desired, converged.Confirmed!));
     }
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
@@ -82,7 +82,7 @@ public sealed class ObservationTests : IAsyncLifetime
 
         var context = await ObserveAsync(_desired);
 
-        Assert.Equal("unsupported scheme in (secret)", Objects(context).Mask($"unsupported scheme in {Url}", shard: 0));
+        Assert.Equal("unsupported scheme in (secret)", Objects(context).MaskSecrets($"unsupported scheme in {Url}", shard: 0));
         Assert.Contains(context.Live.Drifts, fact => fact is { Path: "data", Reverts: true });
     }
 
@@ -94,7 +94,8 @@ public sealed class ObservationTests : IAsyncLifetime
         var live = (await ObserveAsync(_desired)).Live;
         var server = new AssumedServer("0.28.0", hasLoaded, TimeSpan.FromSeconds(readySeconds));
 
-        var process = (AlertmanagerProcess)new AlertmanagerCodec().Assume(server, new(_cluster.View, _desired), live, live.Shards[0], []);
+        var process = (AlertmanagerProcess)
+            new AlertmanagerCodec().InferStatus(server, new(_cluster.View, _desired), live, live.Shards[0], []);
 
         Assert.Equal((hasLoaded ? live.Confirmed!.LoadedHash : 0, hasLoaded), (process.LoadedHash, process.HasSettled));
     }
@@ -114,7 +115,7 @@ public sealed class ObservationTests : IAsyncLifetime
             TimeProvider.System
         );
         var live = await (await observer.ObserveAsync(desired, Token)).SeenByAsync(desired);
-        var context = new AlertmanagerComparison(desired.For(live), live, AlertmanagerHashes.Rendered);
+        var context = new AlertmanagerComparison(desired.WithLiveState(live), live, AlertmanagerHashes.Rendered);
         var drifts = new AlertmanagerDrift(context, Objects(context), _cluster.View).Detect();
         return new(context.Desired, live with { Drifts = drifts }, AlertmanagerHashes.Rendered);
     }

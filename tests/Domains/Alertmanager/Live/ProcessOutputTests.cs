@@ -20,20 +20,20 @@ public sealed class ProcessOutputTests
         live = live with
         {
             Confirmed = Files("confirmed"),
-            Rendered = live.Rendered with { Files = Files("desired"), ForWhatRuns = Files("for-what-runs") },
+            Rendered = live.Rendered with { Files = Files("desired"), ForRunningPods = Files("for-what-runs") },
         };
         live = live.With(
             0,
             member =>
                 member with
                 {
-                    StartError = $"unsupported scheme in {UrlOf(source)}",
-                    NotReadyReason = $"the process exited with code 1: unsupported scheme in {UrlOf(source)}",
+                    StartError = $"unsupported scheme in {GetUrl(source)}",
+                    NotReadyReason = $"the process exited with code 1: unsupported scheme in {GetUrl(source)}",
                 }
         );
 
         await using var cluster = await ObservedCluster.StartAsync(desired, TestContext.Current.CancellationToken);
-        await cluster.ApplyAsync(AlertmanagerRendering.Configuration(desired, Files("published")));
+        await cluster.ApplyAsync(AlertmanagerRendering.RenderConfigSecret(desired, Files("published")));
 
         var output = new ProcessOutput(cluster.View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskIn);
         var member = output.Mask(live).Replicas[0];
@@ -42,8 +42,8 @@ public sealed class ProcessOutputTests
         Assert.Equal("the process exited with code 1: unsupported scheme in (secret)", member.NotReadyReason);
     }
 
-    private static string UrlOf(string source) => $"ftp://{source}.example/token";
+    private static string GetUrl(string source) => $"ftp://{source}.example/token";
 
     private static ConfigurationFiles Files(string source) =>
-        ConfigurationFiles.Create($"receivers: [{{name: web, webhook_configs: [{{url: '{UrlOf(source)}'}}]}}]\n", []);
+        ConfigurationFiles.Create($"receivers: [{{name: web, webhook_configs: [{{url: '{GetUrl(source)}'}}]}}]\n", []);
 }

@@ -114,7 +114,12 @@ public sealed class AlertResendTests
             replica =>
                 replica with
                 {
-                    Server = replica.Process()! with { AlertCount = alerts, HasCountFailed = alerts is null, HasStartedRecently = isNew },
+                    Server = replica.GetProcess()! with
+                    {
+                        AlertCount = alerts,
+                        HasCountFailed = alerts is null,
+                        HasStartedRecently = isNew,
+                    },
                 }
         );
 

@@ -82,7 +82,7 @@ public sealed class AlertmanagerPlannerTests
             { "not long enough", member => member with { HasBeenReady = false } },
             { "silent", member => member with { Server = null } },
             { "settling", member => member with { Server = member.Server! with { HasSettled = false } } },
-            { "alone", member => member with { Server = member.Process()! with { Peers = [member.PodIp!] } } },
+            { "alone", member => member with { Server = member.GetProcess()! with { Peers = [member.PodIp!] } } },
         };
 
     [Theory]
@@ -120,14 +120,14 @@ public sealed class AlertmanagerPlannerTests
             .WithAll(replica =>
                 replica with
                 {
-                    Server = replica.Process()! with { Peers = replica.Process()!.Peers.Remove($"pod-0-{replicas}") },
+                    Server = replica.GetProcess()! with { Peers = replica.GetProcess()!.Peers.Remove($"pod-0-{replicas}") },
                 }
             )
             .With(
                 replicas,
                 replica => replica with { Running = false, Ready = false, Server = null, PodIp = address, NotReadyReason = "Unschedulable" }
             );
-        live = await (live with { Reached = null }).SeenByAsync(desired);
+        live = await (live with { ReachedHash = null }).SeenByAsync(desired);
 
         var act = Assert.IsType<Decision<ServerStep>.Act>(AlertmanagerPlanner.Decide(desired, live).Decision);
 
@@ -164,13 +164,13 @@ public sealed class AlertmanagerPlannerTests
         var desired = Desired(Three);
         var live = await (await ReachedAsync(desired)).SeenByAsync(desired, Base + "# new\n");
         var at = DateTimeOffset.UnixEpoch;
-        var rejected = new RejectedFiles(live.Rendered.Files!.Digest, "no such file") { At = at };
+        var rejected = new RejectedFiles(live.Rendered.Files!.Digest, "no such file") { RejectedAt = at };
 
-        Assert.IsType<Decision<ServerStep>.Refused>(Decide(rejected.AsOf(at.AddMinutes(4))));
-        Assert.IsType<Decision<ServerStep>.Refused>(Decide((rejected with { Repeated = 1 }).AsOf(at.AddMinutes(9))));
-        var again = Assert.IsType<Decision<ServerStep>.Act>(Decide(rejected.AsOf(at.AddMinutes(5)))).Step;
+        Assert.IsType<Decision<ServerStep>.Refused>(Decide(rejected.WithRetryState(at.AddMinutes(4))));
+        Assert.IsType<Decision<ServerStep>.Refused>(Decide((rejected with { RepeatCount = 1 }).WithRetryState(at.AddMinutes(9))));
+        var again = Assert.IsType<Decision<ServerStep>.Act>(Decide(rejected.WithRetryState(at.AddMinutes(5)))).Step;
         Assert.Equal(live.Rendered.Files.Digest, Assert.IsType<ServerStep.Publish>(again).Files.Digest);
-        var end = Follow(desired, live with { Rejected = rejected.AsOf(at.AddMinutes(5)) }, []);
+        var end = Follow(desired, live with { Rejected = rejected.WithRetryState(at.AddMinutes(5)) }, []);
         Assert.Null(end.Rejected);
 
         Decision<ServerStep> Decide(RejectedFiles refused) =>
@@ -185,8 +185,8 @@ public sealed class AlertmanagerPlannerTests
         var refused = Assert.IsType<Decision<ServerStep>.Refused>(
             AlertmanagerPlanner.Decide(desired, await live.SeenByAsync(desired, text: null)).Decision
         );
-        Assert.StartsWith("Secret monitoring/alertmanager-main is missing", refused.By.Reason, StringComparison.Ordinal);
-        Assert.Contains("last known good", refused.By.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("Secret monitoring/alertmanager-main is missing", refused.Cause.Reason, StringComparison.Ordinal);
+        Assert.Contains("last known good", refused.Cause.Reason, StringComparison.Ordinal);
 
         // If the base Secret never existed, there are no receivers to preserve.
         var first = await new AlertmanagerLive { Cluster = desired.Cluster }.SeenByAsync(desired, text: null);
@@ -249,7 +249,7 @@ public sealed class AlertmanagerPlannerTests
     {
         var desired = Desired(Three);
         var live = await (await ReachedAsync(desired)).SeenByAsync(desired, Base + "# new\n");
-        live = live.With(0, member => member with { Ready = false, IsNodeSilent = true });
+        live = live.With(0, member => member with { Ready = false, IsNodeUnresponsive = true });
         var reloaded = new List<int>();
         while (AlertmanagerPlanner.Decide(desired, live).Decision is Decision<ServerStep>.Act { Step: var step })
         {
@@ -285,7 +285,7 @@ public sealed class AlertmanagerPlannerTests
     {
         var desired = Desired($"{Three}\nlogLevel: debug");
         var live = await (await ReachedAsync(Desired(Three))).SeenByAsync(desired);
-        live = live.WithAll(member => member with { Server = null, IsOutOfReach = true });
+        live = live.WithAll(member => member with { Server = null, IsUnreachable = true });
         while (AlertmanagerPlanner.Decide(desired, live).Decision is Decision<ServerStep>.Act { Step: var step })
         {
             Assert.IsNotType<AlertmanagerStep.RestartMember>(step);
@@ -317,7 +317,7 @@ public sealed class AlertmanagerPlannerTests
                 var others = step is AlertmanagerStep.RestartMember restart
                     ? live.Replicas.Where(member => member.Ordinal != restart.Ordinal).ToList()
                     : null;
-                Assert.True(others is null || (others.Count > 0 && others.TrueForAll(ProcessComparison.Serves)), $"{step}");
+                Assert.True(others is null || (others.Count > 0 && others.TrueForAll(ProcessComparison.IsServing)), $"{step}");
                 restarts += others is null ? 0 : 1;
                 live = model.Apply(live, step);
             }
@@ -436,7 +436,7 @@ public sealed class AlertmanagerPlannerTests
         var live = await ReachedAsync(Desired(Three));
         var desired = Desired($"{Three}\nsecrets: [ca]");
         live = await live.SeenByAsync(desired, Base + "# ca\n");
-        live = live with { Rejected = new(live.Rendered.Files!.Digest, "no such file") { Template = live.Set!.TemplateHash } };
+        live = live with { Rejected = new(live.Rendered.Files!.Digest, "no such file") { TemplateHash = live.Set!.TemplateHash } };
         var steps = new List<ServerStep>();
 
         var end = Follow(desired, live, steps);
@@ -458,7 +458,7 @@ public sealed class AlertmanagerPlannerTests
 
         var decision = AlertmanagerPlanner.Decide(desired, await live.SeenByAsync(desired)).Decision;
 
-        Assert.Equal("storage-change", Assert.IsType<Decision<ServerStep>.Refused>(decision).By.Rule);
+        Assert.Equal("storage-change", Assert.IsType<Decision<ServerStep>.Refused>(decision).Cause.Rule);
     }
 
     [Fact]
@@ -501,7 +501,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.IsType<Decision<ServerStep>.Converged>(AlertmanagerPlanner.Decide(approved, end).Decision);
         Assert.Equal(replicas, end.Replicas.Length);
         Assert.All(end.Replicas, replica => Assert.False(replica.DataInPod));
-        Assert.False(end.Approval.InForce);
+        Assert.False(end.Approval.IsActive);
     }
 
     /// <summary>These values are hashed into approvals that users have committed, so they must never change.</summary>
@@ -525,10 +525,13 @@ public sealed class AlertmanagerPlannerTests
         live = await live.SeenByAsync(desired);
         var taken = Next(Approving(desired, AlertmanagerPlanner.Decide(desired, live).Decision.Blocker!), live);
         live = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered).Apply(live, taken);
-        var gone = Desired("replicas: 0");
+        var scaledToZero = Desired("replicas: 0");
 
         Assert.IsType<ServerStep.TakeApproval>(taken);
-        Assert.Equal("silences-in-pod", AlertmanagerPlanner.Decide(gone, await live.SeenByAsync(gone)).Decision.Blocker?.Rule);
+        Assert.Equal(
+            "silences-in-pod",
+            AlertmanagerPlanner.Decide(scaledToZero, await live.SeenByAsync(scaledToZero)).Decision.Blocker?.Rule
+        );
     }
 
     /// <summary>
@@ -576,7 +579,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.Equal("silences-in-pod", blocker.Rule);
         Assert.Contains("amtool silence query", blocker.Remediation, StringComparison.Ordinal);
         Assert.Equal(3, steps.Count(step => step is AlertmanagerStep.RestartMember));
-        Assert.Equal((1, false), (end.Approval.Used, end.Approval.InForce));
+        Assert.Equal((1, false), (end.Approval.UsedCount, end.Approval.IsActive));
     }
 
     private static ServerStep Next(AlertmanagerDesired desired, AlertmanagerLive live) =>

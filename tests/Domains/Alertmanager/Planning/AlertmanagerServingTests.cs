@@ -41,9 +41,9 @@ public sealed class AlertmanagerServingTests
         Assert.Equal(2, Assert.IsType<AlertmanagerStep.RestartMember>(Next(desired, live)).Ordinal);
 
         live = model.Advance(model.Apply(live, Next(desired, live)));
-        live = live.With(2, member => member with { Server = member.Process()! with { Peers = [member.PodIp!] } });
+        live = live.With(2, member => member with { Server = member.GetProcess()! with { Peers = [member.PodIp!] } });
 
-        Assert.True(live.Replicas[2].Gossip().IsEncrypted);
+        Assert.True(live.Replicas[2].GetGossipGroup().IsEncrypted);
         Assert.Equal(1, Assert.IsType<AlertmanagerStep.RestartMember>(Next(desired, live)).Ordinal);
     }
 

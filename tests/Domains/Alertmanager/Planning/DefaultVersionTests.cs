@@ -15,7 +15,7 @@ public sealed class DefaultVersionTests
 
     [Fact]
     public void New_Alertmanager_gets_the_default_version() =>
-        Assert.Equal(AlertmanagerVersion.Default, NoVersion.For(new() { Cluster = NoVersion.Cluster }).Version);
+        Assert.Equal(AlertmanagerVersion.Default, NoVersion.WithLiveState(new() { Cluster = NoVersion.Cluster }).Version);
 
     [Theory]
     [InlineData("0.27.0")]
@@ -23,14 +23,14 @@ public sealed class DefaultVersionTests
     public async Task Running_version_is_kept_if_the_manifest_omits_the_version(string version)
     {
         var live = await ReachedAsync(Desired($"replicas: 2\nversion: v{version}"));
-        var desired = NoVersion.For(live);
+        var desired = NoVersion.WithLiveState(live);
         var steps = new List<ServerStep>();
 
         var end = Follow(desired, await live.SeenByAsync(desired), steps);
 
         Assert.Equal(version, end.Set!.Version);
         Assert.DoesNotContain(steps, step => step is ServerStep.Restart);
-        Assert.Equal(version, NoVersion.For(live.With(shard => shard with { Set = null })).Version.ToString());
+        Assert.Equal(version, NoVersion.WithLiveState(live.With(shard => shard with { Set = null })).Version.ToString());
     }
 
     [Fact]
@@ -43,7 +43,10 @@ public sealed class DefaultVersionTests
         var end = Follow(NoVersion, live, steps);
 
         Assert.IsType<ServerStep.Confirm>(Assert.Single(steps));
-        Assert.Equal("0.27.0", ConfirmedConfiguration.ReadKeptVersion(AlertmanagerRendering.Confirmed(NoVersion, end)).ToString());
+        Assert.Equal(
+            "0.27.0",
+            ConfirmedConfiguration.ReadKeptVersion(AlertmanagerRendering.RenderConfirmedSecret(NoVersion, end)).ToString()
+        );
     }
 
     [Theory]
@@ -60,7 +63,7 @@ public sealed class DefaultVersionTests
         }
 
         var steps = new List<ServerStep>();
-        var end = Follow(before.For(live), await live.SeenByAsync(before.For(live)), steps);
+        var end = Follow(before.WithLiveState(live), await live.SeenByAsync(before.WithLiveState(live)), steps);
 
         Assert.Equal("0.33.9", live.Set!.Version);
         Assert.Equal("0.33.1", end.Set!.Version);

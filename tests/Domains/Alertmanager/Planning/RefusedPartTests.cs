@@ -59,7 +59,10 @@ public sealed class RefusedPartTests
         const string own = $"{Base}inhibit_rules:\n- equal: [own]\n";
         var before = Teams("", "");
         var live = await FollowAsync(before, new() { Cluster = before.Cluster }, own);
-        live = live with { Confirmed = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.Data(live.Confirmed, null) }) };
+        live = live with
+        {
+            Confirmed = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.CreateSecretData(live.Confirmed, null) }),
+        };
 
         var same = await FollowAsync(before, live, text, blocker);
         var end = await FollowAsync(Teams(bad, "a b"), same, text, blocker);
@@ -114,7 +117,7 @@ public sealed class RefusedPartTests
         var desired = Desired($"externalUrl: https://example.org/{new string('a', 8 << 10)}");
         var live = await ReachedAsync(desired);
         var large = live.Rendered.Files! with { Others = live.Rendered.Files.Others.Add("a.tmpl", new('a', (1 << 20) - (8 << 10))) };
-        var stored = ConfirmedConfiguration.Read(AlertmanagerRendering.Confirmed(desired, live with { Confirmed = large }))!;
+        var stored = ConfirmedConfiguration.Read(AlertmanagerRendering.RenderConfirmedSecret(desired, live with { Confirmed = large }))!;
 
         live = live with { Confirmed = stored, Rendered = live.Rendered with { Files = large } };
 

@@ -59,7 +59,7 @@ public sealed class RestartPlanTests
         var live = (await ReachedAsync(desired)).WithAll(replica =>
             replica with
             {
-                Server = replica.Process()! with
+                Server = replica.GetProcess()! with
                 {
                     Name = $"member-{replica.Ordinal}",
                     Peers = ["192.0.2.1"],
@@ -81,7 +81,7 @@ public sealed class RestartPlanTests
         var live = await ReachedAsync(Desired($"replicas: 2\n{spec}"));
         var desired = Desired($"replicas: 2\nlogLevel: debug\n{spec}");
 
-        var plan = AlertmanagerForecast.Unfold(desired, await live.SeenByAsync(desired, configuration));
+        var plan = AlertmanagerForecast.ForecastPlan(desired, await live.SeenByAsync(desired, configuration));
 
         Assert.Equal(warns, plan.Warnings.Any(line => line.Contains("set spec.minReadySeconds", StringComparison.Ordinal)));
     }
@@ -95,8 +95,8 @@ public sealed class RestartPlanTests
         var desired = Desired(spec);
         var live = await (await ReachedAsync(Desired("replicas: 1\nimage: missing"))).SeenByAsync(desired);
 
-        Assert.Equal("silences-in-pod", AlertmanagerForecast.Unfold(desired, live).Stop?.Rule);
-        Assert.Null(AlertmanagerForecast.Unfold(desired, live.WithAll(Pending)).Stop);
+        Assert.Equal("silences-in-pod", AlertmanagerForecast.ForecastPlan(desired, live).Stop?.Rule);
+        Assert.Null(AlertmanagerForecast.ForecastPlan(desired, live.WithAll(Pending)).Stop);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class RestartPlanTests
         var desired = Desired("replicas: 2");
         var live = (await ReachedAsync(desired)).WithAll(replica => Pending(replica) with { IsFailing = true });
 
-        var plan = AlertmanagerForecast.Unfold(desired, await live.SeenByAsync(desired, Inhibiting));
+        var plan = AlertmanagerForecast.ForecastPlan(desired, await live.SeenByAsync(desired, Inhibiting));
 
         Assert.Equal(0, plan.Steps.SelectMany(step => step.Figures).Where(figure => figure.Name == "serving").Max(figure => figure.After));
         Assert.Equal(2, plan.Warnings.Count(line => line.Contains("is not serving", StringComparison.Ordinal)));
@@ -138,7 +138,10 @@ public sealed class RestartPlanTests
     public async Task Status_reports_the_replicas_that_are_down()
     {
         var desired = Desired("replicas: 2");
-        var live = (await ReachedAsync(desired)).With(1, replica => replica with { IsNodeSilent = true, Ready = false, Server = null });
+        var live = (await ReachedAsync(desired)).With(
+            1,
+            replica => replica with { IsNodeUnresponsive = true, Ready = false, Server = null }
+        );
 
         var report = Reporting.AlertmanagerReport.Create(desired, live, AlertmanagerPlanner.Decide(desired, live).Decision, null);
 

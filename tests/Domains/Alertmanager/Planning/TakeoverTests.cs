@@ -19,11 +19,11 @@ public sealed class TakeoverTests
     [Fact]
     public async Task Takeover_is_planned_in_advance_and_runs_once_the_other_operator_is_paused()
     {
-        var desired = Desired("replicas: 3").For(new() { Cluster = Desired("").Cluster, FilesApart = true });
-        var held = await MadeByOtherAsync(desired, OtherOperatorState.Managed);
+        var desired = Desired("replicas: 3").WithLiveState(new() { Cluster = Desired("").Cluster, UsesSeparateFileNames = true });
+        var held = await CreateForeignAsync(desired, OtherOperatorState.Managed);
         var steps = new List<ServerStep>();
 
-        var plan = AlertmanagerForecast.Unfold(desired, held);
+        var plan = AlertmanagerForecast.ForecastPlan(desired, held);
         Follow(desired, held with { OtherOperator = OtherOperatorState.Released }, steps);
 
         Assert.Equal("other-operator-active", AlertmanagerPlanner.Decide(desired, held).Decision.Blocker?.Rule);
@@ -49,11 +49,11 @@ public sealed class TakeoverTests
     public async Task Takeover_of_a_single_replica_requires_approval_if_silences_cannot_be_copied()
     {
         var desired = Desired("listenLocal: true");
-        var live = await MadeByOtherAsync(desired, OtherOperatorState.Released);
+        var live = await CreateForeignAsync(desired, OtherOperatorState.Released);
         live = live.WithAll(member =>
             member with
             {
-                Server = member.Process()! with { Peers = [], IsAssumed = false },
+                Server = member.GetProcess()! with { Peers = [], IsAssumed = false },
                 Arguments = ["--cluster.listen-address="],
             }
         );
@@ -84,7 +84,7 @@ public sealed class TakeoverTests
 
         Assert.IsType<Reconcile.Deciding.Decision<ServerStep>.Converged>(AlertmanagerPlanner.Decide(approved, end).Decision);
         Assert.Single(steps, step => step is AlertmanagerStep.RestartMember);
-        Assert.False(end.Approval.InForce);
+        Assert.False(end.Approval.IsActive);
     }
 
     [Fact]
@@ -92,24 +92,24 @@ public sealed class TakeoverTests
     {
         var team = Config("monitoring", "kept", "route: {receiver: chat}\nreceivers: [{name: chat}]");
         var desired = Desired("replicas: 3\nalertmanagerConfigSelector: {}", team);
-        var live = await MadeByOtherAsync(desired, OtherOperatorState.Released);
+        var live = await CreateForeignAsync(desired, OtherOperatorState.Released);
         var kept = WithReceivers(live, "web", "monitoring/kept/chat");
         var losing = WithReceivers(live, "web", "monitoring/kept/chat", "shop/team/pager");
 
-        var plan = AlertmanagerForecast.Unfold(desired, losing);
+        var plan = AlertmanagerForecast.ForecastPlan(desired, losing);
 
-        Assert.Null(AlertmanagerForecast.Unfold(desired, kept).Stop);
+        Assert.Null(AlertmanagerForecast.ForecastPlan(desired, kept).Stop);
         Assert.Equal(["receiver removed: \"shop/team/pager\""], plan.Change.Skip(1));
         Assert.Equal("needs-approval", plan.Stop?.Rule);
         Assert.Contains("alertmanager.objectsFromCluster", plan.Stop!.Remediation, StringComparison.Ordinal);
-        Assert.False(Follow(Approving(desired, plan.Stop), losing, []).Approval.InForce);
+        Assert.False(Follow(Approving(desired, plan.Stop), losing, []).Approval.IsActive);
     }
 
     [Fact]
     public async Task Takeover_of_a_single_replica_copies_its_silences()
     {
         var desired = Desired("replicas: 1");
-        var live = (await MadeByOtherAsync(desired, OtherOperatorState.Released)).WithAll(member =>
+        var live = (await CreateForeignAsync(desired, OtherOperatorState.Released)).WithAll(member =>
             member with
             {
                 Arguments = ["--cluster.listen-address="],
@@ -129,26 +129,26 @@ public sealed class TakeoverTests
     public async Task One_approval_covers_lost_receivers_and_silences()
     {
         var desired = Desired("replicas: 1");
-        var live = WithReceivers(await MadeByOtherAsync(desired, OtherOperatorState.Released), "pager")
+        var live = WithReceivers(await CreateForeignAsync(desired, OtherOperatorState.Released), "pager")
             .WithAll(member => member with { Arguments = ["--cluster.listen-address="] });
 
-        var stop = AlertmanagerForecast.Unfold(Desired("listenLocal: true"), live).Stop;
+        var stop = AlertmanagerForecast.ForecastPlan(Desired("listenLocal: true"), live).Stop;
 
         Assert.Equal("silences-in-pod", stop?.Rule);
         Assert.Contains("\"pager\"", stop!.Reason, StringComparison.Ordinal);
-        Assert.Null(AlertmanagerForecast.Unfold(Approving(desired, stop), live).Stop);
+        Assert.Null(AlertmanagerForecast.ForecastPlan(Approving(desired, stop), live).Stop);
     }
 
     [Fact]
     public async Task Unknown_field_requires_approval_before_the_takeover()
     {
         var desired = Desired("replicas: 2\nfutureField: 1");
-        var live = await MadeByOtherAsync(desired, OtherOperatorState.Released);
+        var live = await CreateForeignAsync(desired, OtherOperatorState.Released);
 
-        var stop = AlertmanagerForecast.Unfold(desired, live).Stop;
+        var stop = AlertmanagerForecast.ForecastPlan(desired, live).Stop;
 
         Assert.Contains("spec.futureField", stop?.Reason, StringComparison.Ordinal);
-        Assert.Null(AlertmanagerForecast.Unfold(Approving(desired, stop!), live).Stop);
+        Assert.Null(AlertmanagerForecast.ForecastPlan(Approving(desired, stop!), live).Stop);
     }
 
     [Theory]
@@ -160,10 +160,10 @@ public sealed class TakeoverTests
     {
         var spec = $"replicas: {replicas}\n" + "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}";
         var desired = Desired($"{spec}\nversion: v0.27.0");
-        var live = await (isTakeover ? MadeByOtherAsync(desired, OtherOperatorState.Released) : ReachedAsync(Desired(spec)));
+        var live = await (isTakeover ? CreateForeignAsync(desired, OtherOperatorState.Released) : ReachedAsync(Desired(spec)));
         live = live with { Rendered = (await RenderAsync(desired)) with { Validation = new ToolResult.Valid("amtool", hasTool) } };
 
-        var assumptions = AlertmanagerForecast.Unfold(desired, live).Assumptions;
+        var assumptions = AlertmanagerForecast.ForecastPlan(desired, live).Assumptions;
 
         Assert.Equal(isChecked, assumptions.Any(line => line.Contains("temporary pod", StringComparison.Ordinal)));
     }
@@ -176,25 +176,25 @@ public sealed class TakeoverTests
             }
         );
 
-    private static async Task<AlertmanagerLive> MadeByOtherAsync(AlertmanagerDesired desired, OtherOperatorState hold)
+    private static async Task<AlertmanagerLive> CreateForeignAsync(AlertmanagerDesired desired, OtherOperatorState hold)
     {
         var running = await ReachedAsync(desired);
         var others = running with
         {
             OtherOperator = hold,
-            FilesApart = true,
-            ServiceIsOthers = true,
+            UsesSeparateFileNames = true,
+            IsServiceUpstream = true,
             ServiceHash = null,
             Confirmed = null,
-            Reached = null,
+            ReachedHash = null,
         };
         return others
-            .WithAll(member => member with { TemplateHash = null, Server = member.Process()! with { LoadedHash = 1 } })
+            .WithAll(member => member with { TemplateHash = null, Server = member.GetProcess()! with { LoadedHash = 1 } })
             .With(shard =>
                 shard with
                 {
                     ConfigurationDigest = null,
-                    Set = shard.Set! with { IsOthers = true, Hash = null, DesiredHash = null, TemplateHash = SetReader.OthersTemplate },
+                    Set = shard.Set! with { IsUpstream = true, Hash = null, DesiredHash = null, TemplateHash = SetReader.UpstreamTemplate },
                 }
             );
     }

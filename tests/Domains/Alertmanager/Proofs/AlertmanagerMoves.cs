@@ -14,20 +14,20 @@ internal sealed class AlertmanagerMoves(ImmutableArray<ServerWish> wishes) : Ser
     /// Returns whether a settled process has the silence, as a flag. The process gets the silence from its volume or from a peer with
     /// compatible gossip settings. If no silence exists yet, the model creates one.
     /// </summary>
-    protected override int WorkOf(ServerWorld world, ShardLive shard, ReplicaLive replica)
+    protected override int GetWork(ServerWorld world, ShardLive shard, ReplicaLive replica)
     {
         var isOnVolume = !replica.DataInPod && world.Stored.ContainsKey($"{shard.Index}-{replica.Ordinal}");
-        var isTold = shard.Replicas.Any(other =>
-            world.Serves(other) && other.Gossip() == replica.Gossip() && world.Work.GetValueOrDefault(other.PodUid) > 0
+        var isReplicated = shard.Replicas.Any(other =>
+            world.Serves(other) && other.GetGossipGroup() == replica.GetGossipGroup() && world.Work.GetValueOrDefault(other.PodUid) > 0
         );
-        return world.Done == 0 || isOnVolume || isTold ? Silence : 0;
+        return world.Done == 0 || isOnVolume || isReplicated ? Silence : 0;
     }
 
-    protected override ServerLive Answer(ServerWorld world, ServerWish made, ShardLive shard, ReplicaLive replica)
+    protected override ServerLive CreateResponse(ServerWorld world, ServerWish podWish, ShardLive shard, ReplicaLive replica)
     {
         var published = ((AlertmanagerComparison)world.Wish.Model.Compare(world.Live)).Files.Published;
         return new AlertmanagerProcess(
-            ((AlertmanagerDesired)made.Desired).Version.ToString(),
+            ((AlertmanagerDesired)podWish.Desired).Version.ToString(),
             published?.LoadedHash ?? 0,
             ReloadSucceeded: true,
             Peers: []

@@ -54,9 +54,9 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(nameof(ServerMutants.RestartsWithoutWaiting), "ac", "no-work-is-let-go")]
-    [InlineData(nameof(ServerMutants.TakesSilentForDown), "ac", "one-restart-at-a-time")]
+    [InlineData(nameof(ServerMutants.TreatsUnresponsiveAsDown), "ac", "one-restart-at-a-time")]
     [InlineData(nameof(ServerMutants.TakesUnreadyForDown), "ac", "one-restart-at-a-time")]
-    [InlineData(nameof(ServerMutants.TriesWhatWasRefused), "ar", "what-was-refused-is-not-published-again")]
+    [InlineData(nameof(ServerMutants.RetriesRefusedChange), "ar", "what-was-refused-is-not-published-again")]
     [InlineData(nameof(ServerMutants.ConfirmsTooEarly), "ab", "only-what-is-at-work-is-confirmed")]
     [InlineData(nameof(ServerMutants.NeedsNoApproval), "ag", "no-work-is-let-go")]
     public async Task Model_check_catches_each_mutated_planner(string mutant, string desired, string property)

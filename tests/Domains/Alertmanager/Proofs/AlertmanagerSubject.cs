@@ -51,15 +51,16 @@ internal sealed class AlertmanagerSubject : ServerSubject
         AlertmanagerPlanner.DecideInstead((AlertmanagerComparison)context, postponed, mayRun);
 
     public override PlanForecast Plan(ServersDesired desired, ServersLive live) =>
-        AlertmanagerForecast.Unfold(For(desired, live), (AlertmanagerLive)live);
+        AlertmanagerForecast.ForecastPlan(For(desired, live), (AlertmanagerLive)live);
 
     /// <summary>A server gossips with the running replicas that have the same cluster label and TLS settings.</summary>
     public override ReplicaLive Interact(ReplicaLive replica, ImmutableArray<ReplicaLive> all)
     {
-        var peers = all.Where(other => other.Server is not null && other.Gossip() == replica.Gossip()).Select(other => other.PodIp!);
-        return replica.Process() is { } server ? replica with { Server = server with { Peers = [.. peers] } } : replica;
+        var peers = all.Where(other => other.Server is not null && other.GetGossipGroup() == replica.GetGossipGroup())
+            .Select(other => other.PodIp!);
+        return replica.GetProcess() is { } server ? replica with { Server = server with { Peers = [.. peers] } } : replica;
     }
 
     private static AlertmanagerDesired For(ServersDesired desired, ServersLive live) =>
-        ((AlertmanagerDesired)desired).For((AlertmanagerLive)live);
+        ((AlertmanagerDesired)desired).WithLiveState((AlertmanagerLive)live);
 }

@@ -45,7 +45,7 @@ public sealed class AlertmanagerWindowTests
     public Task Fix_that_starts_inside_the_window_finishes() => Windows.AssertFixInsideTheWindowFinishesAsync();
 
     [Fact]
-    public Task Rollout_finishes_after_the_window_closes() => Windows.AssertBegunRolloutFinishesAsync("{replicas: 2}");
+    public Task Rollout_finishes_after_the_window_closes() => Windows.AssertStartedRolloutFinishesAsync("{replicas: 2}");
 
     [Theory]
     [Tier(Tier.Long)]

@@ -57,11 +57,15 @@ internal sealed class AlertmanagerWish : ServerWish
     {
         var seen = (AlertmanagerLive)live with { Rendered = _rendered };
         return seen.WithAll(replica =>
-            replica.Process() is { } server ? replica with { Server = server with { Peers = PeersOf(replica) } } : replica
+            replica.GetProcess() is { } server ? replica with { Server = server with { Peers = ListPeers(replica) } } : replica
         );
 
-        ImmutableSortedSet<string> PeersOf(ReplicaLive replica) =>
-            [.. seen.Replicas.Where(other => other.Running && other.Gossip() == replica.Gossip()).Select(other => other.PodIp!)];
+        ImmutableSortedSet<string> ListPeers(ReplicaLive replica) =>
+            [
+                .. seen
+                    .Replicas.Where(other => other.Running && other.GetGossipGroup() == replica.GetGossipGroup())
+                    .Select(other => other.PodIp!),
+            ];
     }
 
     public override Decision<ServerStep> Decide(ServersLive live) =>
@@ -69,5 +73,5 @@ internal sealed class AlertmanagerWish : ServerWish
 
     public override bool HasWritten(ShardLive shard) => shard.ConfigurationDigest == _rendered.Files!.Digest;
 
-    public override string KeyOf(ServerLive server) => $"{((AlertmanagerProcess)server).LoadedHash % 1000}";
+    public override string GetKey(ServerLive server) => $"{((AlertmanagerProcess)server).LoadedHash % 1000}";
 }

@@ -45,7 +45,7 @@ public sealed class FieldsInEffectTests
     [InlineData("AlertmanagerConfig", "v1beta1", "AlertmanagerConfigSpecV1beta1")]
     public async Task Every_field_affects_the_rendered_output_or_produces_a_finding(string kind, string version, string type)
     {
-        var silent = new List<string>();
+        var ignoredFields = new List<string>();
         var count = 0;
         foreach (
             var path in FieldPath
@@ -56,12 +56,12 @@ public sealed class FieldsInEffectTests
             count++;
             if (!await HasEffectAsync(kind, version, path))
             {
-                silent.Add(path.ToString());
+                ignoredFields.Add(path.ToString());
             }
         }
 
         TestContext.Current.TestOutputHelper?.WriteLine($"{count} fields of {kind}");
-        Assert.True(silent.Count == 0, $"These change nothing, and no finding says so:\n{string.Join('\n', silent)}");
+        Assert.True(ignoredFields.Count == 0, $"These change nothing, and no finding says so:\n{string.Join('\n', ignoredFields)}");
     }
 
     private static async Task<bool> HasEffectAsync(string kind, string version, FieldPath path)
@@ -106,13 +106,13 @@ public sealed class FieldsInEffectTests
         }
 
         // A PVC template with only one field is incomplete. It causes a warning, but is still rendered.
-        var told = state.Findings.RemoveAll(finding =>
+        var findings = state.Findings.RemoveAll(finding =>
             finding.Rule == DocumentRules.PrivilegeNotAllowed.Id
             || (finding.Severity == FindingSeverity.Warning && finding.Field.StartsWith("spec.storage.", StringComparison.Ordinal))
         );
-        if (!told.IsEmpty)
+        if (!findings.IsEmpty)
         {
-            Assert.All(told, finding => Assert.StartsWith("alertmanager-", finding.Rule, StringComparison.Ordinal));
+            Assert.All(findings, finding => Assert.StartsWith("alertmanager-", finding.Rule, StringComparison.Ordinal));
             return null;
         }
 
@@ -124,7 +124,7 @@ public sealed class FieldsInEffectTests
             live: null,
             TestContext.Current.CancellationToken
         );
-        var set = AlertmanagerRendering.StatefulSet(desired, desired.Replicas);
+        var set = AlertmanagerRendering.RenderStatefulSet(desired, desired.Replicas);
 
         // This hash covers the whole manifest, so it changes even if the field has no effect.
         set.Metadata.Annotations.Remove(ObjectLabels.DesiredHashAnnotation);

@@ -12,10 +12,10 @@ public sealed class GoverningServiceTests
     [InlineData("portName: tcp-mesh")]
     public void Service_without_a_usable_custom_name_keeps_its_ports_and_hash_format(string spec)
     {
-        var service = AlertmanagerRendering.GoverningService(Desired(spec), there: null);
+        var service = AlertmanagerRendering.RenderGoverningService(Desired(spec), liveHash: null);
 
         Assert.Equal(["web 9093", "tcp-mesh 9094", "udp-mesh 9094"], service.Spec.Ports.Select(port => $"{port.Name} {port.Port}"));
-        Assert.Equal(RenderedHash.HashOf(service), AlertmanagerHashes.Rendered.Service(Desired(spec), null));
+        Assert.Equal(RenderedHash.ComputeHash(service), AlertmanagerHashes.Rendered.Service(Desired(spec), null));
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class GoverningServiceTests
         Assert.Equal(
             ["http-web 9093 9093", "api 19093 9093", "web 19094 9093", "tcp-mesh 9094 9094", "udp-mesh 9094 9094"],
             AlertmanagerRendering
-                .GoverningService(other, first)
+                .RenderGoverningService(other, first)
                 .Spec.Ports.Select(port => $"{port.Name} {port.Port} {port.TargetPort.Value}")
         );
         var both = AlertmanagerHashes.Rendered.Service(other, first);

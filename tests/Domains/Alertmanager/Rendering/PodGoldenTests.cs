@@ -23,7 +23,7 @@ public sealed class PodGoldenTests
     {
         var desired = Read(name);
 
-        Golden.AssertMatches($"{name}.json", AlertmanagerRendering.StatefulSet(desired, desired.Replicas));
+        Golden.AssertMatches($"{name}.json", AlertmanagerRendering.RenderStatefulSet(desired, desired.Replicas));
     }
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class PodGoldenTests
     {
         var desired = Read(name);
         var hashes = AlertmanagerHashes.Rendered;
-        var live = new AlertmanagerLive { Cluster = desired.Cluster, Reached = "reached" };
+        var live = new AlertmanagerLive { Cluster = desired.Cluster, ReachedHash = "reached" };
 
         Golden.AssertMatches(
             $"{name}.objects.golden",
@@ -44,9 +44,9 @@ public sealed class PodGoldenTests
                 TemplateHash = hashes.Template(desired, 0),
                 ServiceHash = hashes.Service(desired, null),
                 DisruptionBudgetHash = hashes.DisruptionBudget(desired, 0),
-                Service = AlertmanagerRendering.GoverningService(desired, null),
-                DisruptionBudget = AlertmanagerRendering.DisruptionBudget(desired),
-                ConfirmedMetadata = AlertmanagerRendering.Confirmed(desired, live).Metadata,
+                Service = AlertmanagerRendering.RenderGoverningService(desired, null),
+                DisruptionBudget = AlertmanagerRendering.RenderDisruptionBudget(desired),
+                ConfirmedMetadata = AlertmanagerRendering.RenderConfirmedSecret(desired, live).Metadata,
             }
         );
     }
@@ -55,7 +55,7 @@ public sealed class PodGoldenTests
     public void Pod_differs_from_that_of_prometheus_operator_only_as_intended() =>
         UpstreamPod.AssertOnlyIntendedDifferences(
             Golden.ReadManifest("upstream/plain"),
-            AlertmanagerRendering.StatefulSet(Read("plain"), 2).Spec.Template
+            AlertmanagerRendering.RenderStatefulSet(Read("plain"), 2).Spec.Template
         );
 
     private static AlertmanagerDesired Read(string name)

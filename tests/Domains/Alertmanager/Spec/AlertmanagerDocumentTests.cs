@@ -97,12 +97,12 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("additionalPeers: ['2001:db8::1']", "spec.additionalPeers", "host and port")]
     [InlineData("clusterAdvertiseAddress: 192.0.2.1", "spec.clusterAdvertiseAddress", "IP address and port")]
     [InlineData("clusterAdvertiseAddress: alerts.example.org:9094", "spec.clusterAdvertiseAddress", "IP address")]
-    public void Spec_that_prevents_startup_is_an_error(string spec, string field, string why)
+    public void Spec_that_prevents_startup_is_an_error(string spec, string field, string reason)
     {
-        var finding = Assert.Single(FindingsOf("main", spec));
+        var finding = Assert.Single(GetFindings("main", spec));
 
         Assert.Equal((FindingSeverity.Error, field), (finding.Severity, finding.Field));
-        Assert.Contains(why, finding.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, finding.Message, StringComparison.Ordinal);
     }
 
     /// <summary>These findings are only warnings, because the operator's tables of flags and features may be incomplete.</summary>
@@ -113,12 +113,12 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("additionalArgs: [{name: cluster.probe-timeout=1s}]", "includes a value")]
     [InlineData("enableFeatures: [no-such-feature]", "unknown feature \"no-such-feature\"")]
     [InlineData("enableFeatures: [clasic-mode]", "did you mean \"classic-mode\"?")]
-    public void Spec_that_probably_prevents_startup_is_a_warning(string spec, string why)
+    public void Spec_that_probably_prevents_startup_is_a_warning(string spec, string reason)
     {
-        var finding = Assert.Single(FindingsOf("main", spec));
+        var finding = Assert.Single(GetFindings("main", spec));
 
         Assert.Equal(FindingSeverity.Warning, finding.Severity);
-        Assert.Contains(why, finding.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, finding.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -129,7 +129,7 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("version: v0.99.0\nenableFeatures: [of-tomorrow]\nadditionalArgs: [{name: of.tomorrow}]")]
     [InlineData("additionalArgs: [{name: cluster.peer, value: 'a:1'}, {name: cluster.peer, value: 'b:1'}]")]
     [InlineData("minReadySeconds: 5\nadditionalArgs: [{name: dispatch.start-delay, value: 1s}]")]
-    public void Valid_spec_produces_no_findings(string spec) => Assert.Empty(FindingsOf("main", spec));
+    public void Valid_spec_produces_no_findings(string spec) => Assert.Empty(GetFindings("main", spec));
 
     /// <summary>
     /// Each pod has a label that consists of the StatefulSet's name, a hyphen and up to 10 digits. A label value is limited to 63
@@ -138,9 +138,9 @@ public sealed class AlertmanagerDocumentTests
     [Fact]
     public void Name_too_long_for_pod_labels_is_a_warning()
     {
-        Assert.Empty(FindingsOf(new string('a', 39), "replicas: 1"));
+        Assert.Empty(GetFindings(new string('a', 39), "replicas: 1"));
 
-        var finding = Assert.Single(FindingsOf(new string('a', 40), "replicas: 1"));
+        var finding = Assert.Single(GetFindings(new string('a', 40), "replicas: 1"));
         Assert.Equal((FindingSeverity.Warning, "metadata.name"), (finding.Severity, finding.Field));
         Assert.Contains("at most 39 characters", finding.Message, StringComparison.Ordinal);
     }
@@ -149,7 +149,7 @@ public sealed class AlertmanagerDocumentTests
     [Fact]
     public void Validation_knows_every_flag_that_the_operator_sets()
     {
-        var given = AlertmanagerArguments
+        var arguments = AlertmanagerArguments
             .Render(
                 Desired(
                     """
@@ -173,9 +173,12 @@ public sealed class AlertmanagerDocumentTests
             .ToHashSet();
 
         // Users may set these two flags. cluster.peer is repeatable, and the user's dispatch.start-delay replaces the operator's value.
-        Assert.Equal(["cluster.peer", "dispatch.start-delay"], given.Except(AdditionalArgsValidator.Names).Order(StringComparer.Ordinal));
-        Assert.Empty(AdditionalArgsValidator.Names.Except(given));
-        Assert.All(given, name => Assert.NotNull(AdditionalArgsValidator.Flags.TypeOf(name)));
+        Assert.Equal(
+            ["cluster.peer", "dispatch.start-delay"],
+            arguments.Except(AdditionalArgsValidator.Names).Order(StringComparer.Ordinal)
+        );
+        Assert.Empty(AdditionalArgsValidator.Names.Except(arguments));
+        Assert.All(arguments, name => Assert.NotNull(AdditionalArgsValidator.Flags.FindFlagType(name)));
     }
 
     [Theory]
@@ -184,7 +187,7 @@ public sealed class AlertmanagerDocumentTests
     public void Web_timeout_is_rendered_in_seconds(int seconds, string argument) =>
         Assert.Contains(argument, AlertmanagerArguments.Render(Desired($"web: {{timeout: {seconds}}}")));
 
-    private static ImmutableArray<Finding> FindingsOf(string name, string spec) =>
+    private static ImmutableArray<Finding> GetFindings(string name, string spec) =>
         Read(
             $"apiVersion: monitoring.coreos.com/v1\nkind: Alertmanager\nmetadata: {{name: {name}}}\nspec:\n"
                 + string.Join('\n', spec.Split('\n').Select(line => $"  {line}"))

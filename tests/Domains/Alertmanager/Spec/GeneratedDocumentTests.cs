@@ -39,7 +39,7 @@ public sealed class GeneratedDocumentTests
             document =>
                 document.State.Findings.Any(finding => finding.Rule == DocumentRules.Name.Id)
                     ? null
-                    : KubernetesLimits.FaultOf(SetOf(document))
+                    : KubernetesLimits.FindError(RenderStatefulSet(document))
         );
 
     [Theory]
@@ -77,9 +77,9 @@ public sealed class GeneratedDocumentTests
             document =>
             {
                 var desired = Desired((AlertmanagerDocument)document.Cluster);
-                var secret = AlertmanagerRendering.Confirmed(desired, new() { Cluster = desired.Cluster });
+                var secret = AlertmanagerRendering.RenderConfirmedSecret(desired, new() { Cluster = desired.Cluster });
                 var followed = FollowedDocument.Read(secret, desired.Cluster, desired.Owner)!;
-                var read = Desired(AlertmanagerDomain.DocumentOf(desired.Cluster, followed));
+                var read = Desired(AlertmanagerDomain.RestoreDocument(desired.Cluster, followed));
                 var fromGit = Text(desired);
                 var fromKubernetes = Text(read);
                 return fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}";
@@ -93,15 +93,15 @@ public sealed class GeneratedDocumentTests
 
     private static string Text(AlertmanagerDesired desired)
     {
-        var set = AlertmanagerRendering.StatefulSet(desired, desired.Replicas);
+        var set = AlertmanagerRendering.RenderStatefulSet(desired, desired.Replicas);
         return $"{set.Metadata.Annotations[ObjectLabels.SpecHashAnnotation]} "
             + set.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation];
     }
 
-    private static V1StatefulSet SetOf(AcceptedDocument document)
+    private static V1StatefulSet RenderStatefulSet(AcceptedDocument document)
     {
         var desired = Desired((AlertmanagerDocument)document.Cluster);
-        return AlertmanagerRendering.StatefulSet(desired, desired.Replicas);
+        return AlertmanagerRendering.RenderStatefulSet(desired, desired.Replicas);
     }
 
     private static AlertmanagerDesired Desired(AlertmanagerDocument document) =>

@@ -100,7 +100,7 @@ public sealed class PredictableFailureTests
             ["9 spec.receivers[0].slackConfigs[0].title template-syntax", "12 spec.receivers[0].slackConfigs[0].text template-syntax"],
             Describe(state.Findings)
         );
-        Assert.Single(state.Parts);
+        Assert.Single(state.Resources);
     }
 
     [Theory]

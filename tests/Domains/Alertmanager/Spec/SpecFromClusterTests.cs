@@ -45,7 +45,7 @@ public sealed class SpecFromClusterTests
     {
         var manifest = Assert.Single(AlertmanagerScene.Read(Manifest + spec).Documents);
 
-        Assert.Equal(isPaused, ObjectSpec.Read(AlertmanagerKind.Instance, manifest, json).Manifest!.IsSwitchedOff);
+        Assert.Equal(isPaused, ObjectSpec.Read(AlertmanagerKind.Instance, manifest, json).Manifest!.IsSuspended);
     }
 
     [Fact]

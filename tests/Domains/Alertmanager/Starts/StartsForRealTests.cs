@@ -70,13 +70,13 @@ public sealed class StartsForRealTests
             usual,
             number,
             async candidate =>
-                !candidate.State.Findings.Any(finding => finding.Rule == AlertmanagerRules.RefusedByAlertmanager.Id)
-                && (await RenderAsync(DesiredOf(candidate))).Files is not null
+                !candidate.State.Findings.Any(finding => finding.Rule == AlertmanagerValidationRules.RefusedByAlertmanager.Id)
+                && (await RenderAsync(CreateDesired(candidate))).Files is not null
         );
 
-        await StartAsync(DesiredOf(document), version);
+        await StartAsync(CreateDesired(document), version);
 
-        static AlertmanagerDesired DesiredOf(AcceptedDocument accepted) =>
+        static AlertmanagerDesired CreateDesired(AcceptedDocument accepted) =>
             Desired("") with
             {
                 Document = (AlertmanagerDocument)accepted.Cluster,
@@ -99,13 +99,13 @@ public sealed class StartsForRealTests
         var rendered = await RenderAsync(desired, amtool: Path.Combine(Binaries.Folder, "alertmanager"));
         Assert.True(rendered.Files is not null, rendered.Refusal);
         await using var alertmanager = new RenderedContainer(
-            AlertmanagerRendering.StatefulSet(desired, 1),
+            AlertmanagerRendering.RenderStatefulSet(desired, 1),
             "alertmanager",
             Path.Combine(Binaries.Folder, "alertmanager", version, "alertmanager"),
-            AlertmanagerRendering.Configuration(desired, rendered.Files)
+            AlertmanagerRendering.RenderConfigSecret(desired, rendered.Files)
         );
 
-        var answer = "";
+        var response = "";
         await Eventually.SucceedsAsync(
             async () =>
             {
@@ -114,15 +114,15 @@ public sealed class StartsForRealTests
                     return;
                 }
 
-                answer = await alertmanager.GetAsync(
+                response = await alertmanager.GetAsync(
                     AlertmanagerNames.WebPort,
                     desired.RoutePrefix,
                     "/api/v2/receivers",
                     cancellationToken
                 );
-                Assert.Contains("monitoring/team/web", answer, StringComparison.Ordinal);
+                Assert.Contains("monitoring/team/web", response, StringComparison.Ordinal);
             },
-            () => $"{answer}\n{alertmanager.Log}",
+            () => $"{response}\n{alertmanager.Log}",
             cancellationToken
         );
         Assert.False(alertmanager.HasEnded, alertmanager.Log);

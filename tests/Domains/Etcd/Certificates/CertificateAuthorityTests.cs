@@ -18,11 +18,11 @@ public sealed class CertificateAuthorityTests
 
         Assert.True(member.MatchesHostname("orders-0-0.orders-peers.default.svc"));
         Assert.False(member.MatchesHostname("orders-1-0.orders-peers.default.svc"));
-        Assert.Equal(["1.3.6.1.5.5.7.3.2", "1.3.6.1.5.5.7.3.1"], UsesOf(member));
+        Assert.Equal(["1.3.6.1.5.5.7.3.2", "1.3.6.1.5.5.7.3.1"], ListKeyUsages(member));
         Assert.True(IsTrusted(member, authority.Certificate, Now));
         Assert.False(IsTrusted(member, CertificateAuthority.Create("orders", Now).Certificate, Now));
         using var client = Open(CertificateAuthority.Issue(authority, new("app", []), TimeSpan.FromDays(90), Now));
-        Assert.Equal(["1.3.6.1.5.5.7.3.2"], UsesOf(client));
+        Assert.Equal(["1.3.6.1.5.5.7.3.2"], ListKeyUsages(client));
     }
 
     [Theory]
@@ -69,13 +69,13 @@ public sealed class CertificateAuthorityTests
                 ? new CertificateRequest("CN=company", ecdsa, HashAlgorithmName.SHA384)
                 : new CertificateRequest("CN=company", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        using var made = request.CreateSelfSigned(from, to);
-        return new(made.ExportCertificatePem(), rsaBits == 0 ? ecdsa.ExportPkcs8PrivateKeyPem() : rsa.ExportPkcs8PrivateKeyPem());
+        using var created = request.CreateSelfSigned(from, to);
+        return new(created.ExportCertificatePem(), rsaBits == 0 ? ecdsa.ExportPkcs8PrivateKeyPem() : rsa.ExportPkcs8PrivateKeyPem());
     }
 
     private static X509Certificate2 Open(KeyPair pair) => X509Certificate2.CreateFromPem(pair.Certificate, pair.Key);
 
-    private static IEnumerable<string?> UsesOf(X509Certificate2 certificate) =>
+    private static IEnumerable<string?> ListKeyUsages(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages.OfType<Oid>().Select(use => use.Value);
 
     private static bool IsTrusted(X509Certificate2 certificate, string authority, DateTimeOffset at)

@@ -101,8 +101,13 @@ public sealed class CertificateExpiryTests
         var name = cluster.Run.Names.ClientCertificate;
         var secret = cluster.Run.Secret(name)!;
         var authority = cluster.Run.Secret(cluster.Run.Names.Authority)!;
-        var early = CertificateAuthority.Issue(CertificateSecret.PairIn(authority)!, new("client", []), Life, cluster.Run.Now.AddDays(1));
-        var trust = CertificateSecret.TextOf(secret, "ca.crt")!;
+        var early = CertificateAuthority.Issue(
+            CertificateSecret.ReadKeyPair(authority)!,
+            new("client", []),
+            Life,
+            cluster.Run.Now.AddDays(1)
+        );
+        var trust = CertificateSecret.ReadText(secret, "ca.crt")!;
 
         cluster.Run.PutSecret(name, ("tls.crt", early.Certificate), ("tls.key", early.Key), ("ca.crt", trust));
         for (var round = 0; round < 5; round++)

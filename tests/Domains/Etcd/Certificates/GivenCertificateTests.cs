@@ -17,9 +17,9 @@ public sealed class GivenCertificateTests
     [Fact]
     public void Certificate_signed_by_any_CA_in_the_bundle_is_accepted()
     {
-        var (authority, fault) = Check(Member, $"{Other.Certificate}\n{Authority.Certificate}");
+        var (authority, error) = Check(Member, $"{Other.Certificate}\n{Authority.Certificate}");
 
-        Assert.Equal((Authority.Certificate, null), (authority, fault));
+        Assert.Equal((Authority.Certificate, null), (authority, error));
     }
 
     /// <summary>By default, cert-manager writes a private key in its algorithm-specific format, which is SEC1 for EC keys.</summary>
@@ -29,7 +29,7 @@ public sealed class GivenCertificateTests
         using var key = ECDsa.Create();
         key.ImportFromPem(Member.Key);
 
-        Assert.Null(Check(new(Member.Certificate, key.ExportECPrivateKeyPem()), Authority.Certificate).Fault);
+        Assert.Null(Check(new(Member.Certificate, key.ExportECPrivateKeyPem()), Authority.Certificate).Error);
     }
 
     [Fact]
@@ -56,9 +56,9 @@ public sealed class GivenCertificateTests
             Assert.Equal((null, expected), Check(pair, trust, at));
         }
 
-        Assert.EndsWith("any CA in ca.crt", Check(Member, "").Fault, StringComparison.Ordinal);
-        Assert.EndsWith("any CA in ca.crt", Check(Member, "nothing of the kind").Fault, StringComparison.Ordinal);
-        Assert.EndsWith("any CA in ca.crt", Check(Member, Member.Certificate).Fault, StringComparison.Ordinal);
+        Assert.EndsWith("any CA in ca.crt", Check(Member, "").Error, StringComparison.Ordinal);
+        Assert.EndsWith("any CA in ca.crt", Check(Member, "nothing of the kind").Error, StringComparison.Ordinal);
+        Assert.EndsWith("any CA in ca.crt", Check(Member, Member.Certificate).Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -72,17 +72,17 @@ public sealed class GivenCertificateTests
         var request = new CertificateRequest("CN=vault", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using var made = request.Create(root, Now, Now.AddDays(2), [1]);
-        var issuer = new KeyPair(made.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+        using var created = request.Create(root, Now, Now.AddDays(2), [1]);
+        var issuer = new KeyPair(created.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
         var leaf = Issue(issuer, "a");
 
-        var (authority, fault) = Check(
+        var (authority, error) = Check(
             new(isInChain ? $"{leaf.Certificate}\n{issuer.Certificate}" : leaf.Certificate, leaf.Key),
             $"{(trustsRoot ? Authority.Certificate : "")}\n{(trustsIssuer ? issuer.Certificate : "")}"
         );
 
         Assert.Null(authority);
-        Assert.Contains("is signed by the intermediate CA \"CN=vault\"", fault, StringComparison.Ordinal);
+        Assert.Contains("is signed by the intermediate CA \"CN=vault\"", error, StringComparison.Ordinal);
     }
 
     private static (KeyPair, string, DateTimeOffset) Weak()
@@ -90,15 +90,15 @@ public sealed class GivenCertificateTests
         using var key = RSA.Create(1024);
         var request = new CertificateRequest("CN=weak", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        using var made = request.CreateSelfSigned(Now.AddDays(-1), Now.AddDays(1));
-        var weak = new KeyPair(made.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+        using var created = request.CreateSelfSigned(Now.AddDays(-1), Now.AddDays(1));
+        var weak = new KeyPair(created.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
         return (Issue(weak, "a"), weak.Certificate, Now);
     }
 
     private static KeyPair Issue(KeyPair authority, string name) =>
         CertificateAuthority.Issue(authority, new("", [name]), TimeSpan.FromDays(1), Now);
 
-    private static (string? Authority, string? Fault) Check(KeyPair pair, string trust, DateTimeOffset? at = null) =>
+    private static (string? Authority, string? Error) Check(KeyPair pair, string trust, DateTimeOffset? at = null) =>
         ExternalCertificateValidator.Check(
             new V1Secret
             {
@@ -110,7 +110,7 @@ public sealed class GivenCertificateTests
                     ["ca.crt"] = Encoding.UTF8.GetBytes(trust),
                 },
             },
-            serves: true,
+            isServer: true,
             at ?? Now
         );
 }

@@ -14,7 +14,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     private const string Authority = "orders-ca";
     private static readonly EtcdTls Own = new();
     private static readonly EtcdTls Issuer = new() { Issuer = Company };
-    private static readonly EtcdTls Given = new() { Certificates = new("company-members", "company-clients") };
+    private static readonly EtcdTls External = new() { Certificates = new("company-members", "company-clients") };
 
     /// <summary>The most common transitions, plus one regression case.</summary>
     private static readonly (Way From, Way To)[] Often =
@@ -33,7 +33,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         Off,
         Own,
         Issuer,
-        Given,
+        External,
         Damaged,
         Lost,
         Rotating,
@@ -93,7 +93,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         cluster.Commit(Issuer);
         cluster.UntilAtRest();
         var application = CertificateAuthority.Issue(
-            CertificateSecret.PairIn(cluster.Run.Secret(Company)!)!,
+            CertificateSecret.ReadKeyPair(cluster.Run.Secret(Company)!)!,
             new("application", []),
             EtcdTls.DefaultDuration,
             cluster.Run.Now
@@ -151,7 +151,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
             case Way.Own:
                 return Own;
             case Way.Issuer:
-            case Way.Given:
+            case Way.External:
                 var tls = End(cluster, Own, way);
                 cluster.UntilAtRest();
                 return tls;
@@ -176,22 +176,22 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     /// </summary>
     private EtcdTls? End(TrustedCluster cluster, EtcdTls? before, Way way)
     {
-        var isCured = before is not null && before.Outside is null;
+        var isRepaired = before is not null && before.ExternalSecret is null;
         var tls = way switch
         {
             Way.Off => null,
             Way.Issuer => Issuer,
-            Way.Given => Given,
+            Way.External => External,
             Way.Retiring => Own with { Rotate = Next(), Overlap = TimeSpan.Zero },
-            _ => Own with { Rotate = isCured || way != Way.Own ? Next() : null },
+            _ => Own with { Rotate = isRepaired || way != Way.Own ? Next() : null },
         };
         switch (way)
         {
             case Way.Issuer:
                 cluster.PutAuthority(Company);
                 break;
-            case Way.Given:
-                cluster.PutCertificates(Given.Certificates!);
+            case Way.External:
+                cluster.PutCertificates(External.Certificates!);
                 break;
             case Way.Damaged when cluster.Run.Secret(Authority) is not null:
                 cluster.Run.PutSecret(Authority, ("tls.crt", "damaged"), ("tls.key", "damaged"));

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 /// </summary>
 internal sealed class TrustedCluster : IDisposable
 {
-    private const int LongestChange = 3_000;
+    private const int MaxChangeSteps = 3_000;
     private static readonly TimeSpan Projection = TimeSpan.FromMinutes(2);
 
     private readonly List<(DateTimeOffset ReplacedAt, SimulatedTls Client)> _former = [];
@@ -55,17 +55,17 @@ internal sealed class TrustedCluster : IDisposable
     }
 
     /// <summary>Issues member and client certificates from a new CA and stores them in the two given Secrets.</summary>
-    public void PutCertificates(ExternalCertificates given)
+    public void PutCertificates(ExternalCertificates external)
     {
         var authority = Company();
         var peers = $"*.{Run.Names.PeerService}.default.svc";
-        Put(given.MemberSecret, new("", [peers, $"{peers}.cluster.local", $"{Run.Names.ClientService}.default.svc"]));
-        Put(given.ClientSecret, new("root", []));
+        Put(external.MemberSecret, new("", [peers, $"{peers}.cluster.local", $"{Run.Names.ClientService}.default.svc"]));
+        Put(external.ClientSecret, new("root", []));
 
-        void Put(string secret, LeafRequest wanted)
+        void Put(string secret, LeafRequest desired)
         {
-            var made = CertificateAuthority.Issue(authority, wanted, EtcdTls.DefaultDuration, Run.Now);
-            Run.PutSecret(secret, ("tls.crt", made.Certificate), ("tls.key", made.Key), ("ca.crt", authority.Certificate));
+            var created = CertificateAuthority.Issue(authority, desired, EtcdTls.DefaultDuration, Run.Now);
+            Run.PutSecret(secret, ("tls.crt", created.Certificate), ("tls.key", created.Key), ("ca.crt", authority.Certificate));
         }
     }
 
@@ -76,11 +76,11 @@ internal sealed class TrustedCluster : IDisposable
         Until("the cluster to be as desired", () => (quiet = Run.IsAsDesired ? quiet + 1 : 0) >= 3);
     }
 
-    public void Until(string what, Func<bool> holds)
+    public void Until(string description, Func<bool> holds)
     {
         for (var round = 0; !holds(); round++)
         {
-            Assert.True(round < LongestChange, $"waited in vain for {what}; {Run.Last}\n{Run.Told}");
+            Assert.True(round < MaxChangeSteps, $"waited in vain for {description}; {Run.Last}\n{Run.Transcript}");
             Round();
         }
     }
@@ -104,15 +104,19 @@ internal sealed class TrustedCluster : IDisposable
 
     /// <summary>Returns the distinct lists of CA key IDs that the running members trust.</summary>
     public IReadOnlyCollection<string> TrustedByMembers() =>
-        [.. Run.Etcd.Running.Select(member => string.Join(',', TrustBundle.Read(member.Tls.Trust).Select(one => one.KeyId))).Distinct()];
+        [
+            .. Run
+                .Etcd.Running.Select(member => string.Join(',', TrustBundle.Read(member.Tls.Trust).Select(authority => authority.KeyId)))
+                .Distinct(),
+        ];
 
     /// <summary>Returns the key ID of the CA that signs certificates under the given TLS settings.</summary>
     public string SignerUnder(EtcdTls tls)
     {
-        var secret = Run.Secret(tls.Outside ?? Run.Names.Authority)!;
+        var secret = Run.Secret(tls.ExternalSecret ?? Run.Names.Authority)!;
         return tls.Certificates is null
-            ? LoadedAuthority.Open(secret, Run.Now).KeyId
-            : TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey))[0].KeyId;
+            ? LoadedAuthority.Load(secret, Run.Now).KeyId
+            : TrustBundle.Read(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey))[0].KeyId;
     }
 
     /// <summary>Returns the distinct key IDs of the CAs that signed the member, application and operator certificates.</summary>
@@ -122,7 +126,9 @@ internal sealed class TrustedCluster : IDisposable
                 .Etcd.Running.Select(member => member.Tls)
                 .Append(Mounted(Run.Names.ClientCertificate)!)
                 .Append(Mounted(Run.Names.OperatorCertificate)!)
-                .Select(one => TrustBundle.Read(one.Trust).First(authority => Run.Trust.HasSigned(authority.Pem, one.Certificate!)).KeyId)
+                .Select(tls =>
+                    TrustBundle.Read(tls.Trust).First(authority => Run.Trust.HasSigned(authority.JoinPem, tls.Certificate!)).KeyId
+                )
                 .Distinct(),
         ];
 
@@ -135,7 +141,10 @@ internal sealed class TrustedCluster : IDisposable
         {
             foreach (var other in members.Where(other => other.Index > member.Index))
             {
-                Assert.True(Run.Trust.AreConnected(member, other), $"{member} and {other} turn each other away; {Run.Last}\n{Run.Told}");
+                Assert.True(
+                    Run.Trust.AreConnected(member, other),
+                    $"{member} and {other} turn each other away; {Run.Last}\n{Run.Transcript}"
+                );
             }
         }
 
@@ -143,7 +152,10 @@ internal sealed class TrustedCluster : IDisposable
         {
             foreach (var member in members.Where(member => member.Tls.TakesEncryptedClients))
             {
-                Assert.True(Run.Trust.TakesClient(member, client), $"{member} and a client turn each other away; {Run.Last}\n{Run.Told}");
+                Assert.True(
+                    Run.Trust.TakesClient(member, client),
+                    $"{member} and a client turn each other away; {Run.Last}\n{Run.Transcript}"
+                );
             }
         }
     }

@@ -49,16 +49,16 @@ public sealed class CorrectionTests
         var right = Scene.Desired(size).Spec;
         var world = World(right, wrong);
         Assert.IsType<Decision<EtcdStep>.Converged>(world.Rest(Document("first", right)));
-        var founded = world.Truth;
+        var bootstrapped = world.Truth;
 
         Assert.IsNotType<Decision<EtcdStep>.Converged>(world.Rest(Document("second", wrong.Change(right))));
         world.Steps.Clear();
         AssertCorrected(world, Document("third", Corrections[correction](right)));
 
-        Assert.Equal(founded.Record!.ClusterId, world.Truth.Record!.ClusterId);
+        Assert.Equal(bootstrapped.Record!.ClusterId, world.Truth.Record!.ClusterId);
         if (correction is "alone" or "with another version" or "with larger volumes")
         {
-            Assert.Equal(founded.Members.Select(VolumeOf), world.Truth.Members.Select(VolumeOf));
+            Assert.Equal(bootstrapped.Members.Select(GetVolumeUid), world.Truth.Members.Select(GetVolumeUid));
         }
     }
 
@@ -94,7 +94,7 @@ public sealed class CorrectionTests
             Effect? effect = null;
             var world = new CorrectionWorld(Scene.Nothing, spec => spec.Pods == old.Pods ? effect : null);
             Assert.IsType<Decision<EtcdStep>.Converged>(world.Rest(Document("first", old)));
-            var founded = world.Truth;
+            var bootstrapped = world.Truth;
             effect = Effect.OnNoNode;
             for (var index = 0; index < lost; index++)
             {
@@ -104,7 +104,7 @@ public sealed class CorrectionTests
             Assert.IsType<Decision<EtcdStep>.Blocked>(world.Rest(Document("first", old)));
             world.Steps.Clear();
             AssertCorrected(world, Document("second", correction(old with { Pods = EtcdPodSettings.None })));
-            Assert.True(founded.Record!.ClusterId == world.Truth.Record!.ClusterId, name);
+            Assert.True(bootstrapped.Record!.ClusterId == world.Truth.Record!.ClusterId, name);
         }
     }
 
@@ -115,7 +115,7 @@ public sealed class CorrectionTests
         Assert.True(end is Decision<EtcdStep>.Converged, $"{end}\n{string.Join("\n", world.Steps)}");
         Assert.Equal(desired.Source, world.Truth.Record!.Accepted);
         Assert.Equal(desired.Spec.Size, world.Truth.Voters.Count(MemberHealth.IsHealthyVoter));
-        Assert.All(world.Truth.Members, member => Assert.Equal(desired.Spec.Version, MemberHealth.VersionOf(member)));
+        Assert.All(world.Truth.Members, member => Assert.Equal(desired.Spec.Version, MemberHealth.GetVersion(member)));
 
         // A version that no member has run must first be verified on a copy of the data.
         if (world.Steps.FindIndex(step => step is EtcdStep.UpdateMember { To: var to } && to == Newer) is >= 0 and var first)
@@ -143,7 +143,7 @@ public sealed class CorrectionTests
         return any with { Source = any.Source with { Commit = commit, BlobId = commit, Spec = spec } };
     }
 
-    private static string? VolumeOf(MemberLive member) => member.Claim?.Uid;
+    private static string? GetVolumeUid(MemberLive member) => member.Claim?.Uid;
 
     private static EtcdStorage.Persistent Storage(string size, string? storageClass = null) =>
         new(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);

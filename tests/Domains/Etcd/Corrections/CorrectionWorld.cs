@@ -11,13 +11,13 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
 /// <summary>A simulated cluster in which every operation succeeds, except for the failures that one mistake causes.</summary>
-/// <param name="effectOf">Returns the failure that a spec causes, or null if the spec can be applied.</param>
-internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> effectOf)
+/// <param name="getEffect">Returns the failure that a spec causes, or null if the spec can be applied.</param>
+internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> getEffect)
 {
-    private const int Most = 2000;
+    private const int MaxSteps = 2000;
 
     /// <summary>The specs, keyed by the hash of the objects that were rendered from them.</summary>
-    private readonly Dictionary<string, EtcdSpec> _made = [];
+    private readonly Dictionary<string, EtcdSpec> _specsByHash = [];
 
     public EtcdLive Truth { get; set; } = start;
 
@@ -26,8 +26,8 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
 
     private EtcdHashes Hashes =>
         new(
-            (desired, index) => Made(desired, string.Create(CultureInfo.InvariantCulture, $"{Text(desired)}/{index}")),
-            (desired, _) => Made(desired, Text(desired)),
+            (desired, index) => RecordHash(desired, string.Create(CultureInfo.InvariantCulture, $"{Text(desired)}/{index}")),
+            (desired, _) => RecordHash(desired, Text(desired)),
             (desired, least) =>
                 new SharedObjectsLive(
                     "peers",
@@ -41,7 +41,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
     public Decision<EtcdStep> Rest(EtcdDesired desired)
     {
         var model = new EtcdModel(desired, Hashes);
-        for (var turn = 0; turn < Most; turn++)
+        for (var turn = 0; turn < MaxSteps; turn++)
         {
             var decision = EtcdPlanner.Decide(desired, Observable.Checked(Seen()), Hashes).Decision;
             var before = Truth;
@@ -64,9 +64,9 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
 
     /// <summary>Simulates deleting a member's pod. The replacement pod uses the same template.</summary>
     public void DeletePod(int index) =>
-        Truth = EtcdModel.Elect(
+        Truth = EtcdModel.ElectLeader(
             Marred(
-                EtcdModel.Change(
+                EtcdModel.ChangeMember(
                     Truth,
                     index,
                     member => member with { Pod = member.Pod! with { Ready = false }, Endpoint = new EndpointLive.Unreachable(false) }
@@ -82,24 +82,24 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             return Truth;
         }
 
-        if (Truth.Snapshot is { State: SnapshotState.UnderWay } && SnapshotFault() is { } fault)
+        if (Truth.Snapshot is { State: SnapshotState.UnderWay } && FindSnapshotFailure() is { } error)
         {
-            return Truth with { Snapshot = fault };
+            return Truth with { Snapshot = error };
         }
 
         return Marred(model.Advance(Truth));
     }
 
-    private SnapshotLive? SnapshotFault() =>
+    private SnapshotLive? FindSnapshotFailure() =>
         Effect() switch
         {
-            Corrections.Effect.SnapshotsFail => Truth.Snapshot! with { State = SnapshotState.Failed, Fault = "store: access denied" },
+            Corrections.Effect.SnapshotsFail => Truth.Snapshot! with { State = SnapshotState.Failed, Error = "store: access denied" },
             Corrections.Effect.NotPulled => Truth.Snapshot! with { WaitingReason = "ErrImagePull", CannotStart = true, IsNotServed = true },
             _ => null,
         };
 
     /// <summary>Returns the failure that the accepted spec causes, or null if there is no failure.</summary>
-    private Effect? Effect() => Truth.Record?.Accepted is { Spec: var spec } ? effectOf(spec) : null;
+    private Effect? Effect() => Truth.Record?.Accepted is { Spec: var spec } ? getEffect(spec) : null;
 
     private bool IsRefused(EtcdStep step) =>
         Effect() switch
@@ -118,7 +118,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
     private EtcdLive Marred(EtcdLive live)
     {
         var marred = live with { Members = [.. live.Members.Select(Marred)] };
-        return marred.Members.SequenceEqual(live.Members) ? live : EtcdModel.Elect(marred);
+        return marred.Members.SequenceEqual(live.Members) ? live : EtcdModel.ElectLeader(marred);
     }
 
     private MemberLive Marred(MemberLive member)
@@ -128,7 +128,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             || (member.Pod?.SpecHash ?? member.StatefulSet?.SpecHash) is not { } hash
             || member.Pod is { Terminating: true }
             || member.StatefulSet is { Terminating: true }
-            || !_made.TryGetValue(hash, out var spec)
+            || !_specsByHash.TryGetValue(hash, out var spec)
         )
         {
             return member;
@@ -136,7 +136,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
 
         var pod = member.Pod;
         var heldUp = new EndpointLive.Unreachable(false) { CannotStart = true };
-        return effectOf(spec) switch
+        return getEffect(spec) switch
         {
             Corrections.Effect.OnNoNode when pod is not null => member with
             {
@@ -145,7 +145,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             },
             Corrections.Effect.NotPulled when pod is not null => member with
             {
-                Pod = pod with { Phase = PodPhase.Pending, Fault = "ErrImagePull", WaitingReason = "ErrImagePull" },
+                Pod = pod with { Phase = PodPhase.Pending, Problem = "ErrImagePull", WaitingReason = "ErrImagePull" },
                 Endpoint = heldUp,
             },
             Corrections.Effect.NotStarted when pod is not null => member with
@@ -155,10 +155,10 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             },
             Corrections.Effect.Crashes when pod is not null => member with
             {
-                Pod = pod with { Fault = "etcd exited with 1" },
+                Pod = pod with { Problem = "etcd exited with 1" },
                 Endpoint = new EndpointLive.Unreachable(true),
             },
-            Corrections.Effect.NoPodIsMade => member with
+            Corrections.Effect.NoPodIsCreated => member with
             {
                 Pod = null,
                 StatefulSet = member.StatefulSet! with { PodRefusal = "exceeded quota" },
@@ -179,8 +179,8 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             [
                 .. Truth.Members.Select(member =>
                     member.Pod is { Ready: true, SpecHash: { } hash }
-                    && _made.TryGetValue(hash, out var spec)
-                    && effectOf(spec) == Corrections.Effect.OutOfReach
+                    && _specsByHash.TryGetValue(hash, out var spec)
+                    && getEffect(spec) == Corrections.Effect.OutOfReach
                         ? member with
                         {
                             Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
@@ -189,12 +189,12 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
                 ),
             ],
         };
-        if (seen.Members.Any(member => MemberHealth.Status(member) is { LinearizableRead: true }) || seen.Membership is null)
+        if (seen.Members.Any(member => MemberHealth.GetStatus(member) is { LinearizableRead: true }) || seen.Membership is null)
         {
-            return EtcdModel.HasQuorum(Truth) ? seen : EtcdModel.Blind(seen);
+            return EtcdModel.HasQuorum(Truth) ? seen : EtcdModel.WithoutMembership(seen);
         }
 
-        return EtcdModel.Blind(seen);
+        return EtcdModel.WithoutMembership(seen);
     }
 
     private static bool Same(EtcdLive before, EtcdLive after) =>
@@ -207,9 +207,9 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             && ReferenceEquals(before.Certificates, after.Certificates)
         );
 
-    private string Made(EtcdTarget desired, string hash)
+    private string RecordHash(EtcdTarget desired, string hash)
     {
-        _made[hash] = desired.Spec;
+        _specsByHash[hash] = desired.Spec;
         return hash;
     }
 

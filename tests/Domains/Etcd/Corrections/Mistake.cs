@@ -34,7 +34,7 @@ internal sealed record Mistake(Func<EtcdSpec, EtcdSpec> Change, Effect Effect)
         ),
         ["pods that a quota refuses"] = new(
             spec => spec with { Pods = Pods with { Labels = """{"quota":"exceeded"}""" } },
-            Effect.NoPodIsMade
+            Effect.NoPodIsCreated
         ),
         ["a pod template that Kubernetes refuses"] = new(
             spec => spec with { Pods = Pods with { Template = """{"hostname":"-"}""" } },
@@ -87,7 +87,7 @@ internal enum Effect
     NotPulled,
     NotStarted,
     Crashes,
-    NoPodIsMade,
+    NoPodIsCreated,
 
     /// <summary>The member is healthy according to its peers and its kubelet, but the operator cannot connect to it.</summary>
     OutOfReach,

@@ -29,16 +29,16 @@ public sealed class AlarmObservationProcessTests
         var (first, firstReads) = await ObserveAsync(world, "Range");
         var (second, secondReads) = await ObserveAsync(world, "Range");
 
-        Assert.Equal("100% match orders/*", first.MostKeys);
-        Assert.Equal(first.MostKeys, second.MostKeys);
+        Assert.Equal("100% match orders/*", first.LargestKeyPrefixes);
+        Assert.Equal(first.LargestKeyPrefixes, second.LargestKeyPrefixes);
         Assert.True(secondReads < firstReads, $"the observations made {firstReads} and {secondReads} reads");
 
         await SetAlarmAsync(world, AlarmType.Nospace, AlarmRequest.Types.AlarmAction.Deactivate);
-        Assert.Null((await ObserveAsync(world, "Range")).Live.MostKeys);
+        Assert.Null((await ObserveAsync(world, "Range")).Live.LargestKeyPrefixes);
         await PutAsync(world, "users/1");
         await SetAlarmAsync(world, AlarmType.Nospace, AlarmRequest.Types.AlarmAction.Activate);
         await CompactAsync(world);
-        Assert.Equal("50% match orders/*, 50% match users/*", (await ObserveAsync(world, "Range")).Live.MostKeys);
+        Assert.Equal("50% match orders/*, 50% match users/*", (await ObserveAsync(world, "Range")).Live.LargestKeyPrefixes);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class AlarmObservationProcessTests
     /// <summary>Inspects the alarms with the test's clock, and counts the inspector's calls of one kind.</summary>
     private async Task<(EtcdLive Live, int Calls)> ObserveAsync(OneMemberWorld world, string call)
     {
-        var live = await world.ObserveAsync() with { Hashes = null, MostKeys = null };
+        var live = await world.ObserveAsync() with { Hashes = null, LargestKeyPrefixes = null };
         var queries = new MemberQueries(world.Endpoints.ForCluster(OneMemberWorld.Cluster), OneMemberWorld.Names);
         using var calls = new EtcdCalls();
         return (await _inspector.InspectAsync(live, queries, _time, Token), calls.Of(call));

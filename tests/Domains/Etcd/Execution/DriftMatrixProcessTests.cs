@@ -229,7 +229,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
             $"{target} {path} cured",
             Token
         );
-        Assert.NotNull(drift.Drifts.First(cured => cured.Fact.Where == (target, path)).CuredAt);
+        Assert.NotNull(drift.Drifts.First(repaired => repaired.Fact.FieldKey == (target, path)).ResolvedAt);
     }
 
     [Theory]
@@ -286,10 +286,11 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         await drift.ReadyAsync(Token);
         await PatchAsync(Set, """{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"now"}}}}}""");
 
-        await drift.UntilAsync(() => Answer() is not null, "an answer", Token);
-        Assert.Contains("gitops-operator restart KIND/NAME", Answer()!.Fact.Action, StringComparison.Ordinal);
+        await drift.UntilAsync(() => FindRestartEntry() is not null, "an answer", Token);
+        Assert.Contains("gitops-operator restart KIND/NAME", FindRestartEntry()!.Fact.Action, StringComparison.Ordinal);
 
-        DriftEntry? Answer() => drift.Drifts.FirstOrDefault(entry => entry.Fact.Path.Contains("restartedAt", StringComparison.Ordinal));
+        DriftEntry? FindRestartEntry() =>
+            drift.Drifts.FirstOrDefault(entry => entry.Fact.Path.Contains("restartedAt", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -312,7 +313,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     [InlineData(null)]
     public async Task Manually_added_learner_that_never_started_is_reported_and_removed(string? elsewhere)
     {
-        var url = elsewhere ?? OneMemberWorld.Names.PeerUrl(1);
+        var url = elsewhere ?? OneMemberWorld.Names.GetPeerUrl(1);
         await drift.ReadyAsync(Token);
         await drift.SetModeAsync(DriftMode.Report, Token);
         using var etcd = drift.World.Seed.Connect();
@@ -320,14 +321,14 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         await drift.UntilAsync(() => Unknown() is not null, "the member reported", Token);
         Assert.Equal($"learner at {url}", Unknown()!.Fact.Live);
         Assert.StartsWith("unknown (not recorded by the API server), first seen ", Unknown()!.ChangedBy, StringComparison.Ordinal);
-        Assert.Equal(2, (await etcd.MembershipAsync(Token)).Entries.Length);
+        Assert.Equal(2, (await etcd.GetMembershipAsync(Token)).Entries.Length);
 
         await drift.SetModeAsync(DriftMode.Correct, Token);
         await drift.UntilAsync(() => Unknown() is null, "the member removed", Token);
-        Assert.Single((await etcd.MembershipAsync(Token)).Entries);
+        Assert.Single((await etcd.GetMembershipAsync(Token)).Entries);
 
         DriftEntry? Unknown() =>
-            drift.Drifts.FirstOrDefault(entry => entry is { CuredAt: null, Fact: { Class: DriftClass.Domain, Git: null } });
+            drift.Drifts.FirstOrDefault(entry => entry is { ResolvedAt: null, Fact: { Class: DriftClass.Domain, Git: null } });
     }
 
     [Fact]
@@ -346,7 +347,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     }
 
     private DriftEntry? Find(string target, string path) =>
-        drift.Drifts.FirstOrDefault(entry => entry.CuredAt is null && entry.Fact.Target == target && entry.Fact.Path == path);
+        drift.Drifts.FirstOrDefault(entry => entry.ResolvedAt is null && entry.Fact.Target == target && entry.Fact.Path == path);
 
     /// <summary>
     /// Asserts that the reported manager, operation and time match an entry in <c>managedFields</c>. If <paramref name="recorded"/> is
@@ -357,7 +358,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         if (!recorded)
         {
             Assert.Null(entry.Fact.Actor);
-            Assert.Equal($"unknown (not recorded by the API server), first seen {DriftTime.Shown(entry.FirstSeen)}", entry.ChangedBy);
+            Assert.Equal($"unknown (not recorded by the API server), first seen {DriftTime.ToText(entry.FirstSeen)}", entry.ChangedBy);
             return;
         }
 
@@ -372,7 +373,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
                 && field.Time is { } time
                 && new DateTimeOffset(time.ToUniversalTime()) == actor.Time
         );
-        Assert.Equal($"{Somebody} (Update, {DriftTime.Shown(actor.Time!.Value)})", entry.ChangedBy);
+        Assert.Equal($"{Somebody} (Update, {DriftTime.ToText(actor.Time!.Value)})", entry.ChangedBy);
     }
 
     private async Task PatchAsync(string target, string patch)

@@ -66,7 +66,7 @@ public sealed class DriftWorld : IAsyncDisposable
                 );
                 var domain = new EtcdDomain(services, world.View, world.Endpoints, world.Observer, world.Executor);
                 _etcdCalls = new();
-                _control = domain.Control(OneMemberWorld.Cluster, Looked);
+                _control = domain.CreateControl(OneMemberWorld.Cluster, Looked);
                 Desire(DriftMode.Correct);
                 _loop = _control.RunAsync(_stop.Token);
                 await world.RunSeedAsync();
@@ -79,7 +79,7 @@ public sealed class DriftWorld : IAsyncDisposable
 
         await SetModeAsync(DriftMode.Correct, cancellationToken);
         await UntilAsync(
-            () => Report is { Phase: ClusterPhase.Converged } && Drifts.All(entry => entry.CuredAt is not null || !entry.Fact.IsDrift),
+            () => Report is { Phase: ClusterPhase.Converged } && Drifts.All(entry => entry.ResolvedAt is not null || !entry.Fact.IsDrift),
             "converged",
             cancellationToken
         );
@@ -89,17 +89,17 @@ public sealed class DriftWorld : IAsyncDisposable
     {
         Desire(mode);
         await UntilAsync(
-            () => World.Observer.RecordOf(OneMemberWorld.Cluster, OneMemberWorld.Owner)?.Accepted?.Spec.Mode == mode,
+            () => World.Observer.FindRecord(OneMemberWorld.Cluster, OneMemberWorld.Owner)?.Accepted?.Spec.Mode == mode,
             $"mode {mode} accepted",
             cancellationToken
         );
     }
 
-    public Task UntilAsync(Func<bool> condition, string what, CancellationToken cancellationToken) =>
+    public Task UntilAsync(Func<bool> condition, string description, CancellationToken cancellationToken) =>
         Eventually.TrueAsync(
             condition,
             () =>
-                $"{what}\n{Report?.Phase} {Report?.CurrentStep} "
+                $"{description}\n{Report?.Phase} {Report?.CurrentStep} "
                 + $"{Report?.Blocker}\n{string.Join('\n', Drifts)}\n{World.Seed.Log[^Math.Min(500, World.Seed.Log.Length)..]}",
             cancellationToken
         );
@@ -126,7 +126,7 @@ public sealed class DriftWorld : IAsyncDisposable
     private void Desire(DriftMode mode)
     {
         var desired = World.Desired(1);
-        _control!.Desire(
+        _control!.SetDesired(
             new EtcdClusterDocument(
                 OneMemberWorld.Cluster,
                 new(desired.Source.Path, 1, 1),

@@ -86,7 +86,7 @@ public sealed class EtcdExecutorProcessTests
         Assert.Equal([true, true], world.Calls.Since(before).Select(call => call.Contains("dryRun=All", StringComparison.Ordinal)));
 
         Task LookAsync(bool suspend) =>
-            domain.DriftsAsync(
+            domain.FindDriftsAsync(
                 new EtcdClusterDocument(
                     OneMemberWorld.Cluster,
                     new("orders.yaml", 1, 1),
@@ -209,11 +209,11 @@ public sealed class EtcdExecutorProcessTests
         var live = await world.ObserveAsync();
         var admitted = Assert.Single(live.Members);
         Assert.True(admitted is { StatefulSet.VoterRole: true, Pod.VoterRole: true });
-        Assert.Equal(EtcdRendering.StatefulSetHash(world.Desired(1).InForce(live), 0), admitted.StatefulSet!.SpecHash);
+        Assert.Equal(EtcdRendering.HashStatefulSet(world.Desired(1).GetEffectiveTarget(live), 0), admitted.StatefulSet!.SpecHash);
 
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.RemoveFromClientService(0)));
         Assert.True(Assert.Single((await world.ObserveAsync()).Members) is { StatefulSet.VoterRole: false, Pod.VoterRole: false });
-        var pod = await world.Client.CoreV1.ReadNamespacedPodAsync(Names.Pod(0), "default", cancellationToken: Token);
+        var pod = await world.Client.CoreV1.ReadNamespacedPodAsync(Names.GetPodName(0), "default", cancellationToken: Token);
         Assert.False(pod.Metadata.Labels.ContainsKey(ObjectLabels.Role));
     }
 
@@ -227,7 +227,7 @@ public sealed class EtcdExecutorProcessTests
         var uid = Assert.Single(live.Members).StatefulSet!.Uid;
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.DeleteMember(0, uid)));
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.DeleteMember(0, uid)));
-        Assert.Null(world.View.ConfigMaps.Find("default", Names.Boot(0)));
+        Assert.Null(world.View.ConfigMaps.Find("default", Names.GetBootName(0)));
     }
 
     [Fact]
@@ -235,8 +235,8 @@ public sealed class EtcdExecutorProcessTests
     public async Task RestoreMember_recreates_a_sealed_boot_config_and_keeps_the_existing_StatefulSet()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
-        await world.Client.CoreV1.DeleteNamespacedConfigMapAsync(Names.Boot(0), "default", cancellationToken: Token);
-        await world.View.ConfigMaps.WaitAsync(new("default", Names.Boot(0)), item => item is null, Token);
+        await world.Client.CoreV1.DeleteNamespacedConfigMapAsync(Names.GetBootName(0), "default", cancellationToken: Token);
+        await world.View.ConfigMaps.WaitAsync(new("default", Names.GetBootName(0)), item => item is null, Token);
         var before = Assert.Single((await world.ObserveAsync()).Members).StatefulSet;
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.RestoreMember(0, VoterRole: true)));
         var after = Assert.Single((await world.ObserveAsync()).Members);

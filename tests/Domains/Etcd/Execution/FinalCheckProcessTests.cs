@@ -22,12 +22,12 @@ public sealed class FinalCheckProcessTests
         var executor = CreateExecutor(world, new() { Freshness = TimeSpan.FromMinutes(5) }, TimeProvider.System);
         var api = world.Client.CoreV1;
         await world.StopWatchingAsync();
-        await api.DeleteNamespacedPersistentVolumeClaimAsync(OneMemberWorld.Names.Claim(0), "default", cancellationToken: Token);
+        await api.DeleteNamespacedPersistentVolumeClaimAsync(OneMemberWorld.Names.GetClaimName(0), "default", cancellationToken: Token);
 
         var outcome = await executor.ExecuteAsync(world.Desired(1), live, TimeProvider.System.GetTimestamp(), restart, Token);
 
-        Assert.Equal($"PVC {OneMemberWorld.Names.Claim(0)} has been deleted", Assert.IsType<StepOutcome.NotYet>(outcome).Reason);
-        var pod = await api.ReadNamespacedPodAsync(OneMemberWorld.Names.Pod(0), "default", cancellationToken: Token);
+        Assert.Equal($"PVC {OneMemberWorld.Names.GetClaimName(0)} has been deleted", Assert.IsType<StepOutcome.NotYet>(outcome).Reason);
+        var pod = await api.ReadNamespacedPodAsync(OneMemberWorld.Names.GetPodName(0), "default", cancellationToken: Token);
         Assert.Null(pod.Metadata.DeletionTimestamp);
     }
 
@@ -53,7 +53,7 @@ public sealed class FinalCheckProcessTests
         await using var world = await OneMemberWorld.StartSeededAsync();
         var live = await world.ObserveAsync();
         var seed = live.Members.Single();
-        var status = MemberHealth.Status(seed)!;
+        var status = MemberHealth.GetStatus(seed)!;
 
         // Only index 0 has an address that responds.
         var observed = seed with

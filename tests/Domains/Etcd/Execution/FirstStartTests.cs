@@ -64,29 +64,29 @@ public sealed class FirstStartTests
         };
         var step = new EtcdStep.StartMember(
             1,
-            [new(1, Names.Member(0), Names.PeerUrl(0, isEncrypted), false), new(2, "", Names.PeerUrl(1, isEncrypted), true)]
+            [new(1, Names.GetMemberName(0), Names.GetPeerUrl(0, isEncrypted), false), new(2, "", Names.GetPeerUrl(1, isEncrypted), true)]
         );
 
         var isDone = await executor.ExecuteAsync(world.Desired(2), live, _time.GetTimestamp(), step, Token) is StepOutcome.Done;
 
-        await world.View.StatefulSets.WaitAsync(new("default", Names.Member(1)), set => set is not null, Token);
+        await world.View.StatefulSets.WaitAsync(new("default", Names.GetMemberName(1)), set => set is not null, Token);
         var maps = await world.Client.CoreV1.ListNamespacedConfigMapAsync("default", cancellationToken: Token);
-        Assert.Equal(isDone, maps.Items.Any(map => map.Name() == Names.Boot(1)));
+        Assert.Equal(isDone, maps.Items.Any(map => map.Name() == Names.GetBootName(1)));
         return isDone;
     }
 
     private static async Task<V1Pod> CreatePodAsync(OneMemberWorld world)
     {
-        var set = await world.Client.AppsV1.ReadNamespacedStatefulSetAsync(Names.Member(1), "default", cancellationToken: Token);
+        var set = await world.Client.AppsV1.ReadNamespacedStatefulSetAsync(Names.GetMemberName(1), "default", cancellationToken: Token);
         var template = set.Spec.Template;
-        template.Metadata.Name = Names.Pod(1);
+        template.Metadata.Name = Names.GetPodName(1);
         template.Spec.Volumes = [new V1Volume { Name = "data", EmptyDir = new() }];
         var pod = await world.Client.CoreV1.CreateNamespacedPodAsync(
             new V1Pod { Metadata = template.Metadata, Spec = template.Spec },
             "default",
             cancellationToken: Token
         );
-        await world.View.Pods.WaitAsync(new("default", Names.Pod(1)), item => item is not null, Token);
+        await world.View.Pods.WaitAsync(new("default", Names.GetPodName(1)), item => item is not null, Token);
         return pod;
     }
 }

@@ -29,7 +29,7 @@ public sealed class MainPathProcessTests
         var counts = new ConcurrentQueue<(int Kubernetes, int Etcd)>();
         IClusterControl? control = null;
         control = Domain(world)
-            .Control(
+            .CreateControl(
                 OneMemberWorld.Cluster,
                 () =>
                 {
@@ -70,12 +70,12 @@ public sealed class MainPathProcessTests
         var boot = world.View.ConfigMaps.Find("default", "orders-1-boot")!;
         Assert.Equal("existing", boot.Data[EtcdBoot.StateKey]);
         Assert.Equal(
-            $"orders-0={OneMemberWorld.Names.PeerUrl(0)},orders-1={OneMemberWorld.Names.PeerUrl(1)}",
+            $"orders-0={OneMemberWorld.Names.GetPeerUrl(0)},orders-1={OneMemberWorld.Names.GetPeerUrl(1)}",
             boot.Data[EtcdBoot.InitialClusterKey]
         );
         var after = await world.ObserveAsync();
         Assert.Equal(
-            new MemberEntry(after.Members[1].Entry!.Id, "", OneMemberWorld.Names.PeerUrl(1), IsLearner: true),
+            new MemberEntry(after.Members[1].Entry!.Id, "", OneMemberWorld.Names.GetPeerUrl(1), IsLearner: true),
             after.Members[1].Entry
         );
         Assert.Equal(new EtcdIntent.Add(1), after.Record!.Intent);
@@ -100,7 +100,7 @@ public sealed class MainPathProcessTests
         );
 
     private static void Desire(IClusterControl control, EtcdDesired desired) =>
-        control.Desire(
+        control.SetDesired(
             new EtcdClusterDocument(
                 desired.Cluster,
                 new(desired.Source.Path, desired.Source.Line, 1),

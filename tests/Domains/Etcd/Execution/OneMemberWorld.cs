@@ -46,7 +46,7 @@ internal sealed class OneMemberWorld : IAsyncDisposable
         Client = _connection.Client;
         Cache = new(_connection, Owner, new() { MaxAge = MaxAge }, TimeProvider.System, NullLoggerFactory.Instance);
         View = new(Cache);
-        Seed = new(version, "orders-0", Names.PeerUrl(0));
+        Seed = new(version, "orders-0", Names.GetPeerUrl(0));
         Endpoints = new(EtcdEndpoints.DefaultDeadline, TimeProvider.System, ConnectAsync);
         Observer = new(
             View,
@@ -54,7 +54,7 @@ internal sealed class OneMemberWorld : IAsyncDisposable
             new PodRefusals(Client, TimeProvider.System),
             new SecretReader(Client, role: "tls"),
             Endpoints,
-            new EtcdObserverOptions { Settle = EtcdObserverOptions.ShortestSettle },
+            new EtcdObserverOptions { Settle = EtcdObserverOptions.MinSettle },
             TimeProvider.System
         );
         Executor = new(Client, View, Endpoints, new EtcdExecutorOptions { Leadership = Leadership }, TimeProvider.System);
@@ -78,7 +78,7 @@ internal sealed class OneMemberWorld : IAsyncDisposable
     public LimitedLeadership Leadership { get; } = new();
 
     /// <summary>The etcd process that receives connections to the seed's hostname. If null, the seed receives them.</summary>
-    public EtcdProcess? Answers { get; set; }
+    public EtcdProcess? RespondingProcess { get; set; }
 
     /// <summary>The calls made to the API server.</summary>
     public CallCounter Calls { get; } = new();
@@ -146,15 +146,15 @@ internal sealed class OneMemberWorld : IAsyncDisposable
     public async Task RunSeedAsync()
     {
         await View.StatefulSets.WaitAsync(new("default", "orders-0"), item => item is not null, Token);
-        var boot = await Client.CoreV1.ReadNamespacedConfigMapAsync(Names.Boot(0), "default", cancellationToken: Token);
+        var boot = await Client.CoreV1.ReadNamespacedConfigMapAsync(Names.GetBootName(0), "default", cancellationToken: Token);
         Seed.Start(boot.Data[EtcdBoot.StateKey], boot.Data[EtcdBoot.InitialClusterKey]);
         await Seed.WaitReadyAsync(Token);
         var set = await Client.AppsV1.ReadNamespacedStatefulSetAsync("orders-0", "default", cancellationToken: Token);
-        if (View.Claims.Find("default", Names.Claim(0)) is null)
+        if (View.Claims.Find("default", Names.GetClaimName(0)) is null)
         {
             var claim = SetPod.RenderClaim(set, set.Spec.VolumeClaimTemplates[0], 0);
             await Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(claim, "default", cancellationToken: Token);
-            await View.Claims.WaitAsync(new("default", Names.Claim(0)), item => item is not null, Token);
+            await View.Claims.WaitAsync(new("default", Names.GetClaimName(0)), item => item is not null, Token);
         }
 
         var template = set.Spec.Template;
@@ -163,13 +163,13 @@ internal sealed class OneMemberWorld : IAsyncDisposable
             new V1Volume
             {
                 Name = "data",
-                PersistentVolumeClaim = new V1PersistentVolumeClaimVolumeSource { ClaimName = Names.Claim(0) },
+                PersistentVolumeClaim = new V1PersistentVolumeClaimVolumeSource { ClaimName = Names.GetClaimName(0) },
             },
         ];
         var pod = await Client.CoreV1.CreateNamespacedPodAsync(
             new V1Pod
             {
-                Metadata = new V1ObjectMeta { Name = Names.Pod(0), Labels = template.Metadata.Labels },
+                Metadata = new V1ObjectMeta { Name = Names.GetPodName(0), Labels = template.Metadata.Labels },
                 Spec = template.Spec,
             },
             "default",
@@ -200,13 +200,13 @@ internal sealed class OneMemberWorld : IAsyncDisposable
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var member = context.DnsEndPoint;
-        if (member.Host != Names.PodHost(0) || member.Port != EtcdNames.ClientPort)
+        if (member.Host != Names.GetPodHost(0) || member.Port != EtcdNames.ClientPort)
         {
             throw new SocketException((int)SocketError.HostNotFound);
         }
 
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        await socket.ConnectAsync(IPAddress.Loopback, (Answers ?? Seed).ClientPort, cancellationToken);
+        await socket.ConnectAsync(IPAddress.Loopback, (RespondingProcess ?? Seed).ClientPort, cancellationToken);
         return new NetworkStream(socket, ownsSocket: true);
     }
 }

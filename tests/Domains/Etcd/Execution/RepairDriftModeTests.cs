@@ -37,7 +37,7 @@ public sealed class RepairDriftModeTests
         var committed = Manifests.Desired($"mode: {committedMode}, options: {{heartbeatInterval: 90}}");
         var running = Scene.AtRestAsRendered(previous);
         var live = (isAccepted ? Scene.Accepting(committed, running, EtcdHashes.Rendered) : running).With(Index, member => member.HeldUp());
-        var set = EtcdRendering.StatefulSet(previous.InForce(running), Index, voter: true);
+        var set = EtcdRendering.RenderStatefulSet(previous.GetEffectiveTarget(running), Index, voter: true);
         await using var api = await HandEdits.StartAsync(previous.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.PatchAsync(set, new V1Patch(RemoveProbe, V1Patch.PatchType.JsonPatch), Token);

@@ -29,7 +29,7 @@ public sealed class RestartProcessTests
         HoldsAsync(
             async (world, leader, _) =>
             {
-                world.Answers = leader;
+                world.RespondingProcess = leader;
                 var outcome = await world.ExecuteAsync(Restart, await SeenAsFollowerAsync(world));
 
                 Assert.Equal("orders-0 is now the leader", Assert.IsType<StepOutcome.NotYet>(outcome).Reason);
@@ -42,7 +42,7 @@ public sealed class RestartProcessTests
         HoldsAsync(
             async (world, _, follower) =>
             {
-                world.Answers = follower;
+                world.RespondingProcess = follower;
                 var time = new FakeTimeProvider();
                 var options = new EtcdExecutorOptions { Leadership = new SlowLeadership(time) };
                 var executor = new EtcdExecutor(world.Client, world.View, world.Endpoints, options, time);
@@ -64,7 +64,7 @@ public sealed class RestartProcessTests
         HoldsAsync(
             async (world, _, follower) =>
             {
-                world.Answers = follower;
+                world.RespondingProcess = follower;
                 Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.ApplyShared(2)));
                 Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.AddToClientService(0)));
                 var outcome = await world.ExecuteAsync(Restart, await SeenAsFollowerAsync(world));
@@ -88,7 +88,12 @@ public sealed class RestartProcessTests
     {
         var live = await world.ObserveAsync();
         var member = live.Members.Single();
-        var entry = new MemberEntry(MemberHealth.Status(member)!.MemberId, "orders-0", OneMemberWorld.Names.PeerUrl(0), IsLearner: false);
+        var entry = new MemberEntry(
+            MemberHealth.GetStatus(member)!.MemberId,
+            "orders-0",
+            OneMemberWorld.Names.GetPeerUrl(0),
+            IsLearner: false
+        );
         return live with
         {
             Membership = new(1, [entry, entry with { Id = 1, PeerUrl = "http://a" }, entry with { Id = 2, PeerUrl = "http://b" }]),
@@ -98,7 +103,7 @@ public sealed class RestartProcessTests
                 {
                     Entry = entry,
                     Pod = member.Pod! with { SpecHash = "of another rendering" },
-                    Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { LeaderId = 1, LinearizableRead = true }),
+                    Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 1, LinearizableRead = true }),
                 },
             ],
         };
@@ -143,7 +148,7 @@ public sealed class RestartProcessTests
     /// <summary>Waits until all members report the same leader, and returns that leader.</summary>
     private static async Task<EtcdProcess> LeaderAsync(EtcdProcess[] members)
     {
-        var seen = await Eventually.AnswersAsync(
+        var seen = await Eventually.ReturnsAsync(
             () => Task.WhenAll(members.Select(StatusAsync)),
             all => all.All(status => status.LeaderId != 0 && status.LeaderId == all[0].LeaderId),
             all => string.Join(", ", all.Select(status => $"{status.MemberId} names {status.LeaderId}")),
@@ -155,11 +160,11 @@ public sealed class RestartProcessTests
     private static async Task<EndpointStatus> StatusAsync(EtcdProcess member)
     {
         using var endpoint = member.Connect();
-        return await endpoint.StatusAsync(Token);
+        return await endpoint.GetStatusAsync(Token);
     }
 
     private static Task<V1Pod> PodAsync(OneMemberWorld world) =>
-        world.Client.CoreV1.ReadNamespacedPodAsync(OneMemberWorld.Names.Pod(0), "default", cancellationToken: Token);
+        world.Client.CoreV1.ReadNamespacedPodAsync(OneMemberWorld.Names.GetPodName(0), "default", cancellationToken: Token);
 
     /// <summary>
     /// Lets 4 seconds pass at each leadership check. The step checks twice before it writes the StatefulSet, so the observation exceeds its

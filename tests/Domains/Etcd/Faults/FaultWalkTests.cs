@@ -30,7 +30,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         output.WriteLine($"{words.Verdict}\n{string.Join('\n', words.Details)}");
         Assert.True(found.IsComplete);
         Assert.Equal(0, found.StoppedByRepair);
-        Assert.Equal(found.WeakSteps.IsEmpty, found.Served == found.States);
+        Assert.Equal(found.WeakSteps.IsEmpty, found.StatesWithQuorum == found.States);
         Assert.Equal(headline, words.Verdict.Split(". ")[0]);
     }
 
@@ -39,7 +39,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     {
         Assert.Equal([2], Walk(3, 5, Version, Mutants.PromotesAtOnce).WeakSteps);
         Assert.Contains("a later step", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
-        Assert.Contains(FaultFindings.Never, Walk(3, 5, Version, Mutants.ForgetsItsIntent).Ends.Keys);
+        Assert.Contains(FaultFindings.Never, Walk(3, 5, Version, Mutants.ForgetsItsIntent).Outcomes.Keys);
 
         static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) =>
             FaultMessages.Summarize(Walk(3, 5, Version, next)).Verdict;
@@ -55,13 +55,13 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
             var desired = Scene.Desired(5) with { Cluster = cluster };
             var live = Scene.AtRest(Scene.Desired(3) with { Cluster = cluster }, Scene.Nothing with { Cluster = cluster });
 
-            Assert.NotNull(checks.Check(desired, live, EtcdForecast.Unfold(desired, live, Scene.Hashes), Scene.Hashes).Faults);
+            Assert.NotNull(checks.Check(desired, live, EtcdForecast.ComputePlan(desired, live, Scene.Hashes), Scene.Hashes).Faults);
         }
 
-        Assert.Equal(1, checks.Walks);
+        Assert.Equal(1, checks.CheckCount);
         var upgraded = Scene.Desired(3, version: "3.5.30");
-        checks.Check(upgraded, Scene.Running(3), EtcdForecast.Unfold(upgraded, Scene.Running(3), Scene.Hashes), Scene.Hashes);
-        Assert.Equal(2, checks.Walks);
+        checks.Check(upgraded, Scene.Running(3), EtcdForecast.ComputePlan(upgraded, Scene.Running(3), Scene.Hashes), Scene.Hashes);
+        Assert.Equal(2, checks.CheckCount);
     }
 
     [Fact]
@@ -72,7 +72,9 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
             .Range(4, 4)
             .Select(size => Scene.Desired(size))
             .Select(desired =>
-                checks.Check(desired, Scene.Running(3), EtcdForecast.Unfold(desired, Scene.Running(3), Scene.Hashes), Scene.Hashes).Faults
+                checks
+                    .Check(desired, Scene.Running(3), EtcdForecast.ComputePlan(desired, Scene.Running(3), Scene.Hashes), Scene.Hashes)
+                    .Faults
             )
             .ToArray();
 
@@ -86,14 +88,14 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     public void Loss_forecast_reports_write_availability_for_each_member_and_zone()
     {
         var live = Scene.Running(3);
-        var alone = LossForecast.Unfold(Scene.Desired(3), live, places: null, Scene.Hashes);
+        var alone = LossForecast.ForecastLosses(Scene.Desired(3), live, locations: null, Scene.Hashes);
         var zones = new Dictionary<int, string>
         {
             [0] = "zone a",
             [1] = "zone b",
             [2] = "zone b",
         };
-        var together = LossForecast.Unfold(Scene.Desired(3), live, zones, Scene.Hashes);
+        var together = LossForecast.ForecastLosses(Scene.Desired(3), live, zones, Scene.Hashes);
 
         Assert.Equal(3, alone.Length);
         Assert.Equal("if orders-1 were lost now, writes would continue", alone[1].Change[0]);
@@ -132,7 +134,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
             TimeProvider.System,
             FaultChecks.MaxStates,
             TimeSpan.FromMinutes(5)
-        ).Walk(Scene.Running(from, version: Version));
+        ).SimulateFaults(Scene.Running(from, version: Version));
 
     /// <summary>Uses the model check to determine whether a fault causes quorum loss and whether a later step causes quorum loss.</summary>
     private static (bool Weak, bool Stopped, int Worlds) ByProof(int from, int to, string version)
@@ -140,7 +142,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         var desired = Scene.Desired(to, version: version);
         var moments = new List<EtcdLive>();
         var model = new EtcdModel(desired, Scene.Hashes);
-        Forecast.Unfold<EtcdLive, EtcdStep>(
+        Forecast.Simulate<EtcdLive, EtcdStep>(
             desired.Cluster,
             Scene.Running(from, version: Version),
             live =>
@@ -155,11 +157,11 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         var faulty = (
             from live in moments
             from member in live.Members
-            from fault in MemberFaults.Enumerate(member)
-            where fault.What is "is killed" or "is wiped" or "loses its node"
+            from injectedFault in MemberFaults.Enumerate(member)
+            where injectedFault.Description is "is killed" or "is wiped" or "loses its node"
             select new World(
                 desired,
-                EtcdModel.Elect(EtcdModel.Change(live, member.Index, fault.Change)) with
+                EtcdModel.ElectLeader(EtcdModel.ChangeMember(live, member.Index, injectedFault.Change)) with
                 {
                     Settled = false,
                 },

@@ -31,7 +31,12 @@ public sealed class AnswersByReleaseTests
         EtcdFailure meaning
     )
     {
-        var failed = EtcdCallException.FromError($"etcd {release}", "call", new RpcException(new Status(code, words)), passed: null);
+        var failed = EtcdCallException.FromError(
+            $"etcd {release}",
+            "call",
+            new RpcException(new Status(code, words)),
+            expiredTimeout: null
+        );
 
         Assert.Equal((meaning, words), (failed.Failure, failed.Detail));
     }
@@ -42,7 +47,7 @@ public sealed class AnswersByReleaseTests
     [InlineData("3.6", "memberID:11322487783935820507 alarm:CORRUPT ", 11322487783935820507ul, "CORRUPT")]
     [InlineData("3.4", "memberID:10501334649042878790 alarm:NOSPACE ", 10501334649042878790ul, "NOSPACE")]
     public void Alarm_is_parsed_with_and_without_a_member_ID(string release, string error, ulong member, string name) =>
-        Assert.True(EtcdEndpoint.AlarmsOf(["etcdserver: no leader", error]).SequenceEqual([new MemberAlarm(member, name)]), release);
+        Assert.True(EtcdEndpoint.ParseAlarms(["etcdserver: no leader", error]).SequenceEqual([new MemberAlarm(member, name)]), release);
 
     [Theory]
     [InlineData(
@@ -58,6 +63,6 @@ public sealed class AnswersByReleaseTests
         "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\"\nUsage:\n\n  etcd [flags]\n",
         "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\""
     )]
-    public void Fatal_error_line_is_extracted_from_the_etcd_log(string log, string said) =>
-        Assert.Equal(said, MemberDiagnostics.FatalLine(log));
+    public void Fatal_error_line_is_extracted_from_the_etcd_log(string log, string expected) =>
+        Assert.Equal(expected, MemberDiagnostics.FindFatalLine(log));
 }

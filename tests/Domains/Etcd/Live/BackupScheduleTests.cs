@@ -17,10 +17,10 @@ public sealed class BackupScheduleTests
         var taken = new List<DateTimeOffset>();
         for (var now = Night.AddHours(9); now < Night.AddDays(30); now = now.AddMinutes(7))
         {
-            if (BackupSchedule.Due(record, underWay: null, now) is { } file)
+            if (BackupSchedule.FindDueSnapshot(record, activeFile: null, now) is { } file)
             {
                 taken.Add(now);
-                record = Record(new(BackupSchedule.TimeOf(file)!.Value, BackupSchedule.TimeOf(file), null));
+                record = Record(new(BackupSchedule.ParseStartTime(file)!.Value, BackupSchedule.ParseStartTime(file), null));
             }
         }
 
@@ -32,10 +32,16 @@ public sealed class BackupScheduleTests
     public void Missed_backups_result_in_a_single_backup()
     {
         var away = Record(new(Night, Night, null));
-        var file = BackupSchedule.Due(away, null, Night.AddDays(5));
+        var file = BackupSchedule.FindDueSnapshot(away, null, Night.AddDays(5));
 
         Assert.Equal("scheduled-20261226-0300.db", file);
-        Assert.Null(BackupSchedule.Due(Record(new(BackupSchedule.TimeOf(file!)!.Value, null, null)), null, Night.AddDays(5).AddHours(1)));
+        Assert.Null(
+            BackupSchedule.FindDueSnapshot(
+                Record(new(BackupSchedule.ParseStartTime(file!)!.Value, null, null)),
+                null,
+                Night.AddDays(5).AddHours(1)
+            )
+        );
     }
 
     [Fact]
@@ -43,25 +49,37 @@ public sealed class BackupScheduleTests
     {
         var record = Record(new(Night, Night, null));
 
-        Assert.Equal("scheduled-20261221-0400.db", BackupSchedule.Due(record, null, Night.AddHours(1), isClaimGone: true));
+        Assert.Equal("scheduled-20261221-0400.db", BackupSchedule.FindDueSnapshot(record, null, Night.AddHours(1), isClaimDeleted: true));
     }
 
     [Fact]
     public void Running_backup_keeps_its_name_and_failed_backup_is_retried()
     {
         var before = Record(new(Night.AddDays(-1), Night.AddDays(-1), null));
-        Assert.Equal("scheduled-20261221-0300.db", BackupSchedule.Due(before, "scheduled-20261221-0300.db", Night.AddMinutes(20)));
+        Assert.Equal(
+            "scheduled-20261221-0300.db",
+            BackupSchedule.FindDueSnapshot(before, "scheduled-20261221-0300.db", Night.AddMinutes(20))
+        );
 
         // The first backup also keeps its name, although the record has no earlier backup.
-        Assert.Equal("scheduled-20261221-0300.db", BackupSchedule.Due(Record(null), "scheduled-20261221-0300.db", Night.AddMinutes(20)));
+        Assert.Equal(
+            "scheduled-20261221-0300.db",
+            BackupSchedule.FindDueSnapshot(Record(null), "scheduled-20261221-0300.db", Night.AddMinutes(20))
+        );
 
         var failed = Record(new(Night, Night.AddDays(-1), "no space left on device"));
-        Assert.Null(BackupSchedule.Due(failed, "scheduled-20261221-0300.db", Night.AddMinutes(9)));
-        Assert.Equal("scheduled-20261221-0310.db", BackupSchedule.Due(failed, "scheduled-20261221-0300.db", Night.AddMinutes(10)));
+        Assert.Null(BackupSchedule.FindDueSnapshot(failed, "scheduled-20261221-0300.db", Night.AddMinutes(9)));
+        Assert.Equal(
+            "scheduled-20261221-0310.db",
+            BackupSchedule.FindDueSnapshot(failed, "scheduled-20261221-0300.db", Night.AddMinutes(10))
+        );
 
         // Deleting the snapshot PVC triggers an immediate retry.
-        Assert.Equal("scheduled-20261221-0301.db", BackupSchedule.Due(failed, null, Night.AddMinutes(1), isClaimGone: true));
-        Assert.Equal("scheduled-20261221-0301.db", BackupSchedule.Due(failed, "scheduled-20261221-0301.db", Night.AddMinutes(2)));
+        Assert.Equal("scheduled-20261221-0301.db", BackupSchedule.FindDueSnapshot(failed, null, Night.AddMinutes(1), isClaimDeleted: true));
+        Assert.Equal(
+            "scheduled-20261221-0301.db",
+            BackupSchedule.FindDueSnapshot(failed, "scheduled-20261221-0301.db", Night.AddMinutes(2))
+        );
     }
 
     [Fact]
@@ -69,11 +87,11 @@ public sealed class BackupScheduleTests
     {
         var ahead = Night.AddDays(200);
 
-        var file = BackupSchedule.Due(Record(new(ahead, ahead, null)), null, Night);
+        var file = BackupSchedule.FindDueSnapshot(Record(new(ahead, ahead, null)), null, Night);
 
         Assert.Equal("scheduled-20261221-0300.db", file);
-        Assert.Equal(file, BackupSchedule.Due(Record(new(ahead, null, "no space left on device")), file, Night.AddMinutes(1)));
-        Assert.Null(BackupSchedule.Due(Record(new(Night, Night, null)), null, Night.AddMinutes(1)));
+        Assert.Equal(file, BackupSchedule.FindDueSnapshot(Record(new(ahead, null, "no space left on device")), file, Night.AddMinutes(1)));
+        Assert.Null(BackupSchedule.FindDueSnapshot(Record(new(Night, Night, null)), null, Night.AddMinutes(1)));
     }
 
     /// <summary>The per-cluster delay must never cause a second backup in the same night.</summary>
@@ -82,13 +100,16 @@ public sealed class BackupScheduleTests
     {
         var backup = new EtcdBackup(new("0 3 * * *"), 7);
 
-        var minutes = Enumerable.Range(0, 1000).Select(cluster => backup.Next(Night.AddHours(-1), $"{cluster:x8}")!.Value).ToArray();
+        var minutes = Enumerable
+            .Range(0, 1000)
+            .Select(cluster => backup.GetNextStart(Night.AddHours(-1), $"{cluster:x8}")!.Value)
+            .ToArray();
 
         Assert.All(minutes, minute => Assert.InRange(minute, Night, Night.AddMinutes(9)));
         Assert.All(minutes.CountBy(minute => minute), many => Assert.InRange(many.Value, 50, 200));
-        Assert.All(minutes, minute => Assert.True(backup.Next(minute, "any") >= Night.AddDays(1)));
-        Assert.Equal(Night.AddMinutes(1), new EtcdBackup(new("* * * * *"), 7).Next(Night, "any"));
-        Assert.Equal(Night.AddMinutes(1), new EtcdBackup(new("@every_second"), 7).Next(Night, "any"));
+        Assert.All(minutes, minute => Assert.True(backup.GetNextStart(minute, "any") >= Night.AddDays(1)));
+        Assert.Equal(Night.AddMinutes(1), new EtcdBackup(new("* * * * *"), 7).GetNextStart(Night, "any"));
+        Assert.Equal(Night.AddMinutes(1), new EtcdBackup(new("@every_second"), 7).GetNextStart(Night, "any"));
     }
 
     /// <summary>In Berlin, clocks move from 02:00 to 03:00 on March 28, 2027, and move back on October 31.</summary>
@@ -101,7 +122,7 @@ public sealed class BackupScheduleTests
     {
         var schedule = new EtcdSchedule("30 2 * * *", "Europe/Berlin");
 
-        var next = schedule.Next(DateTimeOffset.Parse($"{day}T00:00Z", CultureInfo.InvariantCulture));
+        var next = schedule.GetNextOccurrence(DateTimeOffset.Parse($"{day}T00:00Z", CultureInfo.InvariantCulture));
 
         Assert.Equal($"{day} {utc}", next!.Value.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture));
     }
@@ -109,10 +130,10 @@ public sealed class BackupScheduleTests
     [Fact]
     public void No_backup_is_due_before_bootstrap_or_without_a_schedule()
     {
-        Assert.Null(BackupSchedule.Due(null, null, Night));
-        Assert.Null(BackupSchedule.Due(Record(null) with { ClusterId = null }, null, Night));
-        Assert.Null(BackupSchedule.Due(Scene.Running(3).Record, null, Night));
-        Assert.Null(BackupSchedule.TimeOf("by-hand-20261221-0300.db"));
+        Assert.Null(BackupSchedule.FindDueSnapshot(null, null, Night));
+        Assert.Null(BackupSchedule.FindDueSnapshot(Record(null) with { ClusterId = null }, null, Night));
+        Assert.Null(BackupSchedule.FindDueSnapshot(Scene.Running(3).Record, null, Night));
+        Assert.Null(BackupSchedule.ParseStartTime("by-hand-20261221-0300.db"));
     }
 
     private static EtcdRecord Record(ScheduledSnapshot? last)

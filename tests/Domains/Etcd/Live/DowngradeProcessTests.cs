@@ -29,12 +29,12 @@ public sealed class DowngradeProcessTests
             () => member.Log,
             Token
         );
-        await UnansweredAsync(member, other => other.EnableDowngradeAsync(new(3, 4, 45), Token));
+        await AssertNoResponseAsync(member, other => other.EnableDowngradeAsync(new(3, 4, 45), Token));
         await RefusedAsync(endpoint, new(3, 4, 45), "cluster has a downgrade job in progress");
-        var status = await endpoint.StatusAsync(Token);
+        var status = await endpoint.GetStatusAsync(Token);
         Assert.Equal((null, null), (status.StorageVersion, status.DowngradeTarget));
 
-        await UnansweredAsync(member, other => other.CancelDowngradeAsync(Token));
+        await AssertNoResponseAsync(member, other => other.CancelDowngradeAsync(Token));
         await endpoint.CancelDowngradeAsync(Token);
     }
 
@@ -51,7 +51,7 @@ public sealed class DowngradeProcessTests
             () => member.Log,
             Token
         );
-        await UnansweredAsync(member, other => other.EnableDowngradeAsync(new(3, 4, 45), Token));
+        await AssertNoResponseAsync(member, other => other.EnableDowngradeAsync(new(3, 4, 45), Token));
 
         await member.KillAsync();
         member.Start("existing", $"{member.Name}={member.PeerUrl}");
@@ -77,12 +77,12 @@ public sealed class DowngradeProcessTests
         await endpoint.EnableDowngradeAsync(new(3, minor - 1, 33), Token);
 
         await Eventually.SucceedsAsync(
-            async () => Assert.Equal(new EtcdVersion(3, minor - 1, 0), (await endpoint.StatusAsync(Token)).DowngradeTarget),
+            async () => Assert.Equal(new EtcdVersion(3, minor - 1, 0), (await endpoint.GetStatusAsync(Token)).DowngradeTarget),
             () => member.Log,
             Token
         );
         await endpoint.CancelDowngradeAsync(Token);
-        Assert.Null((await endpoint.StatusAsync(Token)).DowngradeTarget);
+        Assert.Null((await endpoint.GetStatusAsync(Token)).DowngradeTarget);
     }
 
     private static string Release(int minor)
@@ -93,17 +93,17 @@ public sealed class DowngradeProcessTests
     }
 
     /// <summary>Only this call has a short deadline. It leaves a busy machine enough time to connect and deliver the request.</summary>
-    private static async Task UnansweredAsync(EtcdProcess member, Func<EtcdEndpoint, Task> call)
+    private static async Task AssertNoResponseAsync(EtcdProcess member, Func<EtcdEndpoint, Task> call)
     {
         using var endpoint = member.Connect(TimeSpan.FromSeconds(4));
-        await Eventually.SucceedsAsync(() => endpoint.StatusAsync(Token), () => member.Log, Token);
+        await Eventually.SucceedsAsync(() => endpoint.GetStatusAsync(Token), () => member.Log, Token);
         Assert.Equal(EtcdFailure.TimedOut, (await Assert.ThrowsAsync<EtcdCallException>(() => call(endpoint))).Failure);
     }
 
-    private static async Task RefusedAsync(EtcdEndpoint endpoint, EtcdVersion to, string why)
+    private static async Task RefusedAsync(EtcdEndpoint endpoint, EtcdVersion to, string reason)
     {
         var refused = await Assert.ThrowsAsync<EtcdCallException>(() => endpoint.EnableDowngradeAsync(to, Token));
         Assert.Equal(EtcdFailure.Refused, refused.Failure);
-        Assert.EndsWith(why, refused.Detail, StringComparison.Ordinal);
+        Assert.EndsWith(reason, refused.Detail, StringComparison.Ordinal);
     }
 }

@@ -53,8 +53,8 @@ public sealed class EtcdAuthoritiesTests
         var authority = Read(null, tls, [Company, First], [Company], outside: issuer);
 
         Assert.Equal(List(Company, First), authority.Bundle);
-        Assert.Equal([KeyOf(First)], authority.Replaced.Keys);
-        Assert.Equal(List(Company), Read(null, tls, [Company, First], [Company], new() { Retired = [KeyOf(First)] }, issuer).Bundle);
+        Assert.Equal([GetKeyId(First)], authority.Replaced.Keys);
+        Assert.Equal(List(Company), Read(null, tls, [Company, First], [Company], new() { Retired = [GetKeyId(First)] }, issuer).Bundle);
     }
 
     /// <summary>
@@ -77,14 +77,14 @@ public sealed class EtcdAuthoritiesTests
     public void Previous_CA_is_retired_when_its_overlap_ends(int? days, bool isOver)
     {
         var tls = new EtcdTls { Overlap = days is { } some ? TimeSpan.FromDays(some) : null };
-        var former = KeyOf(First);
+        var former = GetKeyId(First);
         var history = new TrustHistory { Replaced = Times(former, Now.AddDays(-10)) };
 
         var authority = Read(Secret(Second), tls, [Second, First], [Second], history);
 
         Assert.Equal(List(Second, First), authority.Bundle);
         Assert.Equal(isOver ? [former] : [], authority.Leaving.Keys);
-        Assert.Equal(isOver ? null : Now.AddDays(-10) + tls.TimeToChangeOver, authority.OverlapEnds);
+        Assert.Equal(isOver ? null : Now.AddDays(-10) + tls.EffectiveOverlap, authority.OverlapEnds);
         Assert.Equal(List(Second), Read(Secret(Second), tls, [Second, First], [Second], new() { Retired = [former] }).Bundle);
     }
 
@@ -99,8 +99,8 @@ public sealed class EtcdAuthoritiesTests
         var lost = Read(null, Tls, [First], [First], history);
         var damaged = Read(Secret(new("damaged", "damaged")), Tls, [First], [First], history);
 
-        Assert.Equal(("Secret orders-ca is missing", false), (lost.Fault, lost.IsAbsent));
-        Assert.Contains("not a valid key pair", damaged.Fault, StringComparison.Ordinal);
+        Assert.Equal(("Secret orders-ca is missing", false), (lost.Error, lost.IsAbsent));
+        Assert.Contains("not a valid key pair", damaged.Error, StringComparison.Ordinal);
         foreach (var authority in (AuthorityLive[])[lost, damaged])
         {
             Assert.Equal((List(First), "today"), (authority.Bundle, authority.Rotation));
@@ -113,7 +113,7 @@ public sealed class EtcdAuthoritiesTests
     {
         var authority = Read(null, Tls, [Company], [Company]);
 
-        Assert.Equal((List(Company), null, true), (authority.Bundle, authority.Fault, authority.IsAbsent));
+        Assert.Equal((List(Company), null, true), (authority.Bundle, authority.Error, authority.IsAbsent));
         Assert.Null(new EtcdAuthorities(new(Scene.Orders), null, Tls, null, Now).Read(new([], [], true, null)));
     }
 
@@ -139,16 +139,16 @@ public sealed class EtcdAuthoritiesTests
         ExternalSecrets? outside = null
     ) =>
         new EtcdAuthorities(new(Scene.Orders), own, tls, outside, Now).Read(
-            new(TrustBundle.Read(List(members)), [.. issuers.Select(KeyOf)], AreTakenUp: true, history)
+            new(TrustBundle.Read(List(members)), [.. issuers.Select(GetKeyId)], AreLoaded: true, history)
         )!;
 
     private static ImmutableSortedDictionary<string, DateTimeOffset> Times(string key, DateTimeOffset time) =>
         ImmutableSortedDictionary<string, DateTimeOffset>.Empty.Add(key, time);
 
-    private static string KeyOf(KeyPair authority) => TrustBundle.Read(authority.Certificate)[0].KeyId;
+    private static string GetKeyId(KeyPair authority) => TrustBundle.Read(authority.Certificate)[0].KeyId;
 
     /// <summary>Formats a trust bundle as the first operator release wrote it to pods.</summary>
-    private static string List(params KeyPair[] authorities) => string.Concat(authorities.Select(one => one.Certificate + "\n"));
+    private static string List(params KeyPair[] authorities) => string.Concat(authorities.Select(pair => pair.Certificate + "\n"));
 
     private static V1Secret Secret(KeyPair authority, string trust = "", KeyPair? former = null)
     {
@@ -163,7 +163,7 @@ public sealed class EtcdAuthoritiesTests
         return new()
         {
             Metadata = new V1ObjectMeta { Name = "orders-ca" },
-            Data = data.ToDictionary(one => one.Key, one => Encoding.UTF8.GetBytes(one.Value)),
+            Data = data.ToDictionary(pair => pair.Key, pair => Encoding.UTF8.GetBytes(pair.Value)),
         };
     }
 }

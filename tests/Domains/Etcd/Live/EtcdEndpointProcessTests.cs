@@ -24,11 +24,11 @@ public sealed class EtcdEndpointProcessTests
         using var endpoint = member.Connect();
         using var calls = new EtcdCalls();
 
-        var reads = (await endpoint.StatusAsync(Token)).Version.StartsWith("3.4.", StringComparison.Ordinal) ? 1 : 0;
-        await endpoint.MembershipAsync(Token);
+        var reads = (await endpoint.GetStatusAsync(Token)).Version.StartsWith("3.4.", StringComparison.Ordinal) ? 1 : 0;
+        await endpoint.GetMembershipAsync(Token);
         Assert.Equal(reads, calls.Of("Range"));
 
-        await endpoint.MembershipAsync(Token);
+        await endpoint.GetMembershipAsync(Token);
         Assert.Equal(reads + 1, calls.Of("Range"));
     }
 
@@ -53,23 +53,23 @@ public sealed class EtcdEndpointProcessTests
 
         second.Start("existing", $"m0={seed.PeerUrl},m1={second.PeerUrl}");
         using var learner = second.Connect();
-        await Eventually.SucceedsAsync(async () => Assert.True((await learner.StatusAsync(Token)).IsLearner), () => second.Log, Token);
-        var refusal = await Assert.ThrowsAsync<EtcdCallException>(() => learner.MembershipAsync(Token));
+        await Eventually.SucceedsAsync(async () => Assert.True((await learner.GetStatusAsync(Token)).IsLearner), () => second.Log, Token);
+        var refusal = await Assert.ThrowsAsync<EtcdCallException>(() => learner.GetMembershipAsync(Token));
         Assert.Equal(EtcdFailure.Learner, refusal.Failure);
 
         await Eventually.SucceedsAsync(() => first.PromoteAsync(added.Id, Token), () => second.Log, Token);
-        var list = await first.MembershipAsync(Token);
+        var list = await first.GetMembershipAsync(Token);
         Assert.Equal(2, list.Entries.Length);
         Assert.DoesNotContain(list.Entries, entry => entry.IsLearner || !entry.Started);
 
         await second.WaitReadyAsync(Token);
-        var seedId = (await first.StatusAsync(Token)).MemberId;
+        var seedId = (await first.GetStatusAsync(Token)).MemberId;
 
         // Retry if the members elect a different leader during this check.
         await Eventually.SucceedsAsync(
             async () =>
             {
-                if ((await first.StatusAsync(Token)).LeaderId == added.Id)
+                if ((await first.GetStatusAsync(Token)).LeaderId == added.Id)
                 {
                     await learner.MoveLeaderAsync(seedId, Token);
                 }
@@ -77,7 +77,7 @@ public sealed class EtcdEndpointProcessTests
                 var notLeader = await Assert.ThrowsAsync<EtcdCallException>(() => learner.MoveLeaderAsync(added.Id, Token));
                 Assert.Equal(EtcdFailure.Refused, notLeader.Failure);
                 await first.MoveLeaderAsync(added.Id, Token);
-                Assert.Equal(added.Id, (await first.StatusAsync(Token)).LeaderId);
+                Assert.Equal(added.Id, (await first.GetStatusAsync(Token)).LeaderId);
             },
             () => second.Log,
             Token
@@ -94,7 +94,7 @@ public sealed class EtcdEndpointProcessTests
             () => second.Log,
             Token
         );
-        Assert.Equal([added.Id], (await learner.MembershipAsync(Token)).Entries.Select(entry => entry.Id));
+        Assert.Equal([added.Id], (await learner.GetMembershipAsync(Token)).Entries.Select(entry => entry.Id));
     }
 
     [Theory, MemberData(nameof(Releases))]
@@ -105,7 +105,7 @@ public sealed class EtcdEndpointProcessTests
         await using var member = members[0];
         using var endpoint = member.Connect();
 
-        var before = await endpoint.StatusAsync(Token);
+        var before = await endpoint.GetStatusAsync(Token);
         Assert.Equal(before.MemberId, before.LeaderId);
         Assert.Equal(Binaries.Etcd(release), before.Version);
         Assert.False(before.IsLearner);
@@ -114,7 +114,7 @@ public sealed class EtcdEndpointProcessTests
         Assert.Empty(before.Alarms);
 
         await RaiseNoSpaceAsync(member.ClientUrl, before.MemberId);
-        Assert.Equal(["NOSPACE"], (await endpoint.StatusAsync(Token)).Alarms);
+        Assert.Equal(["NOSPACE"], (await endpoint.GetStatusAsync(Token)).Alarms);
     }
 
     [Theory, MemberData(nameof(Releases))]
@@ -129,21 +129,25 @@ public sealed class EtcdEndpointProcessTests
         using var alone = first.Connect(TimeSpan.FromSeconds(1));
 
         // Retry if the call times out because the test machine is slow.
-        await Eventually.SucceedsAsync(async () => Assert.False((await alone.StatusAsync(Token)).LinearizableRead), () => first.Log, Token);
+        await Eventually.SucceedsAsync(
+            async () => Assert.False((await alone.GetStatusAsync(Token)).LinearizableRead),
+            () => first.Log,
+            Token
+        );
         await Assert.ThrowsAsync<EtcdCallException>(() => alone.ReadLinearizablyAsync(Token));
-        await Assert.ThrowsAsync<EtcdCallException>(() => alone.MembershipAsync(Token));
+        await Assert.ThrowsAsync<EtcdCallException>(() => alone.GetMembershipAsync(Token));
 
         using var hung = second.Connect(TimeSpan.FromMilliseconds(500));
         var watch = Stopwatch.StartNew();
-        var silent = await Assert.ThrowsAsync<EtcdCallException>(() => hung.StatusAsync(Token));
-        Assert.Equal(EtcdFailure.TimedOut, silent.Failure);
+        var timeout = await Assert.ThrowsAsync<EtcdCallException>(() => hung.GetStatusAsync(Token));
+        Assert.Equal(EtcdFailure.TimedOut, timeout.Failure);
         Assert.True(watch.ElapsedMilliseconds >= 400, $"{watch.Elapsed}");
 
         second.Resume();
         third.Resume();
         await first.WaitReadyAsync(Token);
         using var again = first.Connect();
-        Assert.Equal(3, (await again.MembershipAsync(Token)).Entries.Length);
+        Assert.Equal(3, (await again.GetMembershipAsync(Token)).Entries.Length);
     }
 
     /// <summary>
@@ -166,28 +170,28 @@ public sealed class EtcdEndpointProcessTests
         }
 
         await Eventually.SucceedsAsync(() => IsConnectedToAsync(secondId), () => first.Log, Token);
-        Assert.Null(await endpoints.ActivePeersAsync(LoopbackPorts.RefusingUrl, Token));
+        Assert.Null(await endpoints.ReadActivePeersAsync(LoopbackPorts.RefusingUrl, Token));
 
         async Task IsConnectedToAsync(params ulong[] ids) =>
-            Assert.True((await endpoints.ActivePeersAsync(metrics, Token))?.SetEquals(ids), string.Join(", ", ids));
+            Assert.True((await endpoints.ReadActivePeersAsync(metrics, Token))?.SetEquals(ids), string.Join(", ", ids));
     }
 
     private static async Task<ulong> IdAsync(EtcdProcess member)
     {
         using var endpoint = member.Connect();
-        return (await endpoint.StatusAsync(Token)).MemberId;
+        return (await endpoint.GetStatusAsync(Token)).MemberId;
     }
 
     [Fact]
     public async Task Refused_connection_is_unreachable_and_cancellation_is_propagated()
     {
         using var nobody = new EtcdEndpoint(LoopbackPorts.RefusingUrl, TimeSpan.FromSeconds(2), TimeProvider.System);
-        var failure = await Assert.ThrowsAsync<EtcdCallException>(() => nobody.StatusAsync(Token));
+        var failure = await Assert.ThrowsAsync<EtcdCallException>(() => nobody.GetStatusAsync(Token));
         Assert.Equal(EtcdFailure.Unreachable, failure.Failure);
 
         using var stop = new CancellationTokenSource();
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => nobody.StatusAsync(stop.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => nobody.GetStatusAsync(stop.Token));
     }
 
     [Theory, MemberData(nameof(Releases))]
@@ -196,7 +200,7 @@ public sealed class EtcdEndpointProcessTests
         var members = await EtcdProcess.StartClusterAsync(Binaries.Etcd(release), 1, Token);
         await using var member = members[0];
         using var endpoint = member.Connect();
-        Assert.Null(await endpoint.MostKeysAsync(Token));
+        Assert.Null(await endpoint.DescribeTopPrefixesAsync(Token));
 
         using var channel = Grpc.Net.Client.GrpcChannel.ForAddress(member.ClientUrl);
         var keys = new Etcdserverpb.KV.KVClient(channel);
@@ -208,7 +212,10 @@ public sealed class EtcdEndpointProcessTests
             }
         }
 
-        Assert.Equal("70% match /registry/events/*, 20% match /registry/pods/*, 10% match job-*", await endpoint.MostKeysAsync(Token));
+        Assert.Equal(
+            "70% match /registry/events/*, 20% match /registry/pods/*, 10% match job-*",
+            await endpoint.DescribeTopPrefixesAsync(Token)
+        );
     }
 
     private static async Task RaiseNoSpaceAsync(string url, ulong memberId)

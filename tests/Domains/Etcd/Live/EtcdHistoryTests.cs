@@ -37,7 +37,7 @@ public sealed class EtcdHistoryTests
     {
         Evaluate(null);
         _time.Advance(TimeSpan.FromHours(1));
-        Assert.Equal(new EndpointLive.Unreachable(false), New().Evaluate(0, null, Running, new(Grace, 0), _time));
+        Assert.Equal(new EndpointLive.Unreachable(false), New().ApplyGracePeriod(0, null, Running, new(Grace, 0), _time));
     }
 
     /// <summary>The timer does not depend on the wall clock, and it restarts for a new pod with the same name.</summary>
@@ -46,7 +46,7 @@ public sealed class EtcdHistoryTests
     {
         var pod = new PodLive("u", PodPhase.Running, true, 0, true, Terminating: true, DataLost: false)
         {
-            EndsWithin = TimeSpan.FromSeconds(90),
+            TerminationTimeout = TimeSpan.FromSeconds(90),
         };
         Assert.False(_history.Pods.IsStuck(0, pod, _time));
         _time.Advance(TimeSpan.FromSeconds(90));
@@ -54,7 +54,7 @@ public sealed class EtcdHistoryTests
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(_history.Pods.IsStuck(0, pod, _time));
         Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new" }, _time));
-        Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new", EndsWithin = null }, _time));
+        Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new", TerminationTimeout = null }, _time));
     }
 
     /// <summary>The pod's creation time is ignored, because the operator's clock may be ahead of the API server's clock.</summary>
@@ -63,7 +63,7 @@ public sealed class EtcdHistoryTests
     {
         var pod = new PodLive("u", PodPhase.Pending, false, 0, true, Terminating: false, DataLost: false)
         {
-            Made = _time.GetUtcNow().UtcDateTime.AddDays(-1),
+            CreatedAt = _time.GetUtcNow().UtcDateTime.AddDays(-1),
         };
         Assert.False(_history.Pods.IsUnscheduledForLong(0, pod, _time));
         _time.Advance(WaitLimits.Provisioning + TimeSpan.FromSeconds(1));
@@ -111,14 +111,14 @@ public sealed class EtcdHistoryTests
     public void StatefulSet_spec_change_resets_the_grace_period()
     {
         var set = new StatefulSetLive("u", "before", VoterRole: true, Terminating: false);
-        _history.NoteTemplate(0, set);
+        _history.RecordTemplate(0, set);
         Evaluate(null, null);
         _time.Advance(Grace);
         Assert.Equal(HeldUp, Evaluate(null, null));
-        _history.NoteTemplate(0, set with { VoterRole = false });
+        _history.RecordTemplate(0, set with { VoterRole = false });
         Assert.Equal(HeldUp, Evaluate(null, null));
 
-        _history.NoteTemplate(0, set with { SpecHash = "after" });
+        _history.RecordTemplate(0, set with { SpecHash = "after" });
 
         Assert.Equal(new EndpointLive.Unreachable(false), Evaluate(null, null));
     }
@@ -149,32 +149,32 @@ public sealed class EtcdHistoryTests
     [Fact]
     public void Crash_looping_container_eventually_exceeds_the_grace_period()
     {
-        var answers = new List<EndpointLive>();
+        var results = new List<EndpointLive>();
         for (var restarts = 0; restarts < 6; restarts++)
         {
-            answers.Add(Evaluate(null, Running with { Restarts = restarts }));
+            results.Add(Evaluate(null, Running with { Restarts = restarts }));
             _time.Advance(TimeSpan.FromSeconds(20));
         }
 
-        Assert.Equal([false, false, false, false, false, true], answers.Select(answer => ((EndpointLive.Unreachable)answer).BeyondGrace));
+        Assert.Equal([false, false, false, false, false, true], results.Select(result => ((EndpointLive.Unreachable)result).BeyondGrace));
     }
 
     [Fact]
     public void Container_counts_as_started_sealed_only_if_it_started_after_the_seal_was_seen()
     {
         var pod = new PodLive("u", PodPhase.Running, false, 4, false, false, true);
-        Assert.False(_history.Pods.IsStartedSealed(0, new(false, "…"), pod));
-        Assert.False(_history.Pods.IsStartedSealed(0, new(true, "…"), pod));
-        Assert.False(_history.Pods.IsStartedSealed(0, new(true, "…"), pod));
-        Assert.True(_history.Pods.IsStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
-        Assert.True(_history.Pods.IsStartedSealed(0, new(true, "…"), pod with { Uid = "v", Restarts = 0 }));
-        Assert.False(_history.Pods.IsStartedSealed(0, new(true, "…"), null));
+        Assert.False(_history.Pods.TrackStartedSealed(0, new(false, "…"), pod));
+        Assert.False(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod));
+        Assert.False(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod));
+        Assert.True(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
+        Assert.True(_history.Pods.TrackStartedSealed(0, new(true, "…"), pod with { Uid = "v", Restarts = 0 }));
+        Assert.False(_history.Pods.TrackStartedSealed(0, new(true, "…"), null));
 
-        Assert.False(_history.Pods.IsStartedSealed(1, new(true, "…"), null));
-        Assert.True(_history.Pods.IsStartedSealed(1, new(true, "…"), pod));
+        Assert.False(_history.Pods.TrackStartedSealed(1, new(true, "…"), null));
+        Assert.True(_history.Pods.TrackStartedSealed(1, new(true, "…"), pod));
 
         // A newly started operator does not know whether the container started before or after the seal.
-        Assert.False(New().Pods.IsStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
+        Assert.False(New().Pods.TrackStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
     }
 
     [Fact]
@@ -251,7 +251,7 @@ public sealed class EtcdHistoryTests
         }
     }
 
-    private TimeSpan? Pending(EtcdLive live) => _history.AdditionPendingFor(live, _time);
+    private TimeSpan? Pending(EtcdLive live) => _history.MeasurePendingAddition(live, _time);
 
     private static EtcdLive Announced(EtcdIntent? intent) =>
         new()
@@ -278,10 +278,10 @@ public sealed class EtcdHistoryTests
     private EndpointLive Evaluate(EndpointStatus? status) => Evaluate(status, Running);
 
     private EndpointLive Evaluate(EndpointStatus? status, EtcdRun? run) =>
-        _history.Evaluate(0, status is null ? null : new EndpointLive.Reachable(status), run, new(Grace, 0), _time);
+        _history.ApplyGracePeriod(0, status is null ? null : new EndpointLive.Reachable(status), run, new(Grace, 0), _time);
 
     private bool Settled(EndpointStatus status, MembershipLive? membership = null) =>
-        _history.Settling.SettlesIn(
+        _history.Settling.MeasureTimeToSettle(
             new EtcdLive
             {
                 Cluster = new ClusterKey("etcd", "default", "orders"),

@@ -5,14 +5,14 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 public sealed class EtcdListsTests
 {
     private static readonly MemberEntry Zero = new(0xa, "orders-0", "http://orders-0", IsLearner: false);
-    private static readonly MemberEntry One = new(0xb, "orders-1", "http://orders-1", IsLearner: false);
+    private static readonly MemberEntry MemberOne = new(0xb, "orders-1", "http://orders-1", IsLearner: false);
 
     [Fact]
     public void Member_lists_match_regardless_of_order_and_missing_names()
     {
-        var (list, others) = MemberListComparison.Compare([(1, Of(Zero, One)), (0, Of(One, Zero with { Name = "" }))]);
+        var (list, others) = MemberListComparison.Compare([(1, Of(Zero, MemberOne)), (0, Of(MemberOne, Zero with { Name = "" }))]);
 
-        Assert.Equal([Zero, One], list!.Entries);
+        Assert.Equal([Zero, MemberOne], list!.Entries);
         Assert.Empty(others);
     }
 
@@ -21,27 +21,27 @@ public sealed class EtcdListsTests
     {
         var alone = Of(Zero);
 
-        Assert.Equal([new(0, alone)], MemberListComparison.Compare([(1, Of(Zero, One)), (0, alone)]).Others);
+        Assert.Equal([new(0, alone)], MemberListComparison.Compare([(1, Of(Zero, MemberOne)), (0, alone)]).Others);
     }
 
     [Fact]
     public void Lists_with_a_different_learner_flag_or_cluster_ID_do_not_match()
     {
-        var learner = Of(Zero, One with { IsLearner = true });
-        var elsewhere = new MembershipLive(2, [Zero, One]);
+        var learner = Of(Zero, MemberOne with { IsLearner = true });
+        var elsewhere = new MembershipLive(2, [Zero, MemberOne]);
 
         Assert.Equal(
             [new(0, learner), new(2, elsewhere)],
-            MemberListComparison.Compare([(1, Of(Zero, One)), (2, elsewhere), (0, learner)]).Others
+            MemberListComparison.Compare([(1, Of(Zero, MemberOne)), (2, elsewhere), (0, learner)]).Others
         );
     }
 
     [Fact]
     public void Missing_list_is_reported_and_the_next_member_list_is_used()
     {
-        var (list, others) = MemberListComparison.Compare([(1, null), (0, Of(Zero, One))]);
+        var (list, others) = MemberListComparison.Compare([(1, null), (0, Of(Zero, MemberOne))]);
 
-        Assert.Equal([Zero, One], list!.Entries);
+        Assert.Equal([Zero, MemberOne], list!.Entries);
         Assert.Equal([new(1, null)], others);
         Assert.Null(MemberListComparison.Compare([(1, null)]).List);
         Assert.Null(MemberListComparison.Compare([]).List);

@@ -160,7 +160,7 @@ public sealed class EtcdPodTests
 
         Assert.All(
             [
-                MemberDiagnostics.Circumstances([member]),
+                MemberDiagnostics.DescribeCauses([member]),
                 MemberDiagnostics.DescribeStartProblem(member),
                 MemberDiagnostics.SuggestFix(member),
             ],

@@ -19,7 +19,7 @@ public sealed class EtcdRecordJsonTests
         Intent = new EtcdIntent.Remove(2, 77, RemovalReason.Wiped),
         Discarded = new([1, 2], [new(1, "claim-1"), new(0, null)]),
         Retained = new([new(2, "claim-2")]),
-        Reached = new(3, 4_000),
+        LastLogPosition = new(3, 4_000),
         DowngradedFrom = new(new(3, 6, 12), "registry.example/etcd", null, new() { HeartbeatInterval = 200 }),
         Accepted = new(
             "commit",
@@ -42,7 +42,7 @@ public sealed class EtcdRecordJsonTests
     public void Record_with_an_unknown_format_version_is_rejected() =>
         Assert.Contains(
             "version 2",
-            Read(EtcdRecordJson.Write(Full).Replace("\"Version\": 1", "\"Version\": 2", StringComparison.Ordinal)).Fault,
+            Read(EtcdRecordJson.Write(Full).Replace("\"Version\": 1", "\"Version\": 2", StringComparison.Ordinal)).Error,
             StringComparison.Ordinal
         );
 
@@ -58,9 +58,9 @@ public sealed class EtcdRecordJsonTests
     ]
     public void Invalid_record_is_reported_with_an_error_message(string json)
     {
-        var (record, fault) = Read(json);
+        var (record, error) = Read(json);
         Assert.Null(record);
-        Assert.NotNull(fault);
+        Assert.NotNull(error);
     }
 
     [Fact]
@@ -79,9 +79,9 @@ public sealed class EtcdRecordJsonTests
                 Held = new(Full.Accepted!.Spec, new("base", true, 1, false, 0, 0, 0, 1)),
                 Snapshot = new("file", new(3, 5, 16)),
                 Scheduled = new(DateTimeOffset.UnixEpoch, null, "full"),
-                Earlier = new([new("earlier", new(3, 5, 16)) { Taken = DateTimeOffset.UnixEpoch }]),
+                Earlier = new([new("earlier", new(3, 5, 16)) { TakenAt = DateTimeOffset.UnixEpoch }]),
                 Former = new([new(1, "claim-1")]),
-                Maintained = DateTimeOffset.UnixEpoch,
+                LastMaintenance = DateTimeOffset.UnixEpoch,
                 DowngradedFrom = Full.DowngradedFrom,
                 Successor = new("next", 2, "approval", live.Record.Accepted!)
                 {
@@ -112,8 +112,8 @@ public sealed class EtcdRecordJsonTests
             {
                 var json = JsonNode.Parse(good)!;
                 Replace(json["Record"]!, path, JsonNode.Parse(other));
-                var (record, fault) = Read(json.ToJsonString());
-                Assert.True(record is null != fault is null, $"{string.Join('.', path)}: {other}");
+                var (record, error) = Read(json.ToJsonString());
+                Assert.True(record is null != error is null, $"{string.Join('.', path)}: {other}");
                 if (record is null)
                 {
                     faults++;
@@ -157,7 +157,7 @@ public sealed class EtcdRecordJsonTests
     {
         var json = JsonNode.Parse(EtcdRecordJson.Write(Full))!;
         json["Record"]![field] = JsonNode.Parse(value);
-        Assert.Contains(named, Read(json.ToJsonString()).Fault, StringComparison.Ordinal);
+        Assert.Contains(named, Read(json.ToJsonString()).Error, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string[]> Paths(JsonNode node, string[] above) =>
@@ -170,6 +170,6 @@ public sealed class EtcdRecordJsonTests
     private static void Replace(JsonNode root, string[] path, JsonNode? value) =>
         path[..^1].Aggregate(root, (node, field) => node[field]!)[path[^1]] = value;
 
-    private static (EtcdRecord? Record, string? Fault) Read(string json) =>
+    private static (EtcdRecord? Record, string? Error) Read(string json) =>
         EtcdRecordJson.Read(new V1ConfigMap { Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = json } });
 }

@@ -46,17 +46,17 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         var record = Record(Victim, (0xb0, Victim));
 
-        var other = await QueryAsync(record, Asked(Shop, Open));
-        var none = await QueryAsync(record, asked: null);
+        var other = await QueryAsync(record, CreateRequest(Shop, Open));
+        var none = await QueryAsync(record, request: null);
 
         Assert.Empty(_called);
-        Assert.All([other, none], import => Assert.Contains("no longer points to", import!.Fault, StringComparison.Ordinal));
+        Assert.All([other, none], import => Assert.Contains("no longer points to", import!.Error, StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Import_members_listed_only_in_the_record_are_not_called()
     {
-        var import = await QueryAsync(Record(Shop, (0xf0, Victim), (0xb0, Victim)), Asked(Shop, Open));
+        var import = await QueryAsync(Record(Shop, (0xf0, Victim), (0xb0, Victim)), CreateRequest(Shop, Open));
 
         Assert.Equal([Shop, ShopMember], _called);
         Assert.Equal([true, false], import!.Members.Select(member => member.IsHealthy));
@@ -67,7 +67,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         _lists.Remove(Shop);
 
-        var import = await QueryAsync(Record(Shop, (0xf0, ShopMember)), Asked(Shop, Open), own: _lists[ShopMember]);
+        var import = await QueryAsync(Record(Shop, (0xf0, ShopMember)), CreateRequest(Shop, Open), own: _lists[ShopMember]);
 
         Assert.True(Assert.Single(import!.Members).IsHealthy);
         Assert.Equal([ShopMember], _called);
@@ -78,11 +78,11 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         _lists[Shop] = List((0xf0, ShopMember), (0xb0, Victim), (0xc0, "unix://nowhere"));
 
-        var import = await QueryAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop:2379"] }));
+        var import = await QueryAsync(record: null, CreateRequest(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop:2379"] }));
 
         Assert.Equal([Shop, ShopMember], _called);
-        Assert.Contains(Victim, import!.Fault, StringComparison.Ordinal);
-        Assert.Contains("repositories.allow.importFrom", import.Fault, StringComparison.Ordinal);
+        Assert.Contains(Victim, import!.Error, StringComparison.Ordinal);
+        Assert.Contains("repositories.allow.importFrom", import.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -90,11 +90,11 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         _lists[Shop] = List((0xf0, $"http://node-7:2379,{ShopMember}"));
 
-        var import = await QueryAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop"] }));
+        var import = await QueryAsync(record: null, CreateRequest(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop"] }));
 
         Assert.Equal([Shop, ShopMember], _called);
         Assert.True(Assert.Single(import!.Members).IsHealthy);
-        Assert.Null(import.Fault);
+        Assert.Null(import.Error);
     }
 
     [Theory]
@@ -106,10 +106,10 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         var policy = new DocumentPolicy { ImportFrom = allowed is null ? null : [allowed] };
 
-        var import = await QueryAsync(record: null, new(new(Shop, null), url => policy.MayCall(url, isMerged)));
+        var import = await QueryAsync(record: null, new(new(Shop, null), url => policy.AllowsImport(url, isMerged)));
 
         Assert.Equal(isCalled, _called.Count > 0);
-        Assert.Equal(!isCalled, import!.IsAskedAfterMerge);
+        Assert.Equal(!isCalled, import!.IsQueriedAfterMerge);
     }
 
     /// <summary>
@@ -129,29 +129,29 @@ public sealed class ForeignMemberQueriesTests : IDisposable
             (_, _) => Task.FromResult<IReadOnlySet<ulong>?>(null)
         );
         var own = new EtcdIdentity(new("certificate", "key"), "trust");
-        var theirs = endpoints.ForCluster(new("etcd", "team-b", "payments"));
+        var foreignEndpoints = endpoints.ForCluster(new("etcd", "team-b", "payments"));
         var others = endpoints.ForCluster(Scene.Orders);
 
-        theirs.Identify(Victim, own);
-        var connection = theirs.At(Victim);
-        others.Identify(Victim, null);
-        others.At(Victim);
+        foreignEndpoints.SetIdentity(Victim, own);
+        var connection = foreignEndpoints.GetEndpoint(Victim);
+        others.SetIdentity(Victim, null);
+        others.GetEndpoint(Victim);
         others.Close(Victim);
 
-        Assert.Same(connection, theirs.At(Victim));
+        Assert.Same(connection, foreignEndpoints.GetEndpoint(Victim));
         Assert.Equal([own, null], identities);
     }
 
     public void Dispose() => _endpoints.Dispose();
 
-    private static RequestedImport Asked(string endpoint, DocumentPolicy policy) =>
-        new(new(endpoint, null), url => policy.MayCall(url, isMerged: true));
+    private static RequestedImport CreateRequest(string endpoint, DocumentPolicy policy) =>
+        new(new(endpoint, null), url => policy.AllowsImport(url, isMerged: true));
 
-    private async Task<ImportLive?> QueryAsync(EtcdRecord? record, RequestedImport? asked, MembershipLive? own = null)
+    private async Task<ImportLive?> QueryAsync(EtcdRecord? record, RequestedImport? request, MembershipLive? own = null)
     {
-        var questions = new MemberQueries(_endpoints, new(Scene.Orders));
-        var foreign = new ForeignMemberQueries(_endpoints, questions, new SecretReader(null!, role: "tls"), _addresses, "default");
-        return (await foreign.QueryAsync(record, asked, isNew: true, own, Token)).Import;
+        var queries = new MemberQueries(_endpoints, new(Scene.Orders));
+        var foreign = new ForeignMemberQueries(_endpoints, queries, new SecretReader(null!, role: "tls"), _addresses, "default");
+        return (await foreign.QueryAsync(record, request, isNew: true, own, Token)).Import;
     }
 
     private static EtcdRecord Record(string from, params (ulong Id, string Url)[] members) =>
@@ -162,12 +162,20 @@ public sealed class ForeignMemberQueriesTests : IDisposable
             NextIndex = 1,
             Import = new(
                 new(from, null),
-                [.. members.Select(one => new ForeignMember(one.Id, $"{one.Id:x}", "http://peer:2380", one.Url))]
+                [.. members.Select(member => new ForeignMember(member.Id, $"{member.Id:x}", "http://peer:2380", member.Url))]
             ),
         };
 
     private static MembershipLive List(params (ulong Id, string Url)[] members) =>
-        new(0xf, [.. members.Select(one => new MemberEntry(one.Id, $"{one.Id:x}", "http://peer:2380", false) { ClientUrls = one.Url })]);
+        new(
+            0xf,
+            [
+                .. members.Select(member => new MemberEntry(member.Id, $"{member.Id:x}", "http://peer:2380", false)
+                {
+                    ClientUrls = member.Url,
+                }),
+            ]
+        );
 
     /// <summary>A fake member that responds to read-only queries and identifies itself as the first entry in its member list.</summary>
     public class Member : DispatchProxy
@@ -184,8 +192,8 @@ public sealed class ForeignMemberQueriesTests : IDisposable
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
             targetMethod?.Name switch
             {
-                nameof(IEtcdEndpoint.MembershipAsync) => Task.FromResult(_list),
-                nameof(IEtcdEndpoint.StatusAsync) => Task.FromResult(
+                nameof(IEtcdEndpoint.GetMembershipAsync) => Task.FromResult(_list),
+                nameof(IEtcdEndpoint.GetStatusAsync) => Task.FromResult(
                     new EndpointStatus(0xf, _list.Entries[0].Id, _list.Entries[0].Id, 1, 1, 1, IsLearner: false, true, "3.5.16", 0, [])
                 ),
                 nameof(IEtcdEndpoint.ReadLinearizablyAsync) => Task.CompletedTask,

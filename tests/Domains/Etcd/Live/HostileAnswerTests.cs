@@ -28,14 +28,14 @@ public sealed class HostileAnswerTests
         HostileText.Read(
             text =>
             {
-                var (record, fault) = EtcdRecordJson.Read(
+                var (record, error) = EtcdRecordJson.Read(
                     new()
                     {
                         Metadata = new(),
                         Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = text },
                     }
                 );
-                Assert.True(record is null != fault is null);
+                Assert.True(record is null != error is null);
             },
             ["{", "}", "[", "]", "\"import\":", "\"members\":", "\"accepted\":", "\"", "\\u0000", ",", "1", "1e999", "null", " "],
             thorough,

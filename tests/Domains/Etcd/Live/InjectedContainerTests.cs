@@ -34,7 +34,7 @@ public sealed class InjectedContainerTests
     [MemberData(nameof(Cases))]
     public void Pod_is_verified_once_its_own_containers_have_succeeded(string kind, string injection)
     {
-        var commands = CommandsOf(Render(kind));
+        var commands = ListCommands(Render(kind));
         for (var done = 0; done < commands.Count; done++)
         {
             var running = SnapshotLive.Read(Run(kind, injection, done, Running()));
@@ -44,7 +44,7 @@ public sealed class InjectedContainerTests
 
         var live = SnapshotLive.Read(Run(kind, injection, commands.Count));
 
-        Assert.Equal((SnapshotState.Verified, null, null), (live.State, live.WaitingReason, live.Fault));
+        Assert.Equal((SnapshotState.Verified, null, null), (live.State, live.WaitingReason, live.Error));
         Assert.Equal(Start.AddMinutes(1), live.Taken);
     }
 
@@ -52,11 +52,11 @@ public sealed class InjectedContainerTests
     [MemberData(nameof(Cases))]
     public void Failure_of_any_own_container_is_reported(string kind, string injection)
     {
-        foreach (var (done, command) in CommandsOf(Render(kind)).Index())
+        foreach (var (done, command) in ListCommands(Render(kind)).Index())
         {
             var live = SnapshotLive.Read(Run(kind, injection, done, Exited(1, "broken")));
 
-            Assert.Equal((SnapshotState.Failed, $"{command}: broken"), (live.State, live.Fault));
+            Assert.Equal((SnapshotState.Failed, $"{command}: broken"), (live.State, live.Error));
         }
     }
 
@@ -76,7 +76,7 @@ public sealed class InjectedContainerTests
     public void Broken_sidecar_does_not_fail_or_delay_the_work(string injection)
     {
         const string Kind = "restore with TLS";
-        var all = CommandsOf(Render(Kind)).Count;
+        var all = ListCommands(Render(Kind)).Count;
         foreach (var state in new[] { Exited(137, "killed"), Waiting("CrashLoopBackOff") })
         {
             var running = SnapshotLive.Read(WithInjected(Run(Kind, injection, all - 1, Running()), state));
@@ -109,7 +109,7 @@ public sealed class InjectedContainerTests
 
         var live = SnapshotLive.Read(WithInjected(pod, Exited(1, "cannot configure iptables")));
 
-        Assert.Equal((SnapshotState.Failed, "proxy: cannot configure iptables"), (live.State, live.Fault));
+        Assert.Equal((SnapshotState.Failed, "proxy: cannot configure iptables"), (live.State, live.Error));
     }
 
     [Fact]
@@ -145,16 +145,16 @@ public sealed class InjectedContainerTests
         var source = new EtcdRestore(null, "snapshot-1.db");
         return kind switch
         {
-            "snapshot" => EtcdRendering.SnapshotPod(
+            "snapshot" => EtcdRendering.RenderSnapshotPod(
                 desired.ToTarget(),
                 "why",
                 source.File,
                 0,
                 version,
                 image,
-                prover: new("operator", image, "uid")
+                verifier: new("operator", image, "uid")
             ),
-            "snapshot without a test server" => EtcdRendering.SnapshotPod(desired.ToTarget(), "why", source.File, 0, version, image),
+            "snapshot without a test server" => EtcdRendering.RenderSnapshotPod(desired.ToTarget(), "why", source.File, 0, version, image),
             "restore" => Restore(desired, source),
             "restore with TLS" => Restore(desired.Changed(spec => spec with { Tls = new() }), source),
             "restore from S3" => Restore(desired, source with { Store = new("backups") }),
@@ -162,18 +162,18 @@ public sealed class InjectedContainerTests
         };
 
         static V1Pod Restore(EtcdDesired desired, EtcdRestore source) =>
-            EtcdRendering.RestorePod(desired.ToTarget(), 3, "uid", source, "operator");
+            EtcdRendering.RenderRestorePod(desired.ToTarget(), 3, "uid", source, "operator");
     }
 
     /// <summary>Returns the containers that exit when their work is done, in the order in which they run.</summary>
-    private static List<string> CommandsOf(V1Pod pod) =>
+    private static List<string> ListCommands(V1Pod pod) =>
         [.. pod.Spec.InitContainers.Concat(pod.Spec.Containers).Select(container => container.Name).Where(name => name != "serve")];
 
     /// <summary>Returns a pod in which the first commands have succeeded and the next command has the given state.</summary>
     private static V1Pod Run(string kind, string injection, int done, V1ContainerState? next = null)
     {
         var pod = Render(kind);
-        var commands = CommandsOf(pod);
+        var commands = ListCommands(pod);
         var isInitialized = done >= pod.Spec.InitContainers.Count;
         var injected = new V1Container { Name = Injected, RestartPolicy = injection == NativeSidecar ? "Always" : null };
         if (injection == Sidecar)
@@ -188,12 +188,12 @@ public sealed class InjectedContainerTests
         pod.Status = new()
         {
             Phase = isInitialized ? "Running" : "Pending",
-            InitContainerStatuses = [.. pod.Spec.InitContainers.Select(StatusOf)],
-            ContainerStatuses = [.. pod.Spec.Containers.Select(StatusOf)],
+            InitContainerStatuses = [.. pod.Spec.InitContainers.Select(CreateStatus)],
+            ContainerStatuses = [.. pod.Spec.Containers.Select(CreateStatus)],
         };
         return pod;
 
-        V1ContainerStatus StatusOf(V1Container container)
+        V1ContainerStatus CreateStatus(V1Container container)
         {
             var position = commands.IndexOf(container.Name);
             var state = container.Name switch
@@ -215,7 +215,7 @@ public sealed class InjectedContainerTests
 
     private static V1Pod WithInjected(V1Pod pod, V1ContainerState state)
     {
-        var status = pod.Status.InitContainerStatuses.Concat(pod.Status.ContainerStatuses).Single(one => one.Name == Injected);
+        var status = pod.Status.InitContainerStatuses.Concat(pod.Status.ContainerStatuses).Single(item => item.Name == Injected);
         (status.State, status.Started) = (state, false);
         return pod;
     }

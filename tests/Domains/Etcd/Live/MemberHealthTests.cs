@@ -9,9 +9,9 @@ public sealed class MemberHealthTests
 
     private static readonly Dictionary<string, MemberLive> Others = new()
     {
-        ["serves no linearizable reads"] = Answering(status => status with { LinearizableRead = false }),
-        ["answers as another member than the one that is listed"] = Answering(status => status with { MemberId = status.MemberId + 1 }),
-        ["takes itself for a learner"] = Answering(status => status with { IsLearner = true }),
+        ["serves no linearizable reads"] = WithStatus(status => status with { LinearizableRead = false }),
+        ["answers as another member than the one that is listed"] = WithStatus(status => status with { MemberId = status.MemberId + 1 }),
+        ["takes itself for a learner"] = WithStatus(status => status with { IsLearner = true }),
         ["is listed as a learner"] = Voter with { Entry = Voter.Entry! with { IsLearner = true } },
         ["is not listed"] = Voter with { Entry = null },
         ["was told to end"] = Voter with { Pod = Voter.Pod! with { Terminating = true } },
@@ -74,20 +74,20 @@ public sealed class MemberHealthTests
                 "missing" => null,
                 "pulling its image" => running with { WaitingReason = "its container has not started" },
                 "terminating" => running with { Terminating = true, WaitingReason = "its pod is terminating" },
-                "crashing" => running with { Fault = "etcd exited with code 1" },
+                "crashing" => running with { Problem = "etcd exited with code 1" },
                 _ => running,
             },
         };
 
-        Assert.Equal(state, MemberHealth.StateOf(member));
+        Assert.Equal(state, MemberHealth.GetState(member));
         Assert.Equal((isStopped, isUnrunnable), (MemberHealth.IsStopped(member), MemberHealth.IsUnrunnable(member)));
-        Assert.Equal(MemberState.Starting, MemberHealth.StateOf(member with { Endpoint = new EndpointLive.Unreachable(false) }));
-        Assert.Equal(MemberState.Responding, MemberHealth.StateOf(member with { Endpoint = Voter.Endpoint }));
+        Assert.Equal(MemberState.Starting, MemberHealth.GetState(member with { Endpoint = new EndpointLive.Unreachable(false) }));
+        Assert.Equal(MemberState.Responding, MemberHealth.GetState(member with { Endpoint = Voter.Endpoint }));
     }
 
-    private static MemberLive Answering(Func<EndpointStatus, EndpointStatus> otherwise) =>
+    private static MemberLive WithStatus(Func<EndpointStatus, EndpointStatus> otherwise) =>
         Voter with
         {
-            Endpoint = new EndpointLive.Reachable(otherwise(MemberHealth.Status(Voter)!)),
+            Endpoint = new EndpointLive.Reachable(otherwise(MemberHealth.GetStatus(Voter)!)),
         };
 }

@@ -38,9 +38,9 @@ public sealed class RecordWritersTests
 
         Assert.Equal("them", Written("them"));
         Assert.Equal("them", Seen("them"));
-        _time.Advance(RecordWriters.Quiet / 2);
+        _time.Advance(RecordWriters.QuietPeriod / 2);
         Assert.Equal("them", Written("them"));
-        _time.Advance(RecordWriters.Quiet - TimeSpan.FromSeconds(1));
+        _time.Advance(RecordWriters.QuietPeriod - TimeSpan.FromSeconds(1));
         Assert.Equal("them", Seen("them"));
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Null(Seen("them"));
@@ -90,15 +90,15 @@ public sealed class RecordWritersTests
         // Simulate one hour in which each operator polls every 15 seconds and writes only to flag the conflict.
         for (var look = 0; look < 240; look++)
         {
-            foreach (var who in new[] { 0, 1 })
+            foreach (var writerIndex in new[] { 0, 1 })
             {
-                var other = Look(who);
-                Assert.Equal(names[1 - who], other?.Name);
-                if (other is { IsTold: false })
+                var other = Look(writerIndex);
+                Assert.Equal(names[1 - writerIndex], other?.Name);
+                if (other is { IsReported: false })
                 {
-                    record = (names[who], other.Name);
+                    record = (names[writerIndex], other.Name);
                     writes++;
-                    Assert.True(Look(who)!.IsTold);
+                    Assert.True(Look(writerIndex)!.IsReported);
                 }
             }
 
@@ -108,10 +108,10 @@ public sealed class RecordWritersTests
         Assert.InRange(writes, 30, 45);
 
         // One operator stops.
-        _time.Advance(RecordWriters.Quiet);
+        _time.Advance(RecordWriters.QuietPeriod);
         Assert.Null(Look(0));
 
-        OtherOperator? Look(int who) => both[who].DetectRivalOperator(record.Writer, record.Contender, $"{writes}", _time);
+        OtherOperator? Look(int writerIndex) => both[writerIndex].DetectRivalOperator(record.Writer, record.Contender, $"{writes}", _time);
     }
 
     private string? Written(string? by, string? contender = null) =>

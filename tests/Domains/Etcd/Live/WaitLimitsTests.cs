@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 public sealed class WaitLimitsTests
 {
     private static readonly WaitLimits SixGibibytes = new(TimeSpan.FromSeconds(60), 6L << 30);
-    private static readonly EndpointLive Answer = new EndpointLive.Reachable(new(1, 2, 2, 3, 4, 4, false, true, "3.5.16", 6L << 30, []));
+    private static readonly EndpointLive Response = new EndpointLive.Reachable(new(1, 2, 2, 3, 4, 4, false, true, "3.5.16", 6L << 30, []));
     private static readonly EndpointLive Waiting = new EndpointLive.Unreachable(false);
     private static readonly EndpointLive Lost = new EndpointLive.Unreachable(true);
 
@@ -33,7 +33,7 @@ public sealed class WaitLimitsTests
     [Fact]
     public void Member_that_hangs_after_it_has_responded_gets_only_the_grace_period()
     {
-        Observe(0, Running, Answer);
+        Observe(0, Running, Response);
         Observe(1, Running);
         Assert.Equal(Lost, Observe(60, Running));
     }
@@ -41,7 +41,7 @@ public sealed class WaitLimitsTests
     [Fact]
     public void Restarted_container_gets_the_loading_time_again()
     {
-        Observe(0, Running, Answer);
+        Observe(0, Running, Response);
         Observe(1, Running with { Restarts = 1 });
         Assert.Equal(Waiting, Observe(300, Running with { Restarts = 1 }));
     }
@@ -57,7 +57,7 @@ public sealed class WaitLimitsTests
     public void Database_size_is_remembered_while_no_member_responds()
     {
         Assert.Equal(0, _history.EstimateDatabaseBytes([], record: null));
-        Assert.Equal(6L << 30, _history.EstimateDatabaseBytes([Answer, new EndpointLive.Closed(true)], record: null));
+        Assert.Equal(6L << 30, _history.EstimateDatabaseBytes([Response, new EndpointLive.Closed(true)], record: null));
         Assert.Equal(6L << 30, _history.EstimateDatabaseBytes([], record: null));
     }
 
@@ -81,11 +81,11 @@ public sealed class WaitLimitsTests
         }
     }
 
-    private EndpointLive Observe(int secondsLater, PodLive pod, EndpointLive? answer = null)
+    private EndpointLive Observe(int secondsLater, PodLive pod, EndpointLive? response = null)
     {
         _time.Advance(TimeSpan.FromSeconds(secondsLater));
-        var observed = pod with { IsStarting = _history.Pods.IsStarting(0, pod, responds: answer is not null) };
-        return _history.Evaluate(0, answer, EtcdRun.FromPod(observed, null), SixGibibytes, _time);
+        var observed = pod with { IsStarting = _history.Pods.TrackStarting(0, pod, responds: response is not null) };
+        return _history.ApplyGracePeriod(0, response, EtcdRun.FromPod(observed, null), SixGibibytes, _time);
     }
 
     [Fact]

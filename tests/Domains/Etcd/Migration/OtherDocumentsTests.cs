@@ -102,13 +102,13 @@ public sealed class OtherDocumentsTests
     [InlineData(EtcdIo)]
     public void Converted_manifest_has_the_same_key_spec_and_labels(string text)
     {
-        var theirs = Read(text);
+        var foreign = Read(text);
 
-        var ours = Assert.IsType<EtcdClusterDocument>(Assert.Single(Documents.Read(NativeDocumentWriter.Write(theirs)).Documents));
+        var native = Assert.IsType<EtcdClusterDocument>(Assert.Single(Documents.Read(NativeDocumentWriter.Write(foreign)).Documents));
 
-        Assert.Null(ours.WrittenFor);
-        Assert.Equal((theirs.Key, theirs.Spec), (ours.Key, ours.Spec));
-        Assert.Equal(theirs.Labels, ours.Labels);
+        Assert.Null(native.WrittenFor);
+        Assert.Equal((foreign.Key, foreign.Spec), (native.Key, native.Spec));
+        Assert.Equal(foreign.Labels, native.Labels);
     }
 
     /// <summary>If both manifests exist, the operator cannot determine which one to apply.</summary>
@@ -128,5 +128,5 @@ public sealed class OtherDocumentsTests
         return Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents));
     }
 
-    private static DocumentReader Others() => new([.. DocumentKinds.All, .. new EtcdModule().KindsOfOthers]);
+    private static DocumentReader Others() => new([.. DocumentKinds.All, .. new EtcdModule().ForeignKinds]);
 }

@@ -48,7 +48,7 @@ public sealed class AcceptanceTests
     public void Flags_that_require_the_new_version_are_deferred_with_it()
     {
         var former = Flagged(Scene.Desired(3, version: "3.5.33"), "experimental-corrupt-check-time");
-        var lost = EtcdModel.Blind(Scene.AtRest(former, Scene.Nothing).With(1, OnNoNode).With(2, OnNoNode));
+        var lost = EtcdModel.WithoutMembership(Scene.AtRest(former, Scene.Nothing).With(1, OnNoNode).With(2, OnNoNode));
         var desired = Flagged(Scene.Desired(5, version: "3.6.14"), "corrupt-check-time");
 
         Assert.Equal(former.Spec with { Size = 5 }, Accepted(desired, lost));
@@ -74,7 +74,7 @@ public sealed class AcceptanceTests
             Scene.AtRest(Commit(_ => former), Scene.Nothing),
             live => live.Record is { SnapshotDue: true, Waiting: not null }
         );
-        var lost = EtcdModel.Blind(accepted.With(1, OnNoNode).With(2, OnNoNode));
+        var lost = EtcdModel.WithoutMembership(accepted.With(1, OnNoNode).With(2, OnNoNode));
         var pods = newer.Pods with { Spec = """{"nodeSelector":{"pool":"new"}}""" };
 
         var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Commit(_ => newer with { Pods = pods }), lost)).Step;
@@ -93,7 +93,7 @@ public sealed class AcceptanceTests
     [InlineData("1Gi", "fast", false)]
     public void Volume_growth_is_the_only_storage_change_accepted_without_quorum(string size, string? storageClass, bool isAccepted)
     {
-        var lost = EtcdModel.Blind(Scene.Running(3).With(1, OnNoNode).With(2, OnNoNode));
+        var lost = EtcdModel.WithoutMembership(Scene.Running(3).With(1, OnNoNode).With(2, OnNoNode));
         var storage = new EtcdStorage.Persistent(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
         var desired = Commit(spec => spec with { Storage = storage, Size = 5 });
 
@@ -108,7 +108,7 @@ public sealed class AcceptanceTests
             .Running(3)
             .With(1, member => member.HeldUp(pod => pod with { Node = "node-2", NodeNotReadyReason = "its node node-2 is not ready" }));
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, nodeIsLost)).By;
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, nodeIsLost)).Cause;
 
         Assert.Contains("spec.version 3.5.30 is deferred", blocked.Reason, StringComparison.Ordinal);
     }
@@ -118,7 +118,7 @@ public sealed class AcceptanceTests
     public void Member_on_an_unresponsive_node_is_not_restarted()
     {
         var desired = Commit(spec => spec with { ImageRepository = "registry.example/etcd" });
-        var nodesAreLost = EtcdModel.Blind(Scene.Running(3).With(1, OnLostNode).With(2, OnLostNode));
+        var nodesAreLost = EtcdModel.WithoutMembership(Scene.Running(3).With(1, OnLostNode).With(2, OnLostNode));
 
         var rest = Scene.AtRest(desired, nodesAreLost);
 
@@ -168,7 +168,7 @@ public sealed class AcceptanceTests
         Assert.Null(Refusal(Three, waiting with { Record = waiting.Record! with { Accepted = required.Source } }));
 
         static string? Refusal(EtcdDesired desired, EtcdLive live) =>
-            VersionChangeRules.ChangeRefused(EtcdPlanner.Context(desired, live))?.By.Rule;
+            VersionChangeRules.FindRefusal(EtcdPlanner.CreateContext(desired, live))?.Cause.Rule;
     }
 
     [Fact]
@@ -185,7 +185,10 @@ public sealed class AcceptanceTests
     {
         var desired = Commit(spec => spec with { Pods = spec.Pods with { Spec = """{"nodeSelector":{"disk":"nvme"}}""" } });
 
-        Assert.Equal(["""nodeSelector unset -> {"disk":"nvme"}"""], EtcdForecast.Unfold(desired, Scene.Running(3), Scene.Hashes).Change);
+        Assert.Equal(
+            ["""nodeSelector unset -> {"disk":"nvme"}"""],
+            EtcdForecast.ComputePlan(desired, Scene.Running(3), Scene.Hashes).Change
+        );
     }
 
     private static EtcdSpec Accepted(EtcdDesired desired, EtcdLive live) =>

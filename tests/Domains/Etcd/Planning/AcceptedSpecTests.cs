@@ -25,12 +25,12 @@ public sealed class AcceptedSpecTests
     [Fact]
     public void Edited_record_is_checked_against_specs_remembered_from_earlier_commits()
     {
-        var five = Scene.Desired(5).After(Four);
+        var five = Scene.Desired(5).WithHistory(Four);
 
         Assert.Equal(Adding.Record, Written(Scene.Next(five, Edited(Adding))).Record);
-        Assert.Equal(Four.Spec, Scene.Desired(5).After(five).SpecOf(Four.Source.BlobId));
-        Assert.Null(Scene.Desired(5).SpecOf(Four.Source.BlobId));
-        Assert.Equal(8, Enumerable.Range(1, 20).Aggregate(Four, (before, n) => Blob(n).After(before)).Earlier.Length);
+        Assert.Equal(Four.Spec, Scene.Desired(5).WithHistory(five).FindSpec(Four.Source.BlobId));
+        Assert.Null(Scene.Desired(5).FindSpec(Four.Source.BlobId));
+        Assert.Equal(8, Enumerable.Range(1, 20).Aggregate(Four, (before, n) => Blob(n).WithHistory(before)).Earlier.Length);
     }
 
     /// <summary>
@@ -41,8 +41,8 @@ public sealed class AcceptedSpecTests
     {
         var kept = Four with { IsFromGit = false, Source = Edited(Adding).Record!.Accepted! };
 
-        Assert.Null(kept.SpecOf(kept.Source.BlobId));
-        Assert.Empty(Scene.Desired(5).After(kept).Earlier);
+        Assert.Null(kept.FindSpec(kept.Source.BlobId));
+        Assert.Empty(Scene.Desired(5).WithHistory(kept).Earlier);
     }
 
     private static EtcdDesired Blob(int number) => Four with { Source = Four.Source with { BlobId = $"{number}" } };

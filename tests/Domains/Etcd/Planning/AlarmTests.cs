@@ -13,13 +13,13 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// </summary>
 public sealed class AlarmTests
 {
-    private const ulong Gone = 0xdead;
+    private const ulong RemovedMemberId = 0xdead;
 
     public static EtcdLive AlarmOfNobody =>
-        Scene.Running(3).With(0, m => Answering(m, status => status with { OtherAlarms = [new(Gone, MemberAlarm.Corrupt)] }));
+        Scene.Running(3).With(0, m => WithStatus(m, status => status with { OtherAlarms = [new(RemovedMemberId, MemberAlarm.Corrupt)] }));
 
     public static EtcdLive Alarmed(EtcdLive live, string alarm, int index, long dbSize = long.MaxValue) =>
-        live.With(index, m => Answering(m, status => status with { Alarms = [alarm], DbSizeBytes = dbSize, DbSizeInUseBytes = dbSize }));
+        live.With(index, m => WithStatus(m, status => status with { Alarms = [alarm], DbSizeBytes = dbSize, DbSizeInUseBytes = dbSize }));
 
     [Theory]
     [InlineData("NOSPACE", "no-space")]
@@ -29,7 +29,7 @@ public sealed class AlarmTests
         var live = Alarmed(Scene.Running(3), alarm, 1) with { Hashes = Hashes(1, 2, 3) };
         var decision = Scene.Next(Scene.Desired(3), live);
 
-        Assert.Equal(rule, Assert.IsType<Decision<EtcdStep>.Blocked>(decision).By.Rule);
+        Assert.Equal(rule, Assert.IsType<Decision<EtcdStep>.Blocked>(decision).Cause.Rule);
         var report = EtcdReport.Create(Scene.Desired(3), live, decision, note: null);
         Assert.Equal((false, true), (Condition(report, "Ready"), Condition(report, "Degraded")));
         Assert.Contains(alarm, report.Conditions.First(condition => condition.Type == "Ready").Message, StringComparison.Ordinal);
@@ -43,13 +43,14 @@ public sealed class AlarmTests
             .Range(0, 3)
             .Aggregate(
                 Alarmed(Scene.Running(3), MemberAlarm.NoSpace, 1),
-                (live, index) => live.With(index, m => Answering(m, status => status with { DbSizeBytes = 1L << 30, DbSizeInUseBytes = 1 }))
+                (live, index) =>
+                    live.With(index, m => WithStatus(m, status => status with { DbSizeBytes = 1L << 30, DbSizeInUseBytes = 1 }))
             );
 
         var disarmed = Scene.Until(Scene.Desired(3), full, live => !live.Alarms.Any());
 
         Assert.Empty(disarmed.Alarms);
-        Assert.All(disarmed.Voters, voter => Assert.InRange(MemberHealth.Status(voter)!.DbSizeBytes, 0, 1 << 20));
+        Assert.All(disarmed.Voters, voter => Assert.InRange(MemberHealth.GetStatus(voter)!.DbSizeBytes, 0, 1 << 20));
     }
 
     /// <summary>After a compaction, only the member that served the request reports how much data is left.</summary>
@@ -64,9 +65,9 @@ public sealed class AlarmTests
                 Scene.Running(3),
                 (live, index) =>
                     Alarmed(live, MemberAlarm.NoSpace, index)
-                        .With(index, m => Answering(m, status => status with { Revision = otherRevision }))
+                        .With(index, m => WithStatus(m, status => status with { Revision = otherRevision }))
             )
-            .With(0, m => Answering(m, status => status with { Revision = 7, DbSizeBytes = 1, DbSizeInUseBytes = 1 }));
+            .With(0, m => WithStatus(m, status => status with { Revision = 7, DbSizeBytes = 1, DbSizeInUseBytes = 1 }));
 
         var after = Scene.Until(Scene.Desired(3), full, live => Scene.Next(Scene.Desired(3), live) is not Decision<EtcdStep>.Act);
 
@@ -81,7 +82,7 @@ public sealed class AlarmTests
         live = live with { Record = live.Record! with { SnapshotDue = false } };
 
         Assert.Equal(
-            new EtcdIntent.Update(1, MemberHealth.VersionOf(live.Members[1])),
+            new EtcdIntent.Update(1, MemberHealth.GetVersion(live.Members[1])),
             Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step).Record.Intent
         );
     }
@@ -110,7 +111,7 @@ public sealed class AlarmTests
             Hashes = Hashes(hashes),
         };
 
-        Assert.Equal("corrupt", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(size), live)).By.Rule);
+        Assert.Equal("corrupt", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(size), live)).Cause.Rule);
     }
 
     /// <summary>
@@ -140,8 +141,8 @@ public sealed class AlarmTests
         var live = CorruptSomewhere(Scene.Running(size), hashes);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(size), live));
 
-        Assert.Equal("corrupt", blocked.By.Rule);
-        Assert.Contains("etcdctl member remove", blocked.By.Remediation, StringComparison.Ordinal);
+        Assert.Equal("corrupt", blocked.Cause.Rule);
+        Assert.Contains("etcdctl member remove", blocked.Cause.Remediation, StringComparison.Ordinal);
         var ready = EtcdReport
             .Create(Scene.Desired(size), live, blocked, note: null)
             .Conditions.First(condition => condition.Type == "Ready");
@@ -153,10 +154,10 @@ public sealed class AlarmTests
     public void Corruption_alarm_blocks_member_additions_and_restarts()
     {
         var live = CorruptSomewhere(Scene.Running(3), 7, 7, 7) with { Hashes = null };
-        var context = EtcdPlanner.Context(Scene.Desired(3), live);
+        var context = EtcdPlanner.CreateContext(Scene.Desired(3), live);
 
         IGatedStep[] closed = [new EtcdStep.AddLearner(3), new EtcdStep.UpdateMember(1, From: null, new(3, 5, 30), NoReturn: false)];
-        Assert.All(closed, step => Assert.Equal("no-alarm", QuorumGateChecks.Check(context, step).FirstBlocker?.Rule.Id));
+        Assert.All(closed, step => Assert.Equal("no-alarm", QuorumGateChecks.CheckStep(context, step).FirstBlocker?.Rule.Id));
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), live));
     }
 
@@ -165,8 +166,8 @@ public sealed class AlarmTests
     public void Hash_comparison_does_not_wait_for_a_lost_member()
     {
         var live = CorruptSomewhere(Scene.Running(3), 7, 7) with { Settled = true };
-        var lost = live with { Members = [.. live.Members.Take(2), live.Members[2].Silent(beyondGrace: true)] };
-        var away = live with { Members = [.. live.Members.Take(2), live.Members[2].Silent()] };
+        var lost = live with { Members = [.. live.Members.Take(2), live.Members[2].AsUnresponsive(beyondGrace: true)] };
+        var away = live with { Members = [.. live.Members.Take(2), live.Members[2].AsUnresponsive()] };
 
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), away));
         Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), lost));
@@ -189,7 +190,7 @@ public sealed class AlarmTests
                     pair => pair.Key,
                     pair => pair.Key == 1 ? pair.Value with { CompactRevision = 4 } : pair.Value
                 ),
-                Said
+                Messages
             ),
         };
 
@@ -203,7 +204,7 @@ public sealed class AlarmTests
         var refusing = live with { Hashes = live.Hashes! with { Refusals = new Dictionary<int, string> { [2] = "permission denied" } } };
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), refusing));
-        Assert.Contains("orders-2's data hash: permission denied", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("orders-2's data hash: permission denied", blocked.Cause.Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -238,7 +239,7 @@ public sealed class AlarmTests
             .Desired(3)
             .Changed(spec => spec with { Storage = new EtcdStorage.Persistent(Specs.Quantity.FromMebibytes(16384), null) });
         var raised = usual.Changed(spec => spec with { Options = new() { QuotaBackendBytes = 8L << 30 } });
-        var live = Scene.AtRest(raised, Scene.Nothing).With(1, m => Answering(m, status => status with { DbSizeBytes = mebibytes << 20 }));
+        var live = Scene.AtRest(raised, Scene.Nothing).With(1, m => WithStatus(m, status => status with { DbSizeBytes = mebibytes << 20 }));
 
         Assert.Equal(rule, Scene.Next(usual, live).Blocker?.Rule);
     }
@@ -248,7 +249,9 @@ public sealed class AlarmTests
         {
             Members =
             [
-                .. live.Members.Select(member => Answering(member, status => status with { OtherAlarms = [MemberAlarm.CorruptSomewhere] })),
+                .. live.Members.Select(member =>
+                    WithStatus(member, status => status with { OtherAlarms = [MemberAlarm.CorruptSomewhere] })
+                ),
             ],
             Hashes = Hashes(hashes),
         };
@@ -257,13 +260,13 @@ public sealed class AlarmTests
         report.Conditions.First(condition => condition.Type == type).Status;
 
     private static MemberHashes Hashes(params uint[] hashes) =>
-        new(hashes.Index().ToDictionary(pair => pair.Index, pair => new DataHash(Revision: 90, CompactRevision: 10, pair.Item)), Said);
+        new(hashes.Index().ToDictionary(pair => pair.Index, pair => new DataHash(Revision: 90, CompactRevision: 10, pair.Item)), Messages);
 
-    private static readonly Dictionary<int, string> Said = [];
+    private static readonly Dictionary<int, string> Messages = [];
 
-    private static MemberLive Answering(MemberLive member, Func<EndpointStatus, EndpointStatus> otherwise) =>
+    private static MemberLive WithStatus(MemberLive member, Func<EndpointStatus, EndpointStatus> otherwise) =>
         member with
         {
-            Endpoint = new EndpointLive.Reachable(otherwise(MemberHealth.Status(member)!)),
+            Endpoint = new EndpointLive.Reachable(otherwise(MemberHealth.GetStatus(member)!)),
         };
 }

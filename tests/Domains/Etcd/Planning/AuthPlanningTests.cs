@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>Tests the planning of etcd users and roles against the cluster model.</summary>
 public sealed class AuthPlanningTests
 {
-    private static readonly EtcdRole Billing = new("billing", [new(PermissionType.ReadWrite, KeyRange.Below("/billing/"))]);
+    private static readonly EtcdRole Billing = new("billing", [new(PermissionType.ReadWrite, KeyRange.FromPrefix("/billing/"))]);
     private static readonly EtcdAuth Alone = new([new("billing", ["billing"])], [Billing]);
     private static readonly EtcdAuth Everybody = Alone with { Users = [.. Alone.Users, new("client", ["root"])] };
     private static readonly EtcdLive Nothing = Scene.Nothing with { Certificates = new() };
@@ -22,13 +22,15 @@ public sealed class AuthPlanningTests
     [Fact]
     public void Enabling_auth_while_leaving_external_certificates_is_rejected()
     {
-        var context = EtcdPlanner.Context(Scene.Desired(3), Scene.Running(3));
-        var given = Scene.Desired(3).Spec with { Tls = new() { Certificates = new("orders-members", "orders-client") } };
+        var context = EtcdPlanner.CreateContext(Scene.Desired(3), Scene.Running(3));
+        var external = Scene.Desired(3).Spec with { Tls = new() { Certificates = new("orders-members", "orders-client") } };
 
-        var refused = AuthenticationRules.CutOff(context, given, given with { Tls = new(), Auth = Everybody });
+        var refused = AuthenticationRules.RejectLockout(context, external, external with { Tls = new(), Auth = Everybody });
 
-        Assert.Equal("clients-cut-off", refused?.By.Rule);
-        Assert.Null(AuthenticationRules.CutOff(context, given with { Tls = new() }, given with { Tls = new(), Auth = Everybody }));
+        Assert.Equal("clients-cut-off", refused?.Cause.Rule);
+        Assert.Null(
+            AuthenticationRules.RejectLockout(context, external with { Tls = new() }, external with { Tls = new(), Auth = Everybody })
+        );
     }
 
     [Fact]
@@ -85,7 +87,7 @@ public sealed class AuthPlanningTests
         Assert.Equal("clients-cut-off", Decide(Alone, live).Decision.Blocker?.Rule);
         Assert.Equal(Alone, AtRest(Alone, AtRest(Everybody, live)).Auth!.Granted);
 
-        var lost = LossTests.Gone(LossTests.Tokens(live)) with { Auth = AuthLive.Untouched };
+        var lost = LossTests.WithDeletedObjects(LossTests.Tokens(live)) with { Auth = AuthLive.Untouched };
         var written = Scene.Until(Desired(Alone), lost, now => now.Record is not null, EtcdHashes.Rendered);
         Assert.Equal("clients-cut-off", Decide(Alone, written).Decision.Blocker?.Rule);
     }
@@ -111,7 +113,7 @@ public sealed class AuthPlanningTests
     [InlineData(false)]
     public void Auth_is_disabled_even_after_the_record_was_rebuilt(bool isChangedMeanwhile)
     {
-        var lost = LossTests.Gone(LossTests.Tokens(AtRest(Alone, Nothing)));
+        var lost = LossTests.WithDeletedObjects(LossTests.Tokens(AtRest(Alone, Nothing)));
 
         var open = AtRest(null, isChangedMeanwhile ? lost : AtRest(Alone, lost));
 
@@ -138,7 +140,7 @@ public sealed class AuthPlanningTests
         var joining = Scene.Until(
             Desired(more, size: 5),
             AtRest(more, Nothing),
-            now => now.Members.Any(one => one is { Entry.IsLearner: true, Pod: not null }),
+            now => now.Members.Any(member => member is { Entry.IsLearner: true, Pod: not null }),
             EtcdHashes.Rendered
         );
         var waiting = joining.With(3, member => member.HeldUp(pod => pod with { Node = null }));
@@ -163,26 +165,30 @@ public sealed class AuthPlanningTests
     [InlineData(null, true)]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public void Restored_cluster_checks_auth_unless_the_snapshot_is_known_to_have_it_disabled(bool? wasOn, bool asks)
+    public void Restored_cluster_checks_auth_unless_the_snapshot_is_known_to_have_it_disabled(bool? wasOn, bool queriesAuth)
     {
         var content = new TestRestoreContent(new(3, 5, 33), 7, 5);
         var kept = new KeptSnapshot("snapshot-1.db", new(3, 5, 33))
         {
-            Served = wasOn is null ? null : new TestRestoreResult(1) { Content = wasOn.Value ? null : content },
+            TestRestore = wasOn is null ? null : new TestRestoreResult(1) { Content = wasOn.Value ? null : content },
         };
         var desired = Desired(null);
         desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Restore = new(null, kept.File) } } };
-        var founding = Scene.Until(desired, Nothing, live => live.Members.Any(MemberHealth.IsUp), EtcdHashes.Rendered);
-        var listed = founding with { SnapshotClaim = new("claim", Terminating: false), Record = founding.Record! with { Snapshot = kept } };
+        var bootstrapping = Scene.Until(desired, Nothing, live => live.Members.Any(MemberHealth.IsUp), EtcdHashes.Rendered);
+        var listed = bootstrapping with
+        {
+            SnapshotClaim = new("claim", Terminating: false),
+            Record = bootstrapping.Record! with { Snapshot = kept },
+        };
 
-        var founded = Scene.Until(desired, listed, live => live.Record!.ClusterId is not null, EtcdHashes.Rendered);
+        var bootstrapped = Scene.Until(desired, listed, live => live.Record!.ClusterId is not null, EtcdHashes.Rendered);
 
-        Assert.Equal(asks, founded.Record!.HasAuth);
-        if (asks)
+        Assert.Equal(queriesAuth, bootstrapped.Record!.HasAuth);
+        if (queriesAuth)
         {
             var open = Scene.Until(
                 desired,
-                founded with
+                bootstrapped with
                 {
                     Auth = AuthLive.Untouched with { IsOn = true },
                 },
@@ -228,11 +234,11 @@ public sealed class AuthPlanningTests
             Record = live.Record with { Accepted = accepted },
             Certificates = certificates with
             {
-                GivenToMembers = certificates.Members[0] with
+                ProvidedForMembers = certificates.Members[0] with
                 {
                     Names = "*.orders-peers.default.svc,*.orders-peers.default.svc.cluster.local,orders-client.default.svc",
                 },
-                GivenToOperator = certificates.Operator! with { Serial = "given" },
+                ProvidedForOperator = certificates.Operator! with { Serial = "given" },
             },
         };
         var desired = Desired(null) with { Source = accepted };

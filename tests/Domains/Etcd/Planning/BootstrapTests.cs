@@ -16,7 +16,7 @@ public sealed class BootstrapTests
             m =>
                 m with
                 {
-                    Pod = m.Pod! with { Phase = PodPhase.Pending, WaitingReason = "its image cannot be pulled", Fault = "ErrImagePull" },
+                    Pod = m.Pod! with { Phase = PodPhase.Pending, WaitingReason = "its image cannot be pulled", Problem = "ErrImagePull" },
                     Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
                 }
         );
@@ -26,9 +26,9 @@ public sealed class BootstrapTests
     {
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3, version: "3.5.99"), Stuck));
 
-        Assert.Equal("seed-does-not-start", blocked.By.Rule);
-        Assert.Contains("its image cannot be pulled", blocked.By.Reason, StringComparison.Ordinal);
-        Assert.Contains("commit a corrected manifest", blocked.By.Remediation, StringComparison.Ordinal);
+        Assert.Equal("seed-does-not-start", blocked.Cause.Rule);
+        Assert.Contains("its image cannot be pulled", blocked.Cause.Reason, StringComparison.Ordinal);
+        Assert.Contains("commit a corrected manifest", blocked.Cause.Remediation, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class BootstrapTests
         );
         var running = Scene.AtRest(mended, live);
         Assert.Equal(3, running.Voters.Count());
-        Assert.All(running.Voters, voter => Assert.Equal("3.5.16", MemberHealth.VersionOf(voter)?.ToString()));
+        Assert.All(running.Voters, voter => Assert.Equal("3.5.16", MemberHealth.GetVersion(voter)?.ToString()));
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class BootstrapTests
     {
         var shut = Stuck.With(
             0,
-            m => m with { Pod = m.Pod! with { Phase = PodPhase.Running, WaitingReason = null, Fault = null, Ready = true } }
+            m => m with { Pod = m.Pod! with { Phase = PodPhase.Running, WaitingReason = null, Problem = null, Ready = true } }
         );
         var newer = Scene.Desired(3, version: "3.5.99");
         newer = newer with

@@ -85,7 +85,7 @@ public sealed class ClientEffectsTests
     {
         var nothing = Scene.Nothing with { Certificates = new(), NetworkPolicy = new(null) };
         var live = Scene.Until(Desired(was), nothing, _ => false, EtcdHashes.Rendered);
-        return EtcdForecast.Unfold(Desired(becomes), live).Steps;
+        return EtcdForecast.ComputePlan(Desired(becomes), live).Steps;
     }
 
     private static EtcdDesired Desired(Func<EtcdSpec, EtcdSpec> change)

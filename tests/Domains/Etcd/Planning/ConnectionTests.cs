@@ -36,14 +36,14 @@ public sealed class ConnectionTests
         int before,
         bool ephemeral,
         bool due,
-        string answer
+        string expected
     )
     {
         var live = Refused(voters, ephemeral, due);
 
         var decision = Scene.Next(Scene.Desired(5, ephemeral), live with { Record = live.Record! with { Reconnects = before } });
 
-        Assert.StartsWith(answer, DecisionText.Format(decision, step => step.Describe(live).Sentence), StringComparison.Ordinal);
+        Assert.StartsWith(expected, DecisionText.Format(decision, step => step.Describe(live).Sentence), StringComparison.Ordinal);
     }
 
     /// <summary>Deleting a pod fixes the connection but interrupts writes, so a user must make that decision.</summary>
@@ -55,16 +55,19 @@ public sealed class ConnectionTests
     {
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(5, ephemeral), Refused(voters, ephemeral)));
 
-        Assert.Matches(pattern, blocked.By.Remediation);
+        Assert.Matches(pattern, blocked.Cause.Remediation);
     }
 
     [Fact]
     public void Learner_is_added_if_one_voter_is_connected_to_all_peers()
     {
         var live = Refused(3);
-        var one = live with { MissingConnections = live.MissingConnections! with { Pairs = live.MissingConnections.Pairs.RemoveAt(0) } };
+        var singlePair = live with
+        {
+            MissingConnections = live.MissingConnections! with { Pairs = live.MissingConnections.Pairs.RemoveAt(0) },
+        };
 
-        Assert.IsType<EtcdStep.AddLearner>(Step(Scene.Next(Scene.Desired(5), one)));
+        Assert.IsType<EtcdStep.AddLearner>(Step(Scene.Next(Scene.Desired(5), singlePair)));
     }
 
     /// <summary>The operator deletes the pod even though it is up to date. The replacement pod must not be deleted again.</summary>
@@ -74,7 +77,7 @@ public sealed class ConnectionTests
         var desired = Scene.Desired(5);
         var model = new EtcdModel(desired, Scene.Hashes);
         var announced = model.ApplyTo(Refused(3), Step(Scene.Next(desired, Refused(3))));
-        Assert.Equal(new EtcdIntent.Update(1, MemberHealth.VersionOf(announced.Members[1])) { Pod = "pod-1" }, announced.Record!.Intent);
+        Assert.Equal(new EtcdIntent.Update(1, MemberHealth.GetVersion(announced.Members[1])) { Pod = "pod-1" }, announced.Record!.Intent);
 
         // A disruption budget for five members requires three pods, which would block the eviction.
         Assert.Equal(new EtcdStep.ApplyShared(2), Step(Scene.Next(desired, announced)));
@@ -95,7 +98,7 @@ public sealed class ConnectionTests
         var desired = Scene.Desired(5);
         var model = new EtcdModel(desired, Scene.Hashes);
         var announced = model.ApplyTo(Refused(3), Step(Scene.Next(desired, Refused(3))));
-        var leads = EtcdModel.Lead(model.ApplyTo(announced, new EtcdStep.ApplyShared(2)), announced.Members[1].Entry!.Id);
+        var leads = EtcdModel.WithLeaderId(model.ApplyTo(announced, new EtcdStep.ApplyShared(2)), announced.Members[1].Entry!.Id);
 
         Assert.Equal(1, Assert.IsType<EtcdStep.MoveLeader>(Step(Scene.Next(desired, leads))).FromIndex);
     }

@@ -30,9 +30,9 @@ public sealed class CrashReasonTests
         Assert.DoesNotContain(misleading, blocker.Reason, StringComparison.Ordinal);
 
         MemberLive Crash(MemberLive member) =>
-            member.Silent(beyondGrace: true) with
+            member.AsUnresponsive(beyondGrace: true) with
             {
-                Pod = member.Pod! with { Ready = false, Fault = "etcd exited", TerminationMessage = log, WasOomKilled = wasOomKilled },
+                Pod = member.Pod! with { Ready = false, Problem = "etcd exited", TerminationMessage = log, WasOomKilled = wasOomKilled },
             };
     }
 }

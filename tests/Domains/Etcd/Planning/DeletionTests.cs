@@ -25,7 +25,11 @@ public sealed class DeletionTests
         var (decision, rule) = EtcdPlanner.Decide(Dead(3, volumes: true, value), Scene.Running(3), Scene.Hashes);
 
         Assert.Equal("tombstone", rule);
-        Assert.Contains($"\"{Incarnation}\"", Assert.IsType<Decision<EtcdStep>.Blocked>(decision).By.Remediation, StringComparison.Ordinal);
+        Assert.Contains(
+            $"\"{Incarnation}\"",
+            Assert.IsType<Decision<EtcdStep>.Blocked>(decision).Cause.Remediation,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -132,15 +136,15 @@ public sealed class DeletionTests
     public void Cluster_deleted_during_bootstrap_starts_again_when_the_tombstone_is_removed(bool isOld)
     {
         var started = Scene.Until(Scene.Desired(1), Scene.Nothing, live => live.Members is [{ StatefulSet: not null, Claim: not null }]);
-        var (end, _) = Walk(Dead(1, volumes: false), started.With(0, seed => seed.Silent(beyondGrace: true)));
+        var (end, _) = Walk(Dead(1, volumes: false), started.With(0, seed => seed.AsUnresponsive(beyondGrace: true)));
         Assert.NotNull(Assert.Single(end.Members).Claim);
 
-        var (founded, steps) = Walk(
+        var (bootstrapped, steps) = Walk(
             Scene.Desired(1, version: "3.5.30"),
             isOld ? end with { Record = end.Record! with { Intent = null } } : end
         );
 
-        Assert.Equal(1, founded.Members.Count(MemberHealth.IsHealthyVoter));
+        Assert.Equal(1, bootstrapped.Members.Count(MemberHealth.IsHealthyVoter));
         Assert.All(steps.OfType<EtcdStep.DeleteClaim>(), step => Assert.Equal(RiskClass.None, step.Describe(end).Risk));
     }
 
@@ -156,7 +160,7 @@ public sealed class DeletionTests
             NewIncarnation = "incarnation-2",
         };
         var started = Scene.Until(approved, lost, live => live.Members is [{ Index: 3, StatefulSet: not null }]);
-        var (end, _) = Walk(Dead(3, volumes: false, "incarnation-2"), started.With(3, seed => seed.Silent()));
+        var (end, _) = Walk(Dead(3, volumes: false, "incarnation-2"), started.With(3, seed => seed.AsUnresponsive()));
 
         var (back, steps) = Walk(Scene.Desired(3), end);
 
@@ -224,7 +228,7 @@ public sealed class DeletionTests
     [Fact]
     public void Deletion_plan_reports_removed_members_and_data_loss()
     {
-        var plan = EtcdForecast.Unfold(Dead(3, volumes: true), Scene.Running(3), Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(Dead(3, volumes: true), Scene.Running(3), Scene.Hashes);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Equal(3, plan.Summary.Remove);

@@ -36,7 +36,7 @@ public sealed class DowngradeTests
         Assert.All(Versions(end), version => Assert.Equal("3.5.33", version));
         Assert.Null(end.Record!.DowngradedFrom);
 
-        var enabled = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => TargetOf(live) is not null);
+        var enabled = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => FindTarget(live) is not null);
         Assert.Equal(
             "etcd to migrate the data on orders-0, orders-1, orders-2 to version 3.5",
             Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Older, enabled)).Expected
@@ -60,10 +60,10 @@ public sealed class DowngradeTests
     [Fact]
     public void Manually_enabled_downgrade_is_cancelled_or_reported_in_report_mode()
     {
-        var byHand = EtcdModel.GoBackTo(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
+        var byHand = EtcdModel.WithDowngradeTarget(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
 
         Assert.Equal(new EtcdStep.CancelDowngrade(new(3, 5, 0), "because the manifest does not request it"), Act(Newer, byHand));
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer with { RepositoryMode = DriftMode.Report }, byHand)).By;
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer with { RepositoryMode = DriftMode.Report }, byHand)).Cause;
         Assert.Equal("report-only", blocked.Rule);
         Assert.Contains("cancel the downgrade to etcd 3.5", blocked.Reason, StringComparison.Ordinal);
     }
@@ -72,22 +72,22 @@ public sealed class DowngradeTests
     [Fact]
     public void Plan_completes_if_members_report_no_storage_version()
     {
-        var live = EtcdModel.GoBackTo(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
-        var silent = live with
+        var live = EtcdModel.WithDowngradeTarget(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
+        var unresponsive = live with
         {
             Members =
             [
                 .. live.Members.Select(m =>
                     m with
                     {
-                        Endpoint = new EndpointLive.Reachable(MemberHealth.Status(m)! with { StorageVersion = null }),
+                        Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { StorageVersion = null }),
                     }
                 ),
             ],
         };
 
-        Assert.Equal(PlanVerdict.Changes, EtcdForecast.Unfold(Newer, silent, Scene.Hashes).Verdict);
-        Assert.Equal(PlanVerdict.Changes, EtcdForecast.Unfold(Older, silent, Scene.Hashes).Verdict);
+        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Newer, unresponsive, Scene.Hashes).Verdict);
+        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Older, unresponsive, Scene.Hashes).Verdict);
     }
 
     [Theory]
@@ -96,7 +96,7 @@ public sealed class DowngradeTests
     public void Member_lost_during_a_downgrade_is_replaced_with_a_compatible_version(bool isHalfWay, string joins)
     {
         var live = isHalfWay ? HalfWay : Scene.Until(Older, Scene.Running(3, version: "3.6.12"), IsReady);
-        Assert.NotNull(TargetOf(live));
+        Assert.NotNull(FindTarget(live));
 
         var steps = StepsTo(Older, live.With(2, m => m.Wiped()), out var end);
 
@@ -130,7 +130,7 @@ public sealed class DowngradeTests
         var accepted = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => live.Record!.SnapshotDue);
 
         var restored = new EtcdModel(Older, Scene.Hashes).ApplyTo(
-            accepted.With(1, m => m.Silent() with { StatefulSet = null, Pod = null }),
+            accepted.With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null }),
             new EtcdStep.RestoreMember(1, VoterRole: true)
         );
 
@@ -152,7 +152,7 @@ public sealed class DowngradeTests
         var failed = last with
         {
             Settled = true,
-            Members = [.. last.Members.Select(m => MemberHealth.IsUnresponsive(m) ? m.Silent(beyondGrace: true) : m)],
+            Members = [.. last.Members.Select(m => MemberHealth.IsUnresponsive(m) ? m.AsUnresponsive(beyondGrace: true) : m)],
         };
 
         var steps = StepsTo(Older, failed, out var end);
@@ -169,7 +169,7 @@ public sealed class DowngradeTests
             .IsType<Decision<EtcdStep>.Refused>(
                 Scene.Next(Scene.Desired(3, ephemeral: true, version: "3.5.33"), Scene.Running(3, ephemeral: true, version: "3.6.12"))
             )
-            .By;
+            .Cause;
 
         Assert.Equal("version-downgrade", refused.Rule);
         Assert.Contains("etcd 3.5.33 cannot join a 3.6 cluster", refused.Reason, StringComparison.Ordinal);
@@ -181,7 +181,9 @@ public sealed class DowngradeTests
         var restarting = Scene.Running(3, version: "3.6.12");
         restarting = restarting with { Record = restarting.Record! with { Intent = new EtcdIntent.Update(1, new(3, 6, 12)) } };
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Older, restarting.With(1, m => m.Silent(beyondGrace: true)))).By;
+        var blocked = Assert
+            .IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Older, restarting.With(1, m => m.AsUnresponsive(beyondGrace: true))))
+            .Cause;
 
         Assert.Equal("update-failed", blocked.Rule);
         Assert.Contains("spec.version 3.5.33 is deferred", blocked.Reason, StringComparison.Ordinal);
@@ -220,22 +222,22 @@ public sealed class DowngradeTests
     [Fact]
     public void Backup_during_a_pending_downgrade_records_the_running_version()
     {
-        var asked = Scene.Accepting(Older, Scene.Running(3, version: "3.6.12")) with { AskedSnapshot = "asked.db" };
+        var requested = Scene.Accepting(Older, Scene.Running(3, version: "3.6.12")) with { RequestedSnapshot = "asked.db" };
 
-        var answered = Scene.Until(Older, asked, live => live.Record!.Answered is not null);
+        var completed = Scene.Until(Older, requested, live => live.Record!.LastRequestResult is not null);
 
-        Assert.Equal(Newer.Spec.Version, answered.Record!.Snapshot!.Of);
+        Assert.Equal(Newer.Spec.Version, completed.Record!.Snapshot!.Version);
     }
 
-    private static bool IsReady(EtcdLive live) => live.Members.All(m => MemberHealth.Status(m)?.StorageVersion is { Minor: 5 });
+    private static bool IsReady(EtcdLive live) => live.Members.All(m => MemberHealth.GetStatus(m)?.StorageVersion is { Minor: 5 });
 
     private static EtcdStep Act(EtcdDesired desired, EtcdLive live) =>
         Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step;
 
-    private static EtcdVersion? TargetOf(EtcdLive live) =>
-        live.Members.Select(m => MemberHealth.Status(m)?.DowngradeTarget).FirstOrDefault(target => target is not null);
+    private static EtcdVersion? FindTarget(EtcdLive live) =>
+        live.Members.Select(m => MemberHealth.GetStatus(m)?.DowngradeTarget).FirstOrDefault(target => target is not null);
 
-    private static string?[] Versions(EtcdLive live) => [.. live.Members.Select(m => MemberHealth.Status(m)?.Version)];
+    private static string?[] Versions(EtcdLive live) => [.. live.Members.Select(m => MemberHealth.GetStatus(m)?.Version)];
 
     /// <summary>Returns the steps that the operator runs until the cluster converges.</summary>
     private static List<EtcdStep> StepsTo(EtcdDesired desired, EtcdLive live, out EtcdLive end)

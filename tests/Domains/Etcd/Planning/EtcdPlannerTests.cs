@@ -27,7 +27,7 @@ public sealed class EtcdPlannerTests
             3,
             Scene.Running(3) with
             {
-                RecordFault = "not JSON",
+                RecordError = "not JSON",
             },
             "record-unreadable",
             "Blocked record-unreadable"
@@ -110,22 +110,25 @@ public sealed class EtcdPlannerTests
         ),
         ["a lost StatefulSet, its volume there"] = new(
             3,
-            Scene.Running(3).With(2, m => m.Silent() with { StatefulSet = null, Pod = null }),
+            Scene.Running(3).With(2, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null }),
             "restore-member",
             "RestoreMember 2"
         ),
         ["a member that was forced to be alone while another is restarted"] = new(
             3,
-            Recorded(Proofs.Moves.SeenBy(Scene.Running(3), 2, m => m.Silent(true)), r => r with { Intent = new EtcdIntent.Update(1) }),
+            Recorded(
+                Proofs.Moves.SeenBy(Scene.Running(3), 2, m => m.AsUnresponsive(true)),
+                r => r with { Intent = new EtcdIntent.Update(1) }
+            ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
         ["a lost StatefulSet of a member that votes by now, and is the missing quorum"] = new(
             2,
             Recorded(Scene.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
-                .With(1, m => m.Silent() with { StatefulSet = null, Pod = null })
+                .With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null })
                 is var joined
-                ? EtcdModel.Blind(joined)
+                ? EtcdModel.WithoutMembership(joined)
                 : throw new InvalidOperationException(),
             "restore-member",
             "RestoreMember 1"
@@ -133,9 +136,9 @@ public sealed class EtcdPlannerTests
         ["a lost boot ConfigMap of a member that is to leave, and is the missing quorum"] = new(
             1,
             Recorded(Scene.Running(2), r => r with { Intent = new EtcdIntent.Remove(1, 0x1001, RemovalReason.Shrink) })
-                .With(1, m => m.Silent() with { Boot = null })
+                .With(1, m => m.AsUnresponsive() with { Boot = null })
                 is var leaving
-                ? EtcdModel.Blind(leaving)
+                ? EtcdModel.WithoutMembership(leaving)
                 : throw new InvalidOperationException(),
             "restore-member",
             "RestoreMember 1"
@@ -180,13 +183,13 @@ public sealed class EtcdPlannerTests
         ),
         ["a StatefulSet and volume gone"] = new(
             3,
-            Scene.Running(3).With(1, m => m.Silent() with { StatefulSet = null, Pod = null, Claim = null }),
+            Scene.Running(3).With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null, Claim = null }),
             "replace-wiped",
             "WriteRecord: orders-1 has lost its data"
         ),
         ["one member silent for long"] = new(
             3,
-            Scene.Running(3).With(1, m => m.Silent(beyondGrace: true)),
+            Scene.Running(3).With(1, m => m.AsUnresponsive(beyondGrace: true)),
             "replace-lost",
             "WriteRecord: orders-1 did not respond"
         ),
@@ -198,7 +201,7 @@ public sealed class EtcdPlannerTests
         ),
         ["a restarted member out of reach for long, and ready"] = new(
             3,
-            FailedUpdate().With(1, m => m.OutOfReach(beyondGrace: true) with { Pod = m.Pod! with { Ready = true, Fault = null } }),
+            FailedUpdate().With(1, m => m.OutOfReach(beyondGrace: true) with { Pod = m.Pod! with { Ready = true, Problem = null } }),
             "update-failed",
             "Blocked member-out-of-reach",
             "3.5.30"
@@ -220,21 +223,26 @@ public sealed class EtcdPlannerTests
         ["a restarted member whose pod takes long to end"] = new(
             3,
             FailedUpdate()
-                .With(1, m => m.HeldUp(pod => pod with { Terminating = true, Fault = null, WaitingReason = "its pod is ending" })),
+                .With(1, m => m.HeldUp(pod => pod with { Terminating = true, Problem = null, WaitingReason = "its pod is ending" })),
             "update-failed",
             "Progress",
             "3.5.30"
         ),
         ["a restarted member whose image cannot be pulled"] = new(
             3,
-            FailedUpdate().With(1, m => m.HeldUp(pod => pod with { Fault = "ErrImagePull", WaitingReason = "ErrImagePull" })),
+            FailedUpdate().With(1, m => m.HeldUp(pod => pod with { Problem = "ErrImagePull", WaitingReason = "ErrImagePull" })),
             "update-failed",
             "Blocked update-failed",
             "3.5.30"
         ),
         ["one member silent for long, its node lost, as older recordings say it"] = new(
             3,
-            Scene.Running(3).With(1, m => m.Silent(true) with { Pod = m.Silent().Pod! with { NodeNotReadyReason = "its node is lost" } }),
+            Scene
+                .Running(3)
+                .With(
+                    1,
+                    m => m.AsUnresponsive(true) with { Pod = m.AsUnresponsive().Pod! with { NodeNotReadyReason = "its node is lost" } }
+                ),
             "voters-answer",
             "Blocked member-without-node"
         ),
@@ -282,7 +290,7 @@ public sealed class EtcdPlannerTests
         ),
         ["a newcomer whose image cannot be pulled, and a voter lost"] = new(
             4,
-            HeldUp(Joining(CannotStart)).With(1, m => m.Silent(true)),
+            HeldUp(Joining(CannotStart)).With(1, m => m.AsUnresponsive(true)),
             "addition-in-flight",
             "WriteRecord: orders-3 will be removed because it cannot start and is blocking other changes: ErrImagePull"
         ),
@@ -304,7 +312,7 @@ public sealed class EtcdPlannerTests
         ["a newcomer on a node that is lost"] = new(4, HeldUp(Joining(NodeLost)), "addition-in-flight", "Blocked member-without-node"),
         ["a member to be replaced, and an operator that has just started"] = new(
             3,
-            Leaves(RemovalReason.Lost, m => m.Silent()),
+            Leaves(RemovalReason.Lost, m => m.AsUnresponsive()),
             "removal-in-flight",
             "Progress"
         ),
@@ -318,7 +326,7 @@ public sealed class EtcdPlannerTests
             3,
             Leaves(
                 RemovalReason.Lost,
-                m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.Status(m)! with { LinearizableRead = false }) }
+                m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { LinearizableRead = false }) }
             ),
             "removal-in-flight",
             "WriteRecord: keeping orders-1 because it is responding"
@@ -331,14 +339,14 @@ public sealed class EtcdPlannerTests
         ),
         ["a member taken for wiped that no longer says so"] = new(
             3,
-            Leaves(RemovalReason.Wiped, m => m.Silent()),
+            Leaves(RemovalReason.Wiped, m => m.AsUnresponsive()),
             "removal-in-flight",
             "Progress"
         ),
         ["a member that is wiped"] = new(3, Leaves(RemovalReason.Wiped, m => m.Wiped()), "removal-in-flight", "RemoveFromClientService 1"),
         ["a restarted member that no node takes"] = new(
             3,
-            FailedUpdate().With(1, m => m.HeldUp(pod => pod with { Fault = null, NodeNotReadyReason = "no node takes its pod" })),
+            FailedUpdate().With(1, m => m.HeldUp(pod => pod with { Problem = null, NodeNotReadyReason = "no node takes its pod" })),
             "update-failed",
             "Blocked member-without-node",
             "3.5.30"
@@ -357,16 +365,16 @@ public sealed class EtcdPlannerTests
             "shrink",
             "WriteRecord: orders-1 will be removed"
         ),
-        ["one member silent for a moment"] = new(3, Scene.Running(3).With(1, m => m.Silent()), "voters-answer", "Progress"),
+        ["one member silent for a moment"] = new(3, Scene.Running(3).With(1, m => m.AsUnresponsive()), "voters-answer", "Progress"),
         ["a pod lost, its volume there"] = new(
             3,
-            Scene.Running(3).With(1, m => m.Silent() with { Pod = null }),
+            Scene.Running(3).With(1, m => m.AsUnresponsive() with { Pod = null }),
             "voters-answer",
             "Progress"
         ),
         ["two members silent for long"] = new(
             5,
-            Scene.Running(5).With(1, m => m.Silent(true)).With(2, m => m.Silent(true)),
+            Scene.Running(5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true)),
             "voters-answer",
             "Blocked several-members-silent"
         ),
@@ -398,37 +406,40 @@ public sealed class EtcdPlannerTests
         ["a member forced to be alone, and the others answer"] = new(3, Alone(2, m => m), "two-histories", "Blocked two-histories"),
         ["a member forced to be alone, and the others are silent"] = new(
             3,
-            Alone(2, m => m.Silent(true)),
+            Alone(2, m => m.AsUnresponsive(true)),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
         ["a member forced to be alone, and somebody has deleted all that the others had"] = new(
             3,
-            Alone(2, m => m.Silent(true) with { StatefulSet = null, Pod = null, Claim = null }),
+            Alone(2, m => m.AsUnresponsive(true) with { StatefulSet = null, Pod = null, Claim = null }),
             "departed-member",
             "WriteRecord: orders-0 is no longer in the etcd member list"
         ),
         ["a member forced to be alone, and one that was to leave is silent"] = new(
             3,
-            Recorded(Alone(2, m => m.Silent(true)), r => r with { Intent = new EtcdIntent.Remove(1, 0x1001, RemovalReason.Shrink) }),
+            Recorded(
+                Alone(2, m => m.AsUnresponsive(true)),
+                r => r with { Intent = new EtcdIntent.Remove(1, 0x1001, RemovalReason.Shrink) }
+            ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
         ["a departure that was taken up, and is no longer confirmed"] = new(
             3,
-            Recorded(Alone(2, m => m.Silent(true)), r => r with { Intent = new EtcdIntent.Remove(1, 0, RemovalReason.Departed) }),
+            Recorded(Alone(2, m => m.AsUnresponsive(true)), r => r with { Intent = new EtcdIntent.Remove(1, 0, RemovalReason.Departed) }),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
         ["a member forced to be alone, and one that was joining is silent"] = new(
             2,
-            Recorded(Proofs.Moves.SeenBy(Scene.Running(2), 0, m => m.Silent(true)), r => r with { Intent = new EtcdIntent.Add(1) }),
+            Recorded(Proofs.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive(true)), r => r with { Intent = new EtcdIntent.Add(1) }),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
         ["a member forced to be alone, and one that was being restarted is silent"] = new(
             2,
-            Recorded(Proofs.Moves.SeenBy(Scene.Running(2), 0, m => m.Silent()), r => r with { Intent = new EtcdIntent.Update(0) }),
+            Recorded(Proofs.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive()), r => r with { Intent = new EtcdIntent.Update(0) }),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
@@ -451,7 +462,7 @@ public sealed class EtcdPlannerTests
             3,
             Scene.Running(3) with
             {
-                OtherWriter = new("gitops-operator-1_abc", IsTold: true),
+                OtherWriter = new("gitops-operator-1_abc", IsReported: true),
             },
             "other-operator",
             "Blocked other-operator"
@@ -460,20 +471,20 @@ public sealed class EtcdPlannerTests
             3,
             Scene.Running(3) with
             {
-                OtherWriter = new("gitops-operator-1_abc", IsTold: false),
+                OtherWriter = new("gitops-operator-1_abc", IsReported: false),
             },
             "other-operator",
             "WriteRecord: gitops-operator-1_abc"
         ),
         ["all members on older volumes"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { Reached = new(3, 2000) }),
+            Recorded(Scene.Running(3), r => r with { LastLogPosition = new(3, 2000) }),
             "older-history",
             "Blocked older-history"
         ),
         ["a record that does not know how far the cluster is"] = new(
             3,
-            Recorded(Scene.Running(3), r => r with { Reached = null }),
+            Recorded(Scene.Running(3), r => r with { LastLogPosition = null }),
             "position-behind",
             "WriteRecord: index 1000"
         ),
@@ -530,7 +541,7 @@ public sealed class EtcdPlannerTests
             4,
             Scene
                 .Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m is { Index: 3, Pod: not null }))
-                .With(3, m => m.Silent(true)),
+                .With(3, m => m.AsUnresponsive(true)),
             "addition-in-flight",
             "WriteRecord: orders-3 will be removed because it failed to join"
         ),
@@ -559,7 +570,7 @@ public sealed class EtcdPlannerTests
         ),
         ["an image that holds another version than the document says"] = new(
             3,
-            Scene.Running(3).With(1, m => Says(m, "3.5.15")),
+            Scene.Running(3).With(1, m => WithVersion(m, "3.5.15")),
             "another-version-answers",
             "Blocked another-version-answers"
         ),
@@ -574,7 +585,7 @@ public sealed class EtcdPlannerTests
         ["a corrupt member, not compared yet"] = new(3, AlarmTests.Alarmed(Scene.Running(3), "CORRUPT", 1), "corrupt-member", "Progress"),
         ["etcd's authentication"] = new(
             3,
-            EtcdModel.Blind(Scene.Running(3)).With(1, m => m with { Endpoint = new EndpointLive.Closed(HasQuorum: true) }),
+            EtcdModel.WithoutMembership(Scene.Running(3)).With(1, m => m with { Endpoint = new EndpointLive.Closed(HasQuorum: true) }),
             "authentication-enabled",
             "Blocked authentication-enabled"
         ),
@@ -592,7 +603,7 @@ public sealed class EtcdPlannerTests
             "client-service-refused",
             "Blocked write-forbidden"
         ),
-        ["fewer desired, one silent for a moment"] = new(2, Accepted(2, r => r).With(0, m => m.Silent()), "shrink", "Progress"),
+        ["fewer desired, one silent for a moment"] = new(2, Accepted(2, r => r).With(0, m => m.AsUnresponsive()), "shrink", "Progress"),
         ["another version"] = new(
             3,
             Scene.Running(3),
@@ -634,14 +645,14 @@ public sealed class EtcdPlannerTests
         ),
         ["another version accepted, one silent for a moment"] = new(
             3,
-            Upgrading(Scene.Running(3)).With(2, m => m.Silent()),
+            Upgrading(Scene.Running(3)).With(2, m => m.AsUnresponsive()),
             "roll",
             "Progress",
             "3.5.30"
         ),
         ["another version accepted, two silent for long"] = new(
             5,
-            Upgrading(Scene.Running(5), 5).With(1, m => m.Silent(true)).With(2, m => m.Silent(true)),
+            Upgrading(Scene.Running(5), 5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true)),
             "roll",
             "Blocked several-members-silent",
             "3.5.30"
@@ -658,14 +669,14 @@ public sealed class EtcdPlannerTests
         ),
         ["another version, and a member that does not say what it runs"] = new(
             3,
-            Scene.Running(3).With(1, m => m.Silent()),
+            Scene.Running(3).With(1, m => m.AsUnresponsive()),
             "voters-answer",
             "Progress",
             "3.5.30"
         ),
         ["another version, and a member that runs no release"] = new(
             3,
-            Scene.Running(3).With(1, m => Says(m, "3.5.16+own")),
+            Scene.Running(3).With(1, m => WithVersion(m, "3.5.16+own")),
             "version-unsaid",
             "Blocked version-unsaid",
             "3.5.30"
@@ -719,22 +730,22 @@ public sealed class EtcdPlannerTests
     [MemberData(nameof(Cases))]
     public void Each_scenario_is_decided_by_the_expected_rule(string world)
     {
-        var given = Worlds[world];
+        var testCase = Worlds[world];
 
-        var (decision, rule) = EtcdPlanner.Decide(Scene.Desired(given.Size, version: given.Version), given.Live, Scene.Hashes);
+        var (decision, rule) = EtcdPlanner.Decide(Scene.Desired(testCase.Size, version: testCase.Version), testCase.Live, Scene.Hashes);
 
-        Assert.Equal(given.Rule, rule);
-        AssertAnswer(given.Answer, decision);
+        Assert.Equal(testCase.Rule, rule);
+        AssertDecision(testCase.Expected, decision);
     }
 
     [Fact]
     public void Repeated_join_failures_suggest_a_longer_grace_period()
     {
-        var given = Worlds["three learners that never started"];
+        var testCase = Worlds["three learners that never started"];
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(given.Size), given.Live));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(testCase.Size), testCase.Live));
 
-        Assert.Contains("spec.grace", blocked.By.Remediation, StringComparison.Ordinal);
+        Assert.Contains("spec.grace", blocked.Cause.Remediation, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -803,13 +814,13 @@ public sealed class EtcdPlannerTests
         var accepted = Assert.IsType<EtcdStep.WriteRecord>(
             Assert.IsType<Decision<EtcdStep>.Act>(EtcdPlanner.Decide(growing, Scene.Running(3), Scene.Hashes).Decision).Step
         );
-        Assert.True(accepted.Record.Unreached);
+        Assert.True(accepted.Record.IsPartlyApplied);
 
-        var reached = Scene.Until(growing, Scene.Running(3), live => live.Record is { Unreached: false, Accepted.Spec.Size: 4 });
+        var reached = Scene.Until(growing, Scene.Running(3), live => live.Record is { IsPartlyApplied: false, Accepted.Spec.Size: 4 });
         Assert.Equal(4, reached.Membership!.Entries.Length);
         var deleted = reached with { Shared = new(null, null, null) };
         var (decision, rule) = EtcdPlanner.Decide(growing, deleted, Scene.Hashes);
-        Assert.Equal(("report-only", "report-only"), (rule, Assert.IsType<Decision<EtcdStep>.Blocked>(decision).By.Rule));
+        Assert.Equal(("report-only", "report-only"), (rule, Assert.IsType<Decision<EtcdStep>.Blocked>(decision).Cause.Rule));
         Assert.Equal("shared-objects", EtcdPlanner.Decide(growing with { RepositoryMode = DriftMode.Correct }, deleted, Scene.Hashes).Rule);
     }
 
@@ -830,7 +841,7 @@ public sealed class EtcdPlannerTests
     {
         var learner = Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m.Entry is { IsLearner: true }));
 
-        AssertAnswer(
+        AssertDecision(
             "WriteRecord: etcd lists orders-3 as a learner, so the operator will finish adding this member",
             Scene.Next(Scene.Desired(4), Recorded(learner, r => r with { Intent = null }))
         );
@@ -868,13 +879,13 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Quorum_gate_reports_each_failed_check()
     {
-        var live = Scene.Running(3).With(1, m => m.Silent(beyondGrace: true)) with { Settled = false };
-        var verdict = QuorumGateChecks.Check(
-            EtcdPlanner.Context(Scene.Desired(3), live),
+        var live = Scene.Running(3).With(1, m => m.AsUnresponsive(beyondGrace: true)) with { Settled = false };
+        var verdict = QuorumGateChecks.CheckStep(
+            EtcdPlanner.CreateContext(Scene.Desired(3), live),
             new EtcdStep.RemoveMember(2, live.Members[2].Entry!.Id)
         );
 
-        Assert.False(verdict.Open);
+        Assert.False(verdict.IsOpen);
         Assert.Equal(["voters-answer", "quorum-after", "settled"], verdict.Checks.Where(c => !c.Ok).Select(c => c.Id));
         Assert.Matches("^stop quorum-after: .*1 of 2 .*quorum requires 2$", verdict.Checks.Single(c => c.Id == "quorum-after").ToString());
     }
@@ -899,22 +910,22 @@ public sealed class EtcdPlannerTests
             Assert.Equal("Progress", Brief(Scene.Next(desired, live.With(1, m => m with { Pod = m.Pod! with { Ready = false } }))));
             Assert.Equal(
                 "Progress",
-                Brief(Scene.Next(desired, live.With(0, m => Answers(m, s => s with { RaftIndex = s.RaftIndex + 5000 }))))
+                Brief(Scene.Next(desired, live.With(0, m => WithStatus(m, s => s with { RaftIndex = s.RaftIndex + 5000 }))))
             );
-            Assert.Equal("Progress", Brief(Scene.Next(desired, live.With(1, m => Answers(m, s => s with { RaftTerm = 99 })))));
+            Assert.Equal("Progress", Brief(Scene.Next(desired, live.With(1, m => WithStatus(m, s => s with { RaftTerm = 99 })))));
         }
 
         bool IsBetweenTwo(EtcdLive seen) =>
             seen is { Snapshot: null, Record: { Intent: null, SnapshotDue: false, Accepted.Spec.Version: var accepted } }
             && accepted == desired.Spec.Version
             && seen.Members.All(MemberHealth.IsHealthyVoter)
-            && seen.Members.Count(m => MemberHealth.VersionOf(m) == desired.Spec.Version) == changed;
+            && seen.Members.Count(m => MemberHealth.GetVersion(m) == desired.Spec.Version) == changed;
     }
 
-    private static MemberLive Answers(MemberLive member, Func<EndpointStatus, EndpointStatus> change) =>
+    private static MemberLive WithStatus(MemberLive member, Func<EndpointStatus, EndpointStatus> change) =>
         member with
         {
-            Endpoint = new EndpointLive.Reachable(change(MemberHealth.Status(member)!)),
+            Endpoint = new EndpointLive.Reachable(change(MemberHealth.GetStatus(member)!)),
         };
 
     /// <summary>The suggested approval applies only to the reported member and its current volume.</summary>
@@ -923,9 +934,9 @@ public sealed class EtcdPlannerTests
     {
         var lost = Scene.Running(3).With(1, NodeLost);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), lost));
-        var approved = Scene.Desired(3) with { Approvals = [blocked.By.Remediation.Split('"')[1]] };
+        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
 
-        AssertAnswer("WriteRecord: orders-1 has permanently lost its node", Scene.Next(approved, lost));
+        AssertDecision("WriteRecord: orders-1 has permanently lost its node", Scene.Next(approved, lost));
         Assert.Equal(
             "Blocked member-without-node",
             Brief(Scene.Next(approved, lost.With(1, m => m with { Claim = m.Claim! with { Uid = "another" } })))
@@ -947,12 +958,12 @@ public sealed class EtcdPlannerTests
         Assert.Contains(
             "orders-1 follows orders-0 (term 1, index 1000) and reports no member list; orders-2 follows orders-0 (term 1, index 1000) "
                 + "and reports the member list [orders-2]",
-            blocked.By.Reason,
+            blocked.Cause.Reason,
             StringComparison.Ordinal
         );
         Assert.Matches(
             "approve: \"[0-9a-f]{16}\" to keep the history of orders-2 \\(the data on orders-0, orders-1 will be deleted\\)$",
-            blocked.By.Remediation
+            blocked.Cause.Remediation
         );
     }
 
@@ -965,9 +976,9 @@ public sealed class EtcdPlannerTests
     {
         var removed = Removed(Scene.Running(2), 1) with { Settled = true };
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(2), removed));
-        var approved = Scene.Desired(2) with { Approvals = [blocked.By.Remediation.Split('"')[1]] };
+        var approved = Scene.Desired(2) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
 
-        AssertAnswer("WriteRecord: orders-1 is no longer in the etcd member list", Scene.Next(approved, removed));
+        AssertDecision("WriteRecord: orders-1 is no longer in the etcd member list", Scene.Next(approved, removed));
         Assert.Equal(
             "Blocked departure-unconfirmed",
             Brief(Scene.Next(approved, removed.With(1, m => m with { Claim = m.Claim! with { Uid = "another" } })))
@@ -980,21 +991,21 @@ public sealed class EtcdPlannerTests
     {
         var held = Scene.Running(3).With(1, CannotStart);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), held));
-        var approved = Scene.Desired(3) with { Approvals = [blocked.By.Remediation.Split('"')[1]] };
+        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
 
-        Assert.Equal("member-cannot-start", blocked.By.Rule);
-        Assert.StartsWith("orders-1 is not running: ErrImagePull", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Equal("member-cannot-start", blocked.Cause.Rule);
+        Assert.StartsWith("orders-1 is not running: ErrImagePull", blocked.Cause.Reason, StringComparison.Ordinal);
         Assert.Equal([0, 2, 3], Scene.AtRest(approved, held).Members.Select(m => m.Index));
     }
 
     /// <summary>Compares a decision with its <see cref="Brief"/> form. A fragment is enough for the reason of a record update.</summary>
-    private static void AssertAnswer(string expected, Decision<EtcdStep> decision)
+    private static void AssertDecision(string expected, Decision<EtcdStep> decision)
     {
         const string Prefix = "WriteRecord: ";
         if (expected.StartsWith(Prefix, StringComparison.Ordinal))
         {
             var write = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(decision).Step);
-            Assert.Contains(expected[Prefix.Length..], write.Why, StringComparison.Ordinal);
+            Assert.Contains(expected[Prefix.Length..], write.Reason, StringComparison.Ordinal);
         }
         else
         {
@@ -1005,10 +1016,10 @@ public sealed class EtcdPlannerTests
     private static string Brief(Decision<EtcdStep> decision) =>
         decision switch
         {
-            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => $"WriteRecord: {write.Why}",
+            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => $"WriteRecord: {write.Reason}",
             Decision<EtcdStep>.Act { Step: var step } => $"{step.GetType().Name} {Index(step)}".TrimEnd(),
-            Decision<EtcdStep>.Blocked blocked => $"Blocked {blocked.By.Rule}",
-            Decision<EtcdStep>.Refused refused => $"Refused {refused.By.Rule}",
+            Decision<EtcdStep>.Blocked blocked => $"Blocked {blocked.Cause.Rule}",
+            Decision<EtcdStep>.Refused refused => $"Refused {refused.Cause.Rule}",
             _ => decision.GetType().Name,
         };
 
@@ -1029,12 +1040,12 @@ public sealed class EtcdPlannerTests
         };
 
     private static EtcdLive WithoutFirstBoot(bool beyondGrace) =>
-        EtcdModel.Blind(
+        EtcdModel.WithoutMembership(
             Recorded(Scene.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
                 .With(
                     1,
                     m =>
-                        m.Silent(beyondGrace) with
+                        m.AsUnresponsive(beyondGrace) with
                         {
                             Boot = null,
                             StatefulSet = m.StatefulSet! with { HasPeerCertificates = true },
@@ -1050,7 +1061,7 @@ public sealed class EtcdPlannerTests
     {
         var desired = Scene.Desired(size);
         var accepted = Recorded(Scene.Running(3), r => change(r with { Accepted = desired.Source }));
-        return accepted with { Shared = Scene.Hashes.Shared(desired.ToTarget(), Quorum.Majority(Math.Max(3, size))) };
+        return accepted with { Shared = Scene.Hashes.Shared(desired.ToTarget(), Quorum.GetMajority(Math.Max(3, size))) };
     }
 
     /// <summary>Marks the member's pod as terminating while its etcd process still responds.</summary>
@@ -1077,17 +1088,17 @@ public sealed class EtcdPlannerTests
             Settled = true,
         };
 
-    private static MemberLive Says(MemberLive member, string version) =>
+    private static MemberLive WithVersion(MemberLive member, string version) =>
         member with
         {
-            Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { Version = version }),
+            Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = version }),
         };
 
     private static EtcdLive Due(EtcdLive live, SnapshotState? state = null) =>
         Recorded(live, r => r with { SnapshotDue = true }) with
         {
             Snapshot = state is { } known
-                ? new("uid", "c0ffee03-before-3.5.30.db", known, Terminating: false) { Place = "snapshot-1.db" }
+                ? new("uid", "c0ffee03-before-3.5.30.db", known, Terminating: false) { Location = "snapshot-1.db" }
                 : null,
         };
 
@@ -1097,22 +1108,22 @@ public sealed class EtcdPlannerTests
             .With(
                 1,
                 m =>
-                    m.Silent(beyondGrace: true) with
+                    m.AsUnresponsive(beyondGrace: true) with
                     {
                         Pod = m.Pod! with
                         {
                             Terminating = false,
                             SpecHash = m.StatefulSet!.SpecHash,
                             DesiredHash = m.StatefulSet.DesiredHash,
-                            Fault = "etcd exited with 1",
+                            Problem = "etcd exited with 1",
                         },
                     }
             );
 
     private static EtcdLive Blind(EtcdLive live, bool beyondGrace) =>
-        EtcdModel.Blind(live) with
+        EtcdModel.WithoutMembership(live) with
         {
-            Members = [.. EtcdModel.Blind(live).Members.Select(m => m.Index == 0 ? m : m.Silent(beyondGrace))],
+            Members = [.. EtcdModel.WithoutMembership(live).Members.Select(m => m.Index == 0 ? m : m.AsUnresponsive(beyondGrace))],
         };
 
     private static EtcdLive OutOfReach(EtcdLive live) =>
@@ -1162,7 +1173,7 @@ public sealed class EtcdPlannerTests
     }
 
     private static EtcdLive Removed(EtcdLive live, int index) =>
-        EtcdModel.Elect(
+        EtcdModel.ElectLeader(
             new EtcdModel(Scene.Desired(3), Scene.Hashes).ApplyTo(live, new EtcdStep.RemoveMember(index, live.Members[index].Entry!.Id))
         );
 
@@ -1180,12 +1191,12 @@ public sealed class EtcdPlannerTests
         Assert.Equal("min 3", grown.Shared.DisruptionBudgetHash);
     }
 
-    private sealed record Case(int Size, EtcdLive Live, string Rule, string Answer, string Version = "3.5.16");
+    private sealed record Case(int Size, EtcdLive Live, string Rule, string Expected, string Version = "3.5.16");
 
     /// <summary>Returns a cluster that lost its first member, including the volume, while the second member was still a learner.</summary>
     private static EtcdLive OnlyLearner()
     {
-        var joining = EtcdModel.Blind(
+        var joining = EtcdModel.WithoutMembership(
             Scene.Until(
                 Scene.Desired(3),
                 Scene.Nothing,

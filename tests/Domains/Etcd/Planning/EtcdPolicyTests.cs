@@ -59,13 +59,13 @@ public sealed class EtcdPolicyTests
     {
         var due = Edited(WithRefusedImage, "StatefulSet/orders-0") with
         {
-            AskedSnapshot = "scheduled-20261221-0300.db",
+            RequestedSnapshot = "scheduled-20261221-0300.db",
             Shared = WithRefusedImage.Shared with { ClientServiceHash = null },
         };
 
         var (end, _) = Run(due);
 
-        Assert.Contains("allowed registries: registry.example.com", end.Record!.Scheduled!.Fault, StringComparison.Ordinal);
+        Assert.Contains("allowed registries: registry.example.com", end.Record!.Scheduled!.Error, StringComparison.Ordinal);
         Assert.Equal(WithRefusedImage.Shared, end.Shared);
         Assert.False(Assert.Single(end.Drifts).Reverts);
     }
@@ -91,7 +91,7 @@ public sealed class EtcdPolicyTests
         var live = Scene.Accepting(upgrade, WithRefusedImage, EtcdHashes.Rendered);
         var removal = live.Record! with { Intent = new EtcdIntent.Remove(1, MemberId: 1, RemovalReason.Lost) };
 
-        var violation = new EtcdPolicy(Narrow, Recall(live), live).FindViolation(new EtcdStep.WriteRecord(removal, "remove"));
+        var violation = new EtcdPolicy(Narrow, LoadDesired(live), live).FindViolation(new EtcdStep.WriteRecord(removal, "remove"));
 
         Assert.Contains("allowed registries: registry.example.com", violation?.Message, StringComparison.Ordinal);
     }
@@ -103,7 +103,7 @@ public sealed class EtcdPolicyTests
         Assert.NotNull(end.Members[1].Boot);
 
         var lost = WithRefusedImage.With(1, WithoutSet);
-        Assert.NotNull(new EtcdPolicy(Narrow, Recall(lost), lost).FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true)));
+        Assert.NotNull(new EtcdPolicy(Narrow, LoadDesired(lost), lost).FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true)));
     }
 
     [Theory]
@@ -115,15 +115,15 @@ public sealed class EtcdPolicyTests
         var lost = live.With(1, WithoutSet);
         var restore = new EtcdStep.RestoreMember(1, VoterRole: true);
 
-        Assert.Equal(rule, new EtcdPolicy(Narrow, Recall(lost), lost).FindViolation(restore)?.Rule);
-        Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, Recall(lost), lost).FindViolation(restore));
+        Assert.Equal(rule, new EtcdPolicy(Narrow, LoadDesired(lost), lost).FindViolation(restore)?.Rule);
+        Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, LoadDesired(lost), lost).FindViolation(restore));
         Assert.Equal(live.Shared, Run(live with { Shared = live.Shared with { ClientServiceHash = null } }).Live.Shared);
     }
 
     [Fact]
     public void Disallowed_kind_permits_certificate_renewal_but_not_member_repair()
     {
-        var policy = new EtcdPolicy(new() { Kinds = ["Prometheus"] }, Recall(WithRefusedImage), WithRefusedImage);
+        var policy = new EtcdPolicy(new() { Kinds = ["Prometheus"] }, LoadDesired(WithRefusedImage), WithRefusedImage);
 
         Assert.Null(policy.FindViolation(new EtcdStep.IssueCertificate(new CertificateHolder.Member(1))));
         Assert.Equal("kind-not-allowed", policy.FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true))?.Rule);
@@ -145,17 +145,17 @@ public sealed class EtcdPolicyTests
     public void Recorded_tombstone_cannot_delete_volumes_if_deletion_is_disallowed()
     {
         var live = Scene.AtRestAsRendered(WithDeletion);
-        var dead = Recall(live) with { Tombstone = live.Record!.Incarnation };
+        var dead = LoadDesired(live) with { Tombstone = live.Record!.Incarnation };
         var delete = new EtcdStep.DeleteClaim(0, live.Members[0].Claim!.Uid);
 
         Assert.Equal("deletion-not-allowed", new EtcdPolicy(Narrow, dead, live).FindViolation(delete)?.Rule);
         Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, dead, live).FindViolation(delete));
 
         // Deleting the volume of a replaced member does not count as deleting the cluster's data.
-        Assert.Null(new EtcdPolicy(Narrow, Recall(live), live).FindViolation(delete));
+        Assert.Null(new EtcdPolicy(Narrow, LoadDesired(live), live).FindViolation(delete));
     }
 
-    private static MemberLive WithoutSet(MemberLive member) => member.Silent() with { StatefulSet = null, Pod = null };
+    private static MemberLive WithoutSet(MemberLive member) => member.AsUnresponsive() with { StatefulSet = null, Pod = null };
 
     private static EtcdLive Edited(EtcdLive live, string target) =>
         live with
@@ -163,22 +163,22 @@ public sealed class EtcdPolicyTests
             Drifts = [new DriftFact(target, "spec", DriftClass.Drift, "a", "b", Actor: null, Reverts: true, "reverted")],
         };
 
-    private static EtcdDesired Recall(EtcdLive live) =>
+    private static EtcdDesired LoadDesired(EtcdLive live) =>
         EtcdDesired.FromRecord(Scene.Orders, Allowed.Owner, Allowed.Repository, live.Record!, wasSuspended: false, "incarnation-2")!;
 
     /// <summary>Applies the manifest from the record until no steps remain, and asserts that the policy permits every step.</summary>
     private static (EtcdLive Live, Decision<EtcdStep> Last) Run(EtcdLive live)
     {
-        var recalled = Recall(live);
-        var hashes = EtcdHashes.Rendered.Remembering();
-        var model = new EtcdModel(recalled, hashes);
+        var stored = LoadDesired(live);
+        var hashes = EtcdHashes.Rendered.WithCache();
+        var model = new EtcdModel(stored, hashes);
         for (var pass = 0; pass < 200; pass++)
         {
-            live = new EtcdPolicy(Narrow, recalled, live).MarkRefused(hashes);
-            switch (EtcdPlanner.Decide(recalled, live, hashes).Decision)
+            live = new EtcdPolicy(Narrow, stored, live).MarkRefused(hashes);
+            switch (EtcdPlanner.Decide(stored, live, hashes).Decision)
             {
                 case Decision<EtcdStep>.Act(var step):
-                    Assert.Null(new EtcdPolicy(Narrow, recalled, live).FindViolation(step));
+                    Assert.Null(new EtcdPolicy(Narrow, stored, live).FindViolation(step));
                     live = model.ApplyTo(live, step);
                     break;
                 case Decision<EtcdStep>.Progress:

@@ -55,7 +55,7 @@ public sealed class HibernationTests
 
         Assert.Equal(
             "asked.db",
-            Assert.IsType<EtcdStep.TakeSnapshot>(Step(ready with { AskedSnapshot = "asked.db", Snapshot = null })).File
+            Assert.IsType<EtcdStep.TakeSnapshot>(Step(ready with { RequestedSnapshot = "asked.db", Snapshot = null })).File
         );
 
         static EtcdStep Step(EtcdLive live) => Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Sleeping, live)).Step;
@@ -74,7 +74,7 @@ public sealed class HibernationTests
     [Fact]
     public void Hibernation_plan_reports_an_outage()
     {
-        var plan = EtcdForecast.Unfold(Sleeping, Scene.Running(3));
+        var plan = EtcdForecast.ComputePlan(Sleeping, Scene.Running(3));
 
         Assert.Contains(plan.Steps, step => step.Risk == RiskClass.Outage);
     }
@@ -83,11 +83,11 @@ public sealed class HibernationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Cluster_hibernated_during_a_peer_TLS_migration_resumes_with_the_same_peer_URLs(bool isWayBack)
+    public void Cluster_hibernated_during_a_peer_TLS_migration_resumes_with_the_same_peer_URLs(bool isRollback)
     {
         var plain = Tls(Scene.Desired(3), null);
         var encrypted = Tls(Scene.Desired(3), new() { Clients = TlsMode.Allowed });
-        var (from, to) = isWayBack ? (encrypted, plain) : (plain, encrypted);
+        var (from, to) = isRollback ? (encrypted, plain) : (plain, encrypted);
         var before = Until(from, Scene.Nothing with { Certificates = new() }, _ => false);
         var halfWay = Until(to, before, live => live is { Settled: true, Record.Intent: null } && Addresses(live).Distinct().Count() == 2);
         var addresses = Addresses(halfWay);
@@ -104,25 +104,25 @@ public sealed class HibernationTests
     [Fact]
     public void Certificates_replaced_during_hibernation_are_distributed_before_members_start()
     {
-        var given = new EtcdTls { Certificates = new("members", "operator") };
-        var awake = Until(Tls(Scene.Desired(3), given), Scene.Nothing with { Certificates = new() }, _ => false);
-        var asleep = Until(Tls(Sleeping, given), awake, _ => false);
+        var external = new EtcdTls { Certificates = new("members", "operator") };
+        var awake = Until(Tls(Scene.Desired(3), external), Scene.Nothing with { Certificates = new() }, _ => false);
+        var asleep = Until(Tls(Sleeping, external), awake, _ => false);
         var renewed = asleep with
         {
             Certificates = asleep.Certificates! with
             {
-                GivenToMembers = asleep.Certificates.Members[0] with
+                ProvidedForMembers = asleep.Certificates.Members[0] with
                 {
                     Serial = "2",
                     Names = "*.orders-peers.default.svc,*.orders-peers.default.svc.cluster.local,orders-client.default.svc",
                 },
-                GivenToOperator = asleep.Certificates.Operator! with { Serial = "3" },
+                ProvidedForOperator = asleep.Certificates.Operator! with { Serial = "3" },
             },
         };
 
-        var started = Until(Tls(Scene.Desired(3), given), renewed, live => live.Members.Any(member => member.StatefulSet is not null));
+        var started = Until(Tls(Scene.Desired(3), external), renewed, live => live.Members.Any(member => member.StatefulSet is not null));
 
-        Assert.All(started.Certificates!.Members.Values, one => Assert.Equal("2", one.Serial));
+        Assert.All(started.Certificates!.Members.Values, certificate => Assert.Equal("2", certificate.Serial));
     }
 
     /// <summary>If a rule rejects the version, restore or TLS settings of a manifest, no part of that manifest is applied.</summary>
@@ -142,7 +142,7 @@ public sealed class HibernationTests
 
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Tls(Sleeping, new()), asleep));
 
-        Assert.Equal(EtcdBlockers.ClientsCutOff, refused.By.Kind);
+        Assert.Equal(EtcdBlockers.ClientsCutOff, refused.Cause.Kind);
     }
 
     [Theory]
@@ -213,9 +213,11 @@ public sealed class HibernationTests
     [Fact]
     public void Cluster_with_pending_hibernation_is_not_converged()
     {
-        var unsaid = Scene.Accepting(Sleeping, Scene.Running(3)).With(1, member => member with { Pod = member.Pod! with { Image = null } });
+        var withoutImage = Scene
+            .Accepting(Sleeping, Scene.Running(3))
+            .With(1, member => member with { Pod = member.Pod! with { Image = null } });
 
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Sleeping, unsaid));
+        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Sleeping, withoutImage));
     }
 
     /// <summary>The snapshot became stale while hibernation waited for a maintenance window.</summary>

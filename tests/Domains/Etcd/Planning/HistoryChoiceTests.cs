@@ -25,7 +25,7 @@ public sealed class HistoryChoiceTests
     /// A cluster in which orders-2 was forced into a single-member cluster. The other members exited after orders-2 reported them as
     /// removed.
     /// </summary>
-    private static EtcdLive Forced => Moves.SeenBy(Scene.Running(3), 2, m => m.Silent(beyondGrace: true));
+    private static EtcdLive Forced => Moves.SeenBy(Scene.Running(3), 2, m => m.AsUnresponsive(beyondGrace: true));
 
     [Fact]
     public void Approving_the_majority_history_replaces_the_diverged_member()
@@ -50,7 +50,7 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Plan_for_an_approved_history_includes_the_replacement_member()
     {
-        var plan = EtcdForecast.Unfold(Approved(Annotation(OldVolume, 0)), OldVolume);
+        var plan = EtcdForecast.ComputePlan(Approved(Annotation(OldVolume, 0)), OldVolume);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Contains(plan.Steps, step => step.Sentence.Contains("orders-3", StringComparison.Ordinal));
@@ -98,18 +98,18 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Approved_history_may_be_behind_the_recorded_log_position()
     {
-        var far = OldVolume with { Record = OldVolume.Record! with { Reached = new(9, 9000) } };
+        var far = OldVolume with { Record = OldVolume.Record! with { LastLogPosition = new(9, 9000) } };
         var (_, end) = Carried(Approved(Annotation(far, 1)), far);
 
         Assert.Equal([0, 3, 4], end.Members.Select(m => m.Index));
-        Assert.Equal(new LogPosition(1, 1000), end.Record!.Reached);
+        Assert.Equal(new LogPosition(1, 1000), end.Record!.LastLogPosition);
     }
 
     /// <summary>While the member lists disagree, the operator cannot determine which history the leader's log belongs to.</summary>
     [Fact]
     public void Log_position_is_not_recorded_while_histories_diverge()
     {
-        var forced = Forced with { Record = Forced.Record! with { Reached = null } };
+        var forced = Forced with { Record = Forced.Record! with { LastLogPosition = null } };
 
         Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), forced));
     }
@@ -123,7 +123,7 @@ public sealed class HistoryChoiceTests
         var steps = new List<string>();
         for (var i = 0; i < 10; i++)
         {
-            live = HistoryChoice.Apply(approved, live);
+            live = HistoryChoice.MaskDiscarded(approved, live);
             var decision = Scene.Next(approved, live);
             steps.Add(Brief(decision));
             live = Next(approved, live, decision);
@@ -133,7 +133,7 @@ public sealed class HistoryChoiceTests
         Assert.DoesNotContain(steps, step => step.StartsWith("DeleteClaim", StringComparison.Ordinal));
 
         var back = Scene.Running(3) with { Record = live.Record };
-        var (rest, end) = Carried(approved, back.With(2, m => m.Silent() with { StatefulSet = null, Boot = null, Pod = null }));
+        var (rest, end) = Carried(approved, back.With(2, m => m.AsUnresponsive() with { StatefulSet = null, Boot = null, Pod = null }));
         Assert.Equal(["RemoveMember 2", "DeleteClaim 2"], rest.Where(step => step is "RemoveMember 2" or "DeleteClaim 2"));
         Assert.Equal([0, 1, 3], end.Members.Select(m => m.Index));
     }
@@ -145,15 +145,15 @@ public sealed class HistoryChoiceTests
     public void Members_behind_the_recorded_log_position_cannot_confirm_a_removal()
     {
         var departure = Approved(Annotation(Forced, 0));
-        var behind = Forced with { Record = Forced.Record! with { Reached = new(2, 2420) } };
+        var behind = Forced with { Record = Forced.Record! with { LastLogPosition = new(2, 2420) } };
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(departure, behind));
 
-        Assert.Matches("at Raft index 1000, .* recorded index 2420", blocked.By.Reason);
+        Assert.Matches("at Raft index 1000, .* recorded index 2420", blocked.Cause.Reason);
         Assert.Matches(
             "^Recover the other members\\. If the responding members .* keeps the history of orders-0, orders-1 ",
-            blocked.By.Remediation
+            blocked.Cause.Remediation
         );
-        Assert.Equal(Annotation(Forced, 1), blocked.By.Remediation.Split('"')[1]);
+        Assert.Equal(Annotation(Forced, 1), blocked.Cause.Remediation.Split('"')[1]);
     }
 
     [Fact]
@@ -161,13 +161,13 @@ public sealed class HistoryChoiceTests
     {
         var approved = Approved(Annotation(OldVolume, 0));
         var another = OldVolume.With(0, m => m with { Claim = m.Claim! with { Uid = "another" } });
-        Assert.Equal("two-histories", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(approved, another)).By.Rule);
+        Assert.Equal("two-histories", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(approved, another)).Cause.Rule);
 
         var chosen = Next(approved, OldVolume, Scene.Next(approved, OldVolume));
         Assert.NotNull(chosen.Record!.Discarded);
-        Assert.Same(chosen, HistoryChoice.Apply(Scene.Desired(3), chosen));
-        Assert.Equal("two-histories", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), chosen)).By.Rule);
-        Assert.Empty(HistoryChoice.Apply(approved, chosen).OtherLists);
+        Assert.Same(chosen, HistoryChoice.MaskDiscarded(Scene.Desired(3), chosen));
+        Assert.Equal("two-histories", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), chosen)).Cause.Rule);
+        Assert.Empty(HistoryChoice.MaskDiscarded(approved, chosen).OtherLists);
     }
 
     /// <summary>A user who can edit the record but not the Git repository must not be able to discard a member.</summary>
@@ -177,7 +177,7 @@ public sealed class HistoryChoiceTests
         var three = Scene.Running(3);
         var edited = three with { Record = three.Record! with { Discarded = new([], [new(1, three.Members[1].Claim!.Uid)]) } };
 
-        Assert.Same(edited, HistoryChoice.Apply(Scene.Desired(3), edited));
+        Assert.Same(edited, HistoryChoice.MaskDiscarded(Scene.Desired(3), edited));
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), edited));
         var removing = edited with
         {
@@ -198,15 +198,15 @@ public sealed class HistoryChoiceTests
     public void Cluster_behind_its_recorded_log_position_is_blocked_until_approved(ulong term, ulong index)
     {
         var three = Scene.Running(3);
-        Assert.Equal(new LogPosition(1, 1000), three.Record!.Reached);
-        var older = three with { Record = three.Record with { Reached = new(term, index) } };
+        Assert.Equal(new LogPosition(1, 1000), three.Record!.LastLogPosition);
+        var older = three with { Record = three.Record with { LastLogPosition = new(term, index) } };
 
         Assert.Equal("Progress", Brief(Scene.Next(Scene.Desired(3), older with { Settled = false })));
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(5), older));
-        Assert.Equal("older-history", blocked.By.Rule);
-        var approved = Scene.Desired(5) with { Approvals = [blocked.By.Remediation.Split('"')[1]] };
+        Assert.Equal("older-history", blocked.Cause.Rule);
+        var approved = Scene.Desired(5) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
         Assert.Equal(5, Scene.AtRest(approved, older).Members.Length);
-        Assert.Equal(new LogPosition(1, 1000), Scene.AtRest(approved, older).Record!.Reached);
+        Assert.Equal(new LogPosition(1, 1000), Scene.AtRest(approved, older).Record!.LastLogPosition);
     }
 
     /// <summary>
@@ -220,19 +220,19 @@ public sealed class HistoryChoiceTests
         var live = Scene.Running(3, version: "3.5.32");
         var later = live with
         {
-            Record = live.Record! with { Reached = new(7, 1000) },
+            Record = live.Record! with { LastLogPosition = new(7, 1000) },
             Members =
             [
                 .. live.Members.Select(m =>
                     m with
                     {
-                        Endpoint = new EndpointLive.Reachable(MemberHealth.Status(m)! with { RaftTerm = 7, RaftIndex = 9000 }),
+                        Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { RaftTerm = 7, RaftIndex = 9000 }),
                     }
                 ),
             ],
         };
 
-        Assert.Equal(PlanVerdict.Changes, EtcdForecast.Unfold(Scene.Desired(size, version: "3.5.33"), later, Scene.Hashes).Verdict);
+        Assert.Equal(PlanVerdict.Changes, EtcdForecast.ComputePlan(Scene.Desired(size, version: "3.5.33"), later, Scene.Hashes).Verdict);
     }
 
     /// <summary>
@@ -243,10 +243,10 @@ public sealed class HistoryChoiceTests
     public void Leader_with_an_older_term_is_behind_regardless_of_its_index()
     {
         var far = At(Scene.Running(3), 4002);
-        var behind = far with { Record = far.Record! with { Reached = new(2, 1000) } };
+        var behind = far with { Record = far.Record! with { LastLogPosition = new(2, 1000) } };
 
-        Assert.Equal("older-history", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), behind)).By.Rule);
-        Assert.Equal(PlanVerdict.Waits, EtcdForecast.Unfold(Scene.Desired(5), behind, Scene.Hashes).Verdict);
+        Assert.Equal("older-history", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), behind)).Cause.Rule);
+        Assert.Equal(PlanVerdict.Waits, EtcdForecast.ComputePlan(Scene.Desired(5), behind, Scene.Hashes).Verdict);
     }
 
     [Fact]
@@ -257,7 +257,7 @@ public sealed class HistoryChoiceTests
         var written = Assert.IsType<EtcdStep.WriteRecord>(
             Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), At(three, 4002))).Step
         );
-        Assert.Equal(new LogPosition(1, 4002), written.Record.Reached);
+        Assert.Equal(new LogPosition(1, 4002), written.Record.LastLogPosition);
     }
 
     [Fact]
@@ -297,7 +297,7 @@ public sealed class HistoryChoiceTests
     /// value's zero-based position in the text.
     /// </summary>
     private static string Annotation(EtcdLive live, int which) =>
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live)).By.Remediation.Split('"')[(2 * which) + 1];
+        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live)).Cause.Remediation.Split('"')[(2 * which) + 1];
 
     private static EtcdDesired Approved(string approval) => Scene.Desired(3) with { Approvals = [approval] };
 
@@ -309,7 +309,7 @@ public sealed class HistoryChoiceTests
                 .. live.Members.Select(m =>
                     m with
                     {
-                        Endpoint = new EndpointLive.Reachable(MemberHealth.Status(m)! with { RaftIndex = index }),
+                        Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { RaftIndex = index }),
                     }
                 ),
             ],
@@ -320,7 +320,7 @@ public sealed class HistoryChoiceTests
         var steps = new List<string>();
         for (var i = 0; i < 300; i++)
         {
-            live = HistoryChoice.Apply(desired, live);
+            live = HistoryChoice.MaskDiscarded(desired, live);
             var decision = Scene.Next(desired, live);
             if (decision is Decision<EtcdStep>.Converged)
             {
@@ -348,7 +348,7 @@ public sealed class HistoryChoiceTests
     private static string Brief(Decision<EtcdStep> decision) =>
         decision switch
         {
-            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => $"WriteRecord: {write.Why}",
+            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => $"WriteRecord: {write.Reason}",
             Decision<EtcdStep>.Act { Step: EtcdStep.DeleteMember step } => $"DeleteMember {step.Index}",
             Decision<EtcdStep>.Act { Step: EtcdStep.DeleteClaim step } => $"DeleteClaim {step.Index}",
             Decision<EtcdStep>.Act { Step: EtcdStep.RemoveMember step } => $"RemoveMember {step.Index}",

@@ -14,12 +14,12 @@ public sealed class ImportTests
     private static readonly EtcdDesired Three = Scene.Desired(3).Importing();
 
     /// <summary>The conditions that block an import, each with the expected rule and a fragment of the expected reason.</summary>
-    private static readonly Dictionary<string, (EtcdLive Live, string Rule, string Why)> Hindrances = new()
+    private static readonly Dictionary<string, (EtcdLive Live, string Rule, string Reason)> Hindrances = new()
     {
         ["nobody answers"] = (
             Scene.Nothing with
             {
-                Import = new([]) { Fault = "connection refused" },
+                Import = new([]) { Error = "connection refused" },
             },
             "import-unreachable",
             "connection refused"
@@ -42,14 +42,14 @@ public sealed class ImportTests
             "import-unsuitable",
             "etcd/shop/carts"
         ),
-        ["an alarm"] = (Says(status => status with { Alarms = ["NOSPACE"] }), "import-unsuitable", "NOSPACE alarm"),
-        ["authentication"] = (Says(status => status with { NeedsUser = true }), "import-unsuitable", "authentication enabled"),
+        ["an alarm"] = (WithStatus(status => status with { Alarms = ["NOSPACE"] }), "import-unsuitable", "NOSPACE alarm"),
+        ["authentication"] = (WithStatus(status => status with { NeedsUser = true }), "import-unsuitable", "authentication enabled"),
         ["authentication that tells nothing"] = (
             Scene.Foreign(1).WithForeign(0, m => m with { Endpoint = new EndpointLive.Closed(true) }),
             "import-unsuitable",
             "authentication enabled"
         ),
-        ["more data than the quota"] = (Says(status => status with { DbSizeBytes = 3L << 30 }), "import-unsuitable", "stores 3072Mi"),
+        ["more data than the quota"] = (WithStatus(status => status with { DbSizeBytes = 3L << 30 }), "import-unsuitable", "stores 3072Mi"),
     };
 
     public static TheoryData<string> Cases => [.. Hindrances.Keys];
@@ -58,12 +58,12 @@ public sealed class ImportTests
     [MemberData(nameof(Cases))]
     public void Import_is_blocked_until_all_preconditions_are_met(string hindrance)
     {
-        var (live, rule, why) = Hindrances[hindrance];
+        var (live, rule, reason) = Hindrances[hindrance];
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Three, live));
 
-        Assert.Equal(rule, blocked.By.Rule);
-        Assert.Contains(why, blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Equal(rule, blocked.Cause.Rule);
+        Assert.Contains(reason, blocked.Cause.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class ImportTests
     public void Only_new_member_hands_leadership_back_before_it_restarts()
     {
         var desired = Scene.Desired(1).Importing();
-        var leading = Scene.Until(desired, Scene.Foreign(3), live => EtcdPlanner.Context(desired, live).Leader is not null);
+        var leading = Scene.Until(desired, Scene.Foreign(3), live => EtcdPlanner.CreateContext(desired, live).Leader is not null);
         var changed = desired.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
 
         var restarting = Scene.Until(
@@ -93,7 +93,7 @@ public sealed class ImportTests
             live => Scene.Next(changed, live) is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember }
         );
 
-        Assert.NotNull(EtcdPlanner.Context(changed, restarting).ForeignLeader);
+        Assert.NotNull(EtcdPlanner.CreateContext(changed, restarting).ForeignLeader);
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(changed, Scene.AtRest(changed, restarting)));
     }
 
@@ -106,7 +106,7 @@ public sealed class ImportTests
             Scene.Foreign(3),
             seen => Scene.Next(Three, seen) is Decision<EtcdStep>.Act { Step: EtcdStep.TakeLeadership }
         );
-        var status = MemberHealth.Status(live.Members[2])!;
+        var status = MemberHealth.GetStatus(live.Members[2])!;
         var ahead = live.With(2, m => m with { Endpoint = new EndpointLive.Reachable(status with { RaftIndex = status.RaftIndex + 2 }) });
 
         var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Three, ahead)).Step;
@@ -150,7 +150,7 @@ public sealed class ImportTests
     {
         var start = Steps(Three, Scene.Foreign(2), out _).OfType<EtcdStep.StartMember>().First();
 
-        var boot = EtcdRendering.JoiningBoot(Three.ToTarget(), start.Index, start.InitialCluster, "incarnation-1");
+        var boot = EtcdRendering.RenderJoiningBoot(Three.ToTarget(), start.Index, start.InitialCluster, "incarnation-1");
 
         Assert.Equal(
             "orders-0=http://orders-0-0.orders-peers.default.svc:2380,shop-0=http://shop-0.shop:2380,shop-1=http://shop-1.shop:2380",
@@ -187,8 +187,8 @@ public sealed class ImportTests
 
             Assert.Equal((joining.Membership, joining.Members.Length), (held.Membership, held.Members.Length));
             var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, held));
-            Assert.Equal("import-not-asked", blocked.By.Rule);
-            Assert.Contains(Scene.Shop.Endpoint, blocked.By.Remediation, StringComparison.Ordinal);
+            Assert.Equal("import-not-asked", blocked.Cause.Rule);
+            Assert.Contains(Scene.Shop.Endpoint, blocked.Cause.Remediation, StringComparison.Ordinal);
 
             Steps(Three, held, out var end);
             Assert.Null(end.Record!.Import);
@@ -199,13 +199,13 @@ public sealed class ImportTests
     [Fact]
     public void Import_forged_in_the_record_does_not_open_the_peer_port()
     {
-        var running = Scene.Running(3) with { NetworkPolicy = new(EtcdRendering.NetworkPolicyHash(Scene.Desired(3).ToTarget())) };
+        var running = Scene.Running(3) with { NetworkPolicy = new(EtcdRendering.HashNetworkPolicy(Scene.Desired(3).ToTarget())) };
         var forged = running with
         {
             Record = running.Record! with { Import = new(Scene.Shop, [new(0xf0, "shop-0", "http://shop-0:2380", "http://shop-0:2379")]) },
         };
 
-        Assert.NotNull(PeersAllowed(Scene.Desired(3).InForce(forged)));
+        Assert.NotNull(PeersAllowed(Scene.Desired(3).GetEffectiveTarget(forged)));
         Assert.DoesNotContain(Steps(Scene.Desired(3), forged, out _), step => step is not EtcdStep.WriteRecord);
     }
 
@@ -229,15 +229,15 @@ public sealed class ImportTests
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Three, managed));
 
-        Assert.Equal("import-unsuitable", blocked.By.Rule);
-        Assert.Contains("etcd/shop/carts", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Equal("import-unsuitable", blocked.Cause.Rule);
+        Assert.Contains("etcd/shop/carts", blocked.Cause.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>The pull request plan reports the missing information as a warning and does not block the merge.</summary>
     [Fact]
     public void Plan_for_an_unmerged_import_warns_that_the_source_was_not_queried()
     {
-        var plan = EtcdForecast.Unfold(Three, Scene.Nothing with { Import = new([]) { IsAskedAfterMerge = true } });
+        var plan = EtcdForecast.ComputePlan(Three, Scene.Nothing with { Import = new([]) { IsQueriedAfterMerge = true } });
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Contains(Scene.Shop.Endpoint, Assert.Single(plan.Steps).Sentence, StringComparison.Ordinal);
@@ -248,7 +248,7 @@ public sealed class ImportTests
     public void Tombstone_during_an_import_returns_the_cluster_to_the_source_members()
     {
         var joined = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Count() == 2);
-        joined = EtcdModel.Lead(joined, joined.Voters.First().Entry!.Id);
+        joined = EtcdModel.WithLeaderId(joined, joined.Voters.First().Entry!.Id);
         var undone = Three with { Tombstone = joined.Record!.Incarnation };
 
         var steps = Steps(undone, joined, out var end);
@@ -283,7 +283,7 @@ public sealed class ImportTests
     {
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Three, Scene.Running(3)));
 
-        Assert.Equal("import-into-existing", refused.By.Rule);
+        Assert.Equal("import-into-existing", refused.Cause.Rule);
     }
 
     [Fact]
@@ -291,10 +291,10 @@ public sealed class ImportTests
     {
         var joined = Scene.Until(Three, Scene.Foreign(1), live => live.Voters.Any() && live.Settled);
         var removed = joined with { Membership = joined.Membership!.Without(joined.ForeignVoters[0].Id), Import = new([]) };
-        removed = Scene.AtRest(Three, EtcdModel.Elect(removed));
+        removed = Scene.AtRest(Three, EtcdModel.ElectLeader(removed));
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Three, removed));
-        Assert.Equal("departure-unconfirmed", blocked.By.Rule);
+        Assert.Equal("departure-unconfirmed", blocked.Cause.Rule);
 
         Steps(Three with { Approvals = [RestoreTests.Approval(blocked)] }, removed, out var end);
         Assert.Null(end.Record!.Import);
@@ -335,11 +335,11 @@ public sealed class ImportTests
     {
         var joining = Scene.Until(Three, Scene.Foreign(1), live => live.Record is not null);
 
-        Assert.Null(PeersAllowed(Three.InForce(joining)));
-        Assert.NotNull(PeersAllowed(Three.InForce(Scene.Running(3))));
+        Assert.Null(PeersAllowed(Three.GetEffectiveTarget(joining)));
+        Assert.NotNull(PeersAllowed(Three.GetEffectiveTarget(Scene.Running(3))));
     }
 
-    private static object? PeersAllowed(EtcdTarget desired) => EtcdRendering.NetworkPolicy(desired).Spec.Ingress[0].FromProperty;
+    private static object? PeersAllowed(EtcdTarget desired) => EtcdRendering.RenderNetworkPolicy(desired).Spec.Ingress[0].FromProperty;
 
     private static EtcdLive Listed(Func<MemberEntry, MemberEntry> change) =>
         Scene.Foreign(1) is { Membership: { } list } live
@@ -349,7 +349,7 @@ public sealed class ImportTests
             }
             : throw new InvalidOperationException("It has a list");
 
-    private static EtcdLive Says(Func<EndpointStatus, EndpointStatus> change) =>
+    private static EtcdLive WithStatus(Func<EndpointStatus, EndpointStatus> change) =>
         Scene.Foreign(1).WithForeign(0, m => m with { Endpoint = new EndpointLive.Reachable(change(m.Status!)) });
 
     private static List<EtcdStep> Steps(EtcdDesired desired, EtcdLive live, out EtcdLive end) => RestoreTests.Steps(desired, live, out end);

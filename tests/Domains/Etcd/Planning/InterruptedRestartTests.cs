@@ -18,7 +18,7 @@ public sealed class InterruptedRestartTests
     {
         var desired = Scene.Desired(3).Changed(spec => spec with { Tls = new() });
         var live = Scene.Until(desired, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
-        var target = desired.InForce(live);
+        var target = desired.GetEffectiveTarget(live);
         var former = target with { Transport = target.Transport with { Addresses = target.Transport.Addresses.SetItem(1, false) } };
         var hashes = EtcdHashes.Rendered;
         live = live.With(
@@ -28,17 +28,17 @@ public sealed class InterruptedRestartTests
                 {
                     Pod = member.Pod! with { SpecHash = hashes.StatefulSet(former, 1), DesiredHash = hashes.Desired(former, 1) },
                     Endpoint = isCutOff
-                        ? new EndpointLive.Reachable(MemberHealth.Status(member)! with { LeaderId = 0, LinearizableRead = false })
+                        ? new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 0, LinearizableRead = false })
                         : member.Endpoint,
                 }
         );
-        live = live.With(2, member => isPeerDown ? member.Silent() : member) with
+        live = live.With(2, member => isPeerDown ? member.AsUnresponsive() : member) with
         {
             Record = live.Record! with { Intent = new EtcdIntent.Update(1) },
             Settled = false,
         };
 
-        var next = FailedRestartRules.UpdateFailed(new(desired, live, hashes, QuorumGateChecks.Check));
+        var next = FailedRestartRules.HandleFailedRestart(new(desired, live, hashes, QuorumGateChecks.CheckStep));
 
         Assert.Equal(isRestarted, next is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember { Index: 1 } });
     }
@@ -58,11 +58,11 @@ public sealed class InterruptedRestartTests
                     {
                         StatefulSet = member.StatefulSet! with { Terminating = isSetDeleted },
                         Pod = member.Pod! with { Terminating = isPodDeleted },
-                        Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { Version = "3.5.15" }),
+                        Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = "3.5.15" }),
                     }
             );
 
-        var next = RollingRestartRules.AnotherVersion(new(Scene.Desired(3), live, Scene.Hashes, QuorumGateChecks.Check));
+        var next = RollingRestartRules.CheckRunningVersions(new(Scene.Desired(3), live, Scene.Hashes, QuorumGateChecks.CheckStep));
 
         Assert.Equal(isBlocked, next is Decision<EtcdStep>.Blocked);
     }

@@ -13,11 +13,11 @@ public sealed class LossTests
     [Fact]
     public void Lost_record_is_rebuilt_from_the_running_members()
     {
-        var written = Written(Scene.Next(Scene.Desired(3), Gone(Running)));
+        var written = Written(Scene.Next(Scene.Desired(3), WithDeletedObjects(Running)));
 
-        Assert.Equal(Running.Record! with { Reached = written.Reached }, written);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), Gone(Running) with { Record = written }));
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), Gone(Running) with { Settled = false }));
+        Assert.Equal(Running.Record! with { LastLogPosition = written.LastLogPosition }, written);
+        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), WithDeletedObjects(Running) with { Record = written }));
+        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), WithDeletedObjects(Running) with { Settled = false }));
     }
 
     /// <summary>
@@ -27,10 +27,10 @@ public sealed class LossTests
     public void Manifest_change_is_accepted_only_after_the_record_is_rebuilt()
     {
         var desired = Scene.Desired(5, version: "3.5.30");
-        var written = Written(Scene.Next(desired, Gone(Running)));
+        var written = Written(Scene.Next(desired, WithDeletedObjects(Running)));
 
         Assert.Equal((3, "3.5.16"), (written.Accepted!.Spec.Size, written.Accepted.Spec.Version.ToString()));
-        Assert.True(Written(Scene.Next(desired, Gone(Running) with { Record = written })).SnapshotDue);
+        Assert.True(Written(Scene.Next(desired, WithDeletedObjects(Running) with { Record = written })).SnapshotDue);
     }
 
     /// <summary>Deleting the record does not count as an approval.</summary>
@@ -56,10 +56,10 @@ public sealed class LossTests
         desired = desired with { Source = desired.Source with { BlobId = change, Spec = spec } };
         Assert.Equal(rule, Scene.Next(desired, Running).Blocker?.Rule);
 
-        var written = Written(Scene.Next(desired, Gone(Running)));
+        var written = Written(Scene.Next(desired, WithDeletedObjects(Running)));
 
         Assert.Equal(Running.Record!.Accepted!.Spec, written.Accepted!.Spec);
-        Assert.Equal(rule, Scene.Next(desired, Gone(Running) with { Record = written }).Blocker?.Rule);
+        Assert.Equal(rule, Scene.Next(desired, WithDeletedObjects(Running) with { Record = written }).Blocker?.Rule);
     }
 
     /// <summary>
@@ -67,7 +67,9 @@ public sealed class LossTests
     /// </summary>
     [Fact]
     public void Record_is_not_rebuilt_while_the_auth_state_is_unknown() =>
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), Gone(Tokens(Scene.Running(3))) with { Auth = null }));
+        Assert.IsType<Decision<EtcdStep>.Progress>(
+            Scene.Next(Scene.Desired(3), WithDeletedObjects(Tokens(Scene.Running(3))) with { Auth = null })
+        );
 
     /// <summary>The seed has index 0. The index of a removed member is not reused while any of its objects remain.</summary>
     [Fact]
@@ -75,7 +77,7 @@ public sealed class LossTests
     {
         var later = Tokens(Scene.AtRest(Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped())));
 
-        Assert.Equal(4, Written(Scene.Next(Scene.Desired(3), Gone(later) with { RecordGone = null })).NextIndex);
+        Assert.Equal(4, Written(Scene.Next(Scene.Desired(3), WithDeletedObjects(later) with { DeletedRecord = null })).NextIndex);
     }
 
     /// <summary>The index of a fully removed member is known only from the status in Git or from the operator's memory.</summary>
@@ -100,11 +102,11 @@ public sealed class LossTests
             );
             var uid = live.Record!.Incarnation;
             var next = live.Record.NextIndex;
-            var gone = Gone(Tokens(live));
+            var deleted = WithDeletedObjects(Tokens(live));
 
             var written = fromGit
-                ? Scene.Next(desired with { KnownUid = uid, KnownNextIndex = next }, gone with { RecordGone = null })
-                : Scene.Next(desired, gone);
+                ? Scene.Next(desired with { KnownUid = uid, KnownNextIndex = next }, deleted with { DeletedRecord = null })
+                : Scene.Next(desired, deleted);
 
             Assert.Equal(used.Max() + 1, Written(written).NextIndex);
         }
@@ -120,7 +122,7 @@ public sealed class LossTests
     {
         var desired = Scene.Desired(3) with { KnownUid = uid, KnownNextIndex = next };
 
-        Assert.Equal(3, Written(Scene.Next(desired, Gone(Running) with { RecordGone = null })).NextIndex);
+        Assert.Equal(3, Written(Scene.Next(desired, WithDeletedObjects(Running) with { DeletedRecord = null })).NextIndex);
     }
 
     [Fact]
@@ -128,8 +130,8 @@ public sealed class LossTests
     {
         var unread = Scene.Desired(3) with { StatusUnread = "the remote does not answer" };
 
-        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(unread, Gone(Running) with { RecordGone = null }));
-        Assert.Equal(3, Written(Scene.Next(unread, Gone(Running))).NextIndex);
+        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(unread, WithDeletedObjects(Running) with { DeletedRecord = null }));
+        Assert.Equal(3, Written(Scene.Next(unread, WithDeletedObjects(Running))).NextIndex);
     }
 
     /// <summary>
@@ -140,8 +142,8 @@ public sealed class LossTests
     {
         var sleeping = Scene.Desired(3);
         sleeping = sleeping with { Source = sleeping.Source with { BlobId = "asleep", Spec = sleeping.Spec with { Hibernate = true } } };
-        var gone = Scene.AtRest(sleeping, Scene.Running(3)) with { Record = null, Auth = AuthLive.Untouched };
-        var seen = SeenWalk.See(sleeping, gone);
+        var deleted = Scene.AtRest(sleeping, Scene.Running(3)) with { Record = null, Auth = AuthLive.Untouched };
+        var seen = SeenWalk.See(sleeping, deleted);
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), seen));
         Assert.DoesNotContain("annotation", Scene.Next(sleeping, seen).Blocker!.Remediation, StringComparison.Ordinal);
         var approved = Scene.Desired(3) with { Approvals = [RestoreTests.Approval(refused)], KnownUid = "incarnation-1" };
@@ -150,7 +152,7 @@ public sealed class LossTests
         var ephemeral = Scene.Next(Scene.Desired(3, ephemeral: true) with { Approvals = approved.Approvals }, seen);
         Assert.DoesNotContain("annotation", ephemeral.Blocker!.Remediation, StringComparison.Ordinal);
 
-        var started = SeenWalk.Until(approved, gone, Scene.Hashes, live => live.Record is not null);
+        var started = SeenWalk.Until(approved, deleted, Scene.Hashes, live => live.Record is not null);
         Assert.All(started.Members, member => Assert.False(member.StatefulSet!.VoterRole));
         var end = SeenWalk.Until(approved, started, Scene.Hashes);
 
@@ -166,7 +168,7 @@ public sealed class LossTests
     [InlineData("others-5", null)]
     [InlineData("", null)]
     public void Member_index_is_parsed_from_the_member_name(string name, int? index) =>
-        Assert.Equal(index, new EtcdNames(Scene.Orders).IndexOfMember(name));
+        Assert.Equal(index, new EtcdNames(Scene.Orders).ParseMemberIndex(name));
 
     public static TheoryData<string> Doubts => ["silent", "unlisted", "another list", "an unknown member", "without its StatefulSet"];
 
@@ -174,11 +176,11 @@ public sealed class LossTests
     [MemberData(nameof(Doubts))]
     public void Rebuild_requires_approval_if_the_live_state_is_inconsistent(string doubt)
     {
-        var live = Gone(
+        var live = WithDeletedObjects(
             doubt switch
             {
-                "silent" => Running.With(1, m => m.Silent()),
-                "unlisted" => Running.With(1, m => m.Silent() with { Entry = null }) with
+                "silent" => Running.With(1, m => m.AsUnresponsive()),
+                "unlisted" => Running.With(1, m => m.AsUnresponsive() with { Entry = null }) with
                 {
                     Membership = Running.Membership!.Without(Running.Members[1].Entry!.Id),
                 },
@@ -189,8 +191,8 @@ public sealed class LossTests
         );
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live));
-        Assert.Equal("record-lost", blocked.By.Rule);
-        var approved = Scene.Desired(3) with { Approvals = [blocked.By.Remediation.Split('"')[1]] };
+        Assert.Equal("record-lost", blocked.Cause.Rule);
+        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
         Assert.Equal(Running.Record!.Incarnation, Written(Scene.Next(approved, live)).Incarnation);
         Assert.IsType<Decision<EtcdStep>.Blocked>(
             Scene.Next(approved, live.With(2, m => m with { Claim = m.Claim! with { Uid = "another" } }))
@@ -200,11 +202,11 @@ public sealed class LossTests
     [Fact]
     public void Rebuild_is_rejected_for_mixed_incarnations_or_unresponsive_members()
     {
-        var two = Gone(Running).With(1, m => m with { Boot = m.Boot! with { Token = "another" } });
-        Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), two)).By.Rule);
+        var two = WithDeletedObjects(Running).With(1, m => m with { Boot = m.Boot! with { Token = "another" } });
+        Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), two)).Cause.Rule);
 
-        var blind = EtcdModel.Blind(Gone(Running));
-        Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), blind)).By.Rule);
+        var blind = EtcdModel.WithoutMembership(WithDeletedObjects(Running));
+        Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), blind)).Cause.Rule);
     }
 
     [Fact]
@@ -263,7 +265,7 @@ public sealed class LossTests
             Members = [.. Running.Members.Select(member => member.Wiped())],
         };
 
-        var blocker = Scene.Next(desired, EtcdModel.Blind(live)).Blocker!;
+        var blocker = Scene.Next(desired, EtcdModel.WithoutMembership(live)).Blocker!;
 
         Assert.Equal("nothing-left", blocker.Rule);
         Assert.EndsWith("a new cluster from a.db on PVC backups (spec.restore)", blocker.Remediation, StringComparison.Ordinal);
@@ -278,15 +280,15 @@ public sealed class LossTests
     public void Lost_cluster_is_not_recreated_empty_without_approval(bool fromGit)
     {
         var desired = Scene.Desired(3) with { KnownUid = fromGit ? "uid-1" : null };
-        var live = Scene.Nothing with { RecordGone = fromGit ? null : new("uid-1", 3) };
+        var live = Scene.Nothing with { DeletedRecord = fromGit ? null : new("uid-1", 3) };
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, live));
-        Assert.Equal("cluster-lost", blocked.By.Rule);
-        Assert.Contains("UID uid-1", blocked.By.Reason, StringComparison.Ordinal);
-        var approved = desired with { Approvals = [blocked.By.Remediation.Split('"')[1]] };
+        Assert.Equal("cluster-lost", blocked.Cause.Rule);
+        Assert.Contains("UID uid-1", blocked.Cause.Reason, StringComparison.Ordinal);
+        var approved = desired with { Approvals = [blocked.Cause.Remediation.Split('"')[1]] };
         Assert.IsType<EtcdIntent.Bootstrap>(Written(Scene.Next(approved, live)).Intent);
         Assert.IsType<Decision<EtcdStep>.Blocked>(
-            Scene.Next(approved with { KnownUid = "uid-2" }, live with { RecordGone = fromGit ? null : new("uid-2", 3) })
+            Scene.Next(approved with { KnownUid = "uid-2" }, live with { DeletedRecord = fromGit ? null : new("uid-2", 3) })
         );
     }
 
@@ -307,20 +309,20 @@ public sealed class LossTests
     {
         var live = Running with { Members = [], Membership = null };
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live));
-        Assert.Equal("nothing-left", blocked.By.Rule);
+        Assert.Equal("nothing-left", blocked.Cause.Rule);
 
-        var approved = Scene.Desired(3) with { Approvals = [blocked.By.Remediation.Split('"')[1]], NewIncarnation = "incarnation-2" };
+        var approved = Scene.Desired(3) with { Approvals = [blocked.Cause.Remediation.Split('"')[1]], NewIncarnation = "incarnation-2" };
         var end = Scene.AtRest(approved, live);
         Assert.Equal(("incarnation-2", 3), (end.Record!.Incarnation, end.Members.Length));
     }
 
-    internal static EtcdLive Gone(EtcdLive live) =>
+    internal static EtcdLive WithDeletedObjects(EtcdLive live) =>
         live with
         {
             Record = null,
             Auth = AuthLive.Untouched,
             RecordVersion = null,
-            RecordGone = new(live.Record!.Incarnation, live.Record.NextIndex),
+            DeletedRecord = new(live.Record!.Incarnation, live.Record.NextIndex),
         };
 
     internal static EtcdLive Tokens(EtcdLive live) =>
@@ -336,7 +338,7 @@ public sealed class LossTests
     }
 
     private static string ApprovalFor(EtcdDesired desired) =>
-        Assert.IsType<BlockerFix.Approve>(Assert.Single(Scene.Next(desired, Scene.Nothing).Blocker!.Cures)).Digest;
+        Assert.IsType<BlockerFix.Approve>(Assert.Single(Scene.Next(desired, Scene.Nothing).Blocker!.Fixes)).Digest;
 
     private static Decision<EtcdStep> Approve(EtcdDesired desired, string digest) =>
         Scene.Next(desired with { Approvals = [digest] }, Scene.Nothing);

@@ -46,8 +46,8 @@ public sealed class LostNodeTests
         var digests = Digests(Blocked(Five, lost)).Split(", ");
 
         Assert.Equal(2, digests.Length);
-        var one = Scene.AtRest(Five with { Approvals = [digests[1]] }, lost);
-        Assert.Equal([0, 1, 2, 4], one.Members.Select(m => m.Index));
+        var oneApproved = Scene.AtRest(Five with { Approvals = [digests[1]] }, lost);
+        Assert.Equal([0, 1, 2, 4], oneApproved.Members.Select(m => m.Index));
         Assert.Equal([0, 2, 4, 5, 6], Scene.AtRest(Five with { Approvals = [.. digests] }, lost).Members.Select(m => m.Index));
     }
 
@@ -85,16 +85,18 @@ public sealed class LostNodeTests
     public void Ephemeral_cluster_that_lost_a_majority_is_recreated_after_approval()
     {
         var desired = Scene.Desired(3, ephemeral: true);
-        var gone = EtcdModel.Blind(Scene.Running(3, ephemeral: true).With(1, m => m.Wiped()).With(2, m => m.Wiped()));
-        var blocked = Blocked(desired, gone);
+        var wiped = EtcdModel.WithoutMembership(Scene.Running(3, ephemeral: true).With(1, m => m.Wiped()).With(2, m => m.Wiped()));
+        var blocked = Blocked(desired, wiped);
 
         Assert.Equal("ephemeral-data-gone", blocked.Rule);
-        var after = Scene.AtRest(desired with { Approvals = [Digests(blocked)], NewIncarnation = "incarnation-2" }, gone);
+        var after = Scene.AtRest(desired with { Approvals = [Digests(blocked)], NewIncarnation = "incarnation-2" }, wiped);
         Assert.Equal(("incarnation-2", 3), (after.Record!.Incarnation, after.Voters.Count(MemberHealth.IsHealthyVoter)));
 
         // A member that is only unresponsive may return with its data, so the operator waits for it.
-        var one = EtcdModel.Blind(Scene.Running(3, ephemeral: true).With(1, m => m.Wiped()).With(2, m => m.Silent(true)));
-        Assert.Equal("quorum-lost", Blocked(desired, one).Rule);
+        var oneWiped = EtcdModel.WithoutMembership(
+            Scene.Running(3, ephemeral: true).With(1, m => m.Wiped()).With(2, m => m.AsUnresponsive(true))
+        );
+        Assert.Equal("quorum-lost", Blocked(desired, oneWiped).Rule);
     }
 
     private static EtcdLive Lost(EtcdLive live, params int[] members) =>
@@ -116,7 +118,7 @@ public sealed class LostNodeTests
         );
 
     private static Blocker Blocked(EtcdDesired desired, EtcdLive live) =>
-        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, live)).By;
+        Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, live)).Cause;
 
     private static string Digests(Blocker blocked) => blocked.Remediation.Split('"')[1];
 }

@@ -26,7 +26,11 @@ public sealed class MaintenanceTests
     [Fact]
     public void NOSPACE_recovery_removes_an_unschedulable_learner()
     {
-        var joining = Scene.Until(Scene.Desired(4), Scene.Running(3), now => now.Members.Any(one => one is { Index: 3, Pod: not null }));
+        var joining = Scene.Until(
+            Scene.Desired(4),
+            Scene.Running(3),
+            now => now.Members.Any(member => member is { Index: 3, Pod: not null })
+        );
         var full = Holding(joining, size: 640, inUse: 10, MemberAlarm.NoSpace)
             .With(3, member => member.HeldUp(pod => pod with { Node = null, NodeNotReadyReason = "no node takes its pod" }));
 
@@ -45,13 +49,13 @@ public sealed class MaintenanceTests
     public void Failed_defragmentation_is_reported_and_other_members_still_proceed()
     {
         var full = Holding(Scene.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace)
-            .With(1, member => member with { DefragmentationFault = "no space left on device" });
+            .With(1, member => member with { DefragmentationError = "no space left on device" });
 
         Assert.Equal(["Defragment 2", "Defragment 0"], Steps(full));
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), Scene.AtRest(Scene.Desired(3), full)));
-        Assert.Equal("no-space", blocked.By.Rule);
-        Assert.Contains("failed on orders-1", blocked.By.Reason, StringComparison.Ordinal);
-        Assert.Contains("no space left on device", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Equal("no-space", blocked.Cause.Rule);
+        Assert.Contains("failed on orders-1", blocked.Cause.Reason, StringComparison.Ordinal);
+        Assert.Contains("no space left on device", blocked.Cause.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>The maintenance schedule in the manifest counts as a maintenance window, even for defragmenting the leader.</summary>
@@ -78,7 +82,7 @@ public sealed class MaintenanceTests
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), full));
 
-        Assert.Equal("no-space", blocked.By.Rule);
+        Assert.Equal("no-space", blocked.Cause.Rule);
     }
 
     [Theory]
@@ -107,7 +111,7 @@ public sealed class MaintenanceTests
     [Fact]
     public void Defragmentation_waits_while_a_member_is_down()
     {
-        var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10).With(2, member => member.Silent()) with
+        var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10).With(2, member => member.AsUnresponsive()) with
         {
             MaintenanceDue = Night,
         };
@@ -122,7 +126,7 @@ public sealed class MaintenanceTests
         var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10) with
         {
             MaintenanceDue = Night,
-            AskedSnapshot = "asked.db",
+            RequestedSnapshot = "asked.db",
             Snapshot = new("pod", "asked.db", SnapshotState.UnderWay, Terminating: false),
         };
 
@@ -137,7 +141,7 @@ public sealed class MaintenanceTests
         var live = Scene.AtRest(Maintained, Scene.Nothing);
         live = live with { Record = live.Record! with { Defragmenting = 1 } };
 
-        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Maintained, live.With(1, member => member.Silent())));
+        Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Maintained, live.With(1, member => member.AsUnresponsive())));
         Assert.Null(Scene.AtRest(Maintained, live).Record!.Defragmenting);
     }
 
@@ -163,10 +167,10 @@ public sealed class MaintenanceTests
         record = record with
         {
             Accepted = record.Accepted! with { Spec = record.Accepted.Spec with { Maintenance = new(schedule) } },
-            Maintained = Time(done),
+            LastMaintenance = Time(done),
         };
 
-        Assert.Equal(Time(due), MaintenanceSchedule.Due(record, Time(now)!.Value));
+        Assert.Equal(Time(due), MaintenanceSchedule.FindDueTime(record, Time(now)!.Value));
 
         static DateTimeOffset? Time(string? text) =>
             text is null ? null : DateTimeOffset.Parse(text, System.Globalization.CultureInfo.InvariantCulture);
@@ -188,7 +192,7 @@ public sealed class MaintenanceTests
                 all.With(
                     member.Index,
                     m =>
-                        MemberHealth.Status(m) is { } status
+                        MemberHealth.GetStatus(m) is { } status
                             ? m with
                             {
                                 Endpoint = new EndpointLive.Reachable(

@@ -39,17 +39,17 @@ public sealed class MaintenanceWindowTests
     [InlineData(3, "3.5.33", false)]
     [InlineData(3, "3.5.16", true)]
     [InlineData(5, "3.5.30", true)]
-    public void Commit_during_a_rollout_counts_as_started_only_if_members_already_match_it(int size, string version, bool hasBegun)
+    public void Commit_during_a_rollout_counts_as_started_only_if_members_already_match_it(int size, string version, bool hasStarted)
     {
         var half = Scene.Until(
             Scene.Desired(3, version: "3.5.30"),
             Scene.Running(3),
-            live => live.Record is { HasBegun: true, Intent: null }
+            live => live.Record is { HasStarted: true, Intent: null }
         );
 
         var accepted = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(size, version: version), half)).Step;
 
-        Assert.Equal(hasBegun, Assert.IsType<EtcdStep.WriteRecord>(accepted).Record.HasBegun);
+        Assert.Equal(hasStarted, Assert.IsType<EtcdStep.WriteRecord>(accepted).Record.HasStarted);
     }
 
     /// <summary>Adding members is not disruptive. The new members must run the current version until the window opens.</summary>
@@ -62,8 +62,8 @@ public sealed class MaintenanceWindowTests
         var waiting = WithoutDisruption(desired, before);
 
         Assert.Equal(5, waiting.Voters.Count(MemberHealth.IsHealthyVoter));
-        Assert.All(waiting.Voters, voter => Assert.Equal(new(3, 5, 16), MemberHealth.VersionOf(voter)));
-        Assert.Equal(5, Scene.AtRest(desired, waiting).Voters.Count(voter => MemberHealth.VersionOf(voter) == new EtcdVersion(3, 5, 34)));
+        Assert.All(waiting.Voters, voter => Assert.Equal(new(3, 5, 16), MemberHealth.GetVersion(voter)));
+        Assert.Equal(5, Scene.AtRest(desired, waiting).Voters.Count(voter => MemberHealth.GetVersion(voter) == new EtcdVersion(3, 5, 34)));
     }
 
     /// <summary>
@@ -85,7 +85,7 @@ public sealed class MaintenanceWindowTests
         var accepted = Scene.Accepting(second, last);
         var resumed = accepted with { Record = accepted.Record! with { Intent = last.Record!.Intent, SnapshotDue = false } };
         var overtaken = Scene.Until(second, resumed, live => live.Record is { Intent: null, Waiting.Indexes.Count: 2 });
-        Assert.DoesNotContain(new EtcdVersion(3, 5, 16), overtaken.Voters.Select(MemberHealth.VersionOf));
+        Assert.DoesNotContain(new EtcdVersion(3, 5, 16), overtaken.Voters.Select(MemberHealth.GetVersion));
         var desired = Scene.Desired(3, version: pending);
 
         var repaired = Scene.Until(
@@ -94,7 +94,7 @@ public sealed class MaintenanceWindowTests
             live => live.Voters.Any(voter => voter.Index == 3)
         );
 
-        Assert.Equal(first.Spec.Version, MemberHealth.VersionOf(repaired.Voters.Single(voter => voter.Index == 3)));
+        Assert.Equal(first.Spec.Version, MemberHealth.GetVersion(repaired.Voters.Single(voter => voter.Index == 3)));
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class MaintenanceWindowTests
     {
         var desired = Scene.Desired(3, version: "3.5.34");
         var accepted = Scene.Accepting(desired, Scene.Running(3));
-        var updated = new EtcdModel(desired, Scene.Hashes).Set(desired.ToTarget(), 1, voter: true);
+        var updated = new EtcdModel(desired, Scene.Hashes).CreateStatefulSet(desired.ToTarget(), 1, voter: true);
 
         var stopped = accepted.With(
             1,

@@ -18,10 +18,10 @@ public sealed class NetworkPolicyTests
     public void Policy_is_created_before_the_first_member_and_follows_the_manifest()
     {
         var first = Scene.Until(Scene.Desired(3), Managed, live => live.Members.Length > 0);
-        Assert.Equal(EtcdRendering.NetworkPolicyHash(Scene.Desired(3).ToTarget()), first.NetworkPolicy!.Hash);
+        Assert.Equal(EtcdRendering.HashNetworkPolicy(Scene.Desired(3).ToTarget()), first.NetworkPolicy!.Hash);
 
         var end = Scene.AtRest(For(Shop), Scene.AtRest(Scene.Desired(3), Managed));
-        Assert.Equal(EtcdRendering.NetworkPolicyHash(For(Shop).ToTarget()), end.NetworkPolicy!.Hash);
+        Assert.Equal(EtcdRendering.HashNetworkPolicy(For(Shop).ToTarget()), end.NetworkPolicy!.Hash);
         Assert.NotEqual(first.NetworkPolicy.Hash, end.NetworkPolicy.Hash);
     }
 
@@ -31,14 +31,16 @@ public sealed class NetworkPolicyTests
         var stopped = Scene.Until(For(Shop), Scene.Nothing, live => live.Shared.PeerServiceHash is not null);
 
         Assert.Equal(("network-policy", "network-policies-not-managed"), Rule(For(Shop), stopped));
-        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdPlanner.Next(Scene.Desired(3), Scene.AtRestAsRendered(Scene.Desired(3))));
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdPlanner.DecideNextStep(Scene.Desired(3), Scene.AtRestAsRendered(Scene.Desired(3))));
     }
 
     /// <summary>The policy must allow the connections that the cluster needs and keep other pods away from the peer port.</summary>
     [Fact]
     public void Policy_restricts_the_peer_port_to_members_and_the_client_port_to_allowed_pods()
     {
-        var rules = EtcdRendering.NetworkPolicy(For(Shop).ToTarget()).Spec.Ingress.ToDictionary(rule => rule.Ports.Single().Port.Value);
+        var rules = EtcdRendering
+            .RenderNetworkPolicy(For(Shop).ToTarget())
+            .Spec.Ingress.ToDictionary(rule => rule.Ports.Single().Port.Value);
 
         var peer = Assert.Single(rules["2380"].FromProperty);
         Assert.Equal("orders", Assert.Single(peer.PodSelector.MatchLabels).Value);
@@ -50,7 +52,7 @@ public sealed class NetworkPolicyTests
         Assert.Null(rules["2381"].FromProperty);
         Assert.Null(
             EtcdRendering
-                .NetworkPolicy(Scene.Desired(3).ToTarget())
+                .RenderNetworkPolicy(Scene.Desired(3).ToTarget())
                 .Spec.Ingress.Single(rule => rule.Ports[0].Port.Value == "2379")
                 .FromProperty
         );
@@ -79,7 +81,10 @@ public sealed class NetworkPolicyTests
         Assert.IsType<EtcdStep.ApplyNetworkPolicy>(Assert.Single(steps));
         Assert.Equal("operators", after.NetworkPolicy!.OperatorNamespace);
         Assert.All([before, after], live => Assert.Empty(RestoreTests.Steps(For(Shop), live, out _)));
-        Assert.Equal("operators", Operator(For(Shop).InForce(after)).NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]);
+        Assert.Equal(
+            "operators",
+            Operator(For(Shop).GetEffectiveTarget(after)).NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]
+        );
     }
 
     /// <summary>Each shard can run in its own namespace, and the first shard queries the clusters of all shards.</summary>
@@ -91,12 +96,12 @@ public sealed class NetworkPolicyTests
         var steps = RestoreTests.Steps(For(Shop) with { OperatorNamespace = "" }, ofOne, out var after);
 
         Assert.IsType<EtcdStep.ApplyNetworkPolicy>(Assert.Single(steps));
-        Assert.Null(Operator((For(Shop) with { OperatorNamespace = "" }).InForce(after)).NamespaceSelector.MatchLabels);
+        Assert.Null(Operator((For(Shop) with { OperatorNamespace = "" }).GetEffectiveTarget(after)).NamespaceSelector.MatchLabels);
     }
 
     private static V1NetworkPolicyPeer Operator(EtcdTarget desired) =>
         EtcdRendering
-            .NetworkPolicy(desired)
+            .RenderNetworkPolicy(desired)
             .Spec.Ingress.SelectMany(rule => rule.FromProperty ?? [])
             .Single(peer => peer.PodSelector?.MatchLabels.ContainsKey("app.kubernetes.io/name") == true);
 

@@ -10,24 +10,24 @@ internal static class Observable
 {
     /// <exception cref="ArgumentException">The observer could never produce this state.</exception>
     public static EtcdLive Checked(EtcdLive live) =>
-        FaultOf(live) is { } fault ? throw new ArgumentException($"No observer can say that {fault}", nameof(live)) : live;
+        FindError(live) is { } error ? throw new ArgumentException($"No observer can say that {error}", nameof(live)) : live;
 
-    private static string? FaultOf(EtcdLive live)
+    private static string? FindError(EtcdLive live)
     {
         if (live.MaintenanceDue is { } due && live.Record?.Accepted?.Spec.Maintenance is null)
         {
             return $"maintenance is due at {due:O}: the accepted document has no time for it";
         }
 
-        if (live.MaintenanceDue <= live.Record?.Maintained)
+        if (live.MaintenanceDue <= live.Record?.LastMaintenance)
         {
             return "maintenance is due that is noted in the record";
         }
 
-        return live.Certificates is { Authority: { } authority } ? FaultOf(authority) : null;
+        return live.Certificates is { Authority: { } authority } ? FindError(authority) : null;
     }
 
-    private static string? FaultOf(AuthorityLive authority)
+    private static string? FindError(AuthorityLive authority)
     {
         var keys = authority.Trusted.Keys;
         var bundled = authority.Bundle.Split(AuthorityLive.EndOfCertificate);

@@ -24,7 +24,7 @@ public sealed class PlanGoldenTests
         ["shrink-2-to-1"] = () => (Scene.Desired(1), Scene.Running(2)),
         ["replace-wiped"] = () => (Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped())),
         ["restore-statefulset"] = () =>
-            (Scene.Desired(3), Scene.Running(3).With(1, m => m.Silent() with { StatefulSet = null, Pod = null })),
+            (Scene.Desired(3), Scene.Running(3).With(1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null })),
         ["resume-half-added"] = () =>
             (Scene.Desired(4), Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m.Entry is { IsLearner: true }))),
         ["version-and-size-at-once"] = () => (Scene.Desired(5, version: "3.5.30"), Scene.Running(3)),
@@ -47,7 +47,8 @@ public sealed class PlanGoldenTests
         ["authentication-off"] = () => (Encrypted(null), Scene.AtRest(Encrypted(Users), Scene.Nothing with { Certificates = new() })),
         ["import-1-to-3"] = () => (Scene.Desired(3).Importing(), Scene.Foreign(1)),
         ["import-of-another-version"] = () => (Scene.Desired(3).Importing(), Scene.Foreign(3, "3.5.15")),
-        ["two-silent"] = () => (Scene.Desired(5), Scene.Running(5).With(1, m => m.Silent(true)).With(2, m => m.Silent(true))),
+        ["two-silent"] = () =>
+            (Scene.Desired(5), Scene.Running(5).With(1, m => m.AsUnresponsive(true)).With(2, m => m.AsUnresponsive(true))),
     };
 
     private static EtcdAuth Users =>
@@ -56,13 +57,13 @@ public sealed class PlanGoldenTests
             [
                 new(
                     "billing",
-                    [new(PermissionType.ReadWrite, KeyRange.Below("/billing/")), new(PermissionType.Read, KeyRange.FromKey("/rates"))]
+                    [new(PermissionType.ReadWrite, KeyRange.FromPrefix("/billing/")), new(PermissionType.Read, KeyRange.FromKey("/rates"))]
                 ),
             ]
         );
 
     private static EtcdAuth FewerUsers =>
-        new([new("billing", ["billing"])], [new("billing", [new(PermissionType.ReadWrite, KeyRange.Below("/billing/"))])]);
+        new([new("billing", ["billing"])], [new("billing", [new(PermissionType.ReadWrite, KeyRange.FromPrefix("/billing/"))])]);
 
     private static EtcdDesired Encrypted(EtcdAuth? auth)
     {
@@ -78,7 +79,7 @@ public sealed class PlanGoldenTests
     public void Plan_output_matches_the_golden_file(string name)
     {
         var (desired, live) = Plans[name]();
-        var plan = EtcdForecast.Unfold(desired, live, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(desired, live, Scene.Hashes);
 
         if (name.StartsWith("upgrade-patch", StringComparison.Ordinal))
         {
@@ -99,7 +100,7 @@ public sealed class PlanGoldenTests
         var desired = Scene.Desired(3);
         var hostile = desired with { Source = desired.Source with { Path = "etcd/@root`|<!-- x.yaml" } };
 
-        var comment = PlanMarkdown.Write(EtcdForecast.Unfold(hostile, Scene.Running(3), Scene.Hashes));
+        var comment = PlanMarkdown.Write(EtcdForecast.ComputePlan(hostile, Scene.Running(3), Scene.Hashes));
 
         Assert.DoesNotContain("@root", comment, StringComparison.Ordinal);
         Assert.DoesNotContain("<!--", comment, StringComparison.Ordinal);

@@ -70,7 +70,7 @@ public sealed class ReportModeTests
         );
 
         Assert.All(end.Members, member => Assert.Equal([end.Certificates!.Authority!.KeyId], member.Pod!.Trusted!.Keys));
-        Assert.False(end.Record!.Unreached);
+        Assert.False(end.Record!.IsPartlyApplied);
     }
 
     /// <summary>Members already trust the key, but they reject all connections when their copy of the CA certificate expires.</summary>
@@ -100,7 +100,7 @@ public sealed class ReportModeTests
 
         var before = Assert.Single(live.Members.Select(member => member.StatefulSet!.TrustDigest).Distinct());
         Assert.All(end.Members, member => Assert.NotEqual(before, member.StatefulSet!.TrustDigest));
-        Assert.False(end.Record!.Unreached);
+        Assert.False(end.Record!.IsPartlyApplied);
     }
 
     [Fact]

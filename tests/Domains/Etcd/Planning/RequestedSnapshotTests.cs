@@ -12,58 +12,64 @@ public sealed class RequestedSnapshotTests
 
     private const string Due = "scheduled-20261221-0300.db";
 
-    private static readonly EtcdLive Asked = Scene.Running(3) with { AskedSnapshot = File };
+    private static readonly EtcdLive Requested = Scene.Running(3) with { RequestedSnapshot = File };
 
     [Fact]
     public void Snapshot_is_taken_once_from_a_follower_and_recorded()
     {
-        var taken = Assert.IsType<EtcdStep.TakeSnapshot>(Act(Asked));
+        var taken = Assert.IsType<EtcdStep.TakeSnapshot>(Act(Requested));
         Assert.Equal(File, taken.File);
-        Assert.NotEqual(Asked.Members.Single(member => MemberHealth.Status(member)!.LeaderId == member.Entry!.Id).Index, taken.Index);
+        Assert.NotEqual(
+            Requested.Members.Single(member => MemberHealth.GetStatus(member)!.LeaderId == member.Entry!.Id).Index,
+            taken.Index
+        );
 
         // A snapshot in progress does not block convergence, and the operator does not cancel it.
-        var underWay = Asked with
+        var inProgress = Requested with
         {
             Snapshot = new("pod", File, SnapshotState.UnderWay, Terminating: false),
         };
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), underWay));
+        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), inProgress));
 
         var noted = Assert
-            .IsType<EtcdStep.WriteRecord>(Act(underWay with { Snapshot = underWay.Snapshot with { State = SnapshotState.Verified } }))
+            .IsType<EtcdStep.WriteRecord>(Act(inProgress with { Snapshot = inProgress.Snapshot with { State = SnapshotState.Verified } }))
             .Record;
-        Assert.Equal(new(File, null), noted.Answered);
+        Assert.Equal(new(File, null), noted.LastRequestResult);
         Assert.Equal(File, noted.Snapshot!.File);
-        Assert.IsType<EtcdStep.EndSnapshot>(Act(underWay with { Record = noted }));
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), Asked with { Record = noted }));
+        Assert.IsType<EtcdStep.EndSnapshot>(Act(inProgress with { Record = noted }));
+        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), Requested with { Record = noted }));
     }
 
     [Fact]
     public void Failed_snapshot_is_recorded_and_not_retried()
     {
-        var failed = Asked with { Snapshot = new("pod", File, SnapshotState.Failed, Terminating: false, "save: no space left on device") };
+        var failed = Requested with
+        {
+            Snapshot = new("pod", File, SnapshotState.Failed, Terminating: false, "save: no space left on device"),
+        };
 
         var noted = Assert.IsType<EtcdStep.WriteRecord>(Act(failed)).Record;
 
-        Assert.Equal(new(File, "save: no space left on device"), noted.Answered);
+        Assert.Equal(new(File, "save: no space left on device"), noted.LastRequestResult);
         Assert.Null(noted.Snapshot);
-        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), Asked with { Record = noted }));
+        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), Requested with { Record = noted }));
     }
 
     [Fact]
     public void Scheduled_snapshot_is_recorded_separately_from_manual_snapshots()
     {
-        var begun = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
-        var due = Scene.Running(3) with { AskedSnapshot = Due };
+        var startedAt = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
+        var due = Scene.Running(3) with { RequestedSnapshot = Due };
         Assert.Equal(Due, Assert.IsType<EtcdStep.TakeSnapshot>(Act(due)).File);
 
         var verified = due with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: false) };
         var kept = Assert.IsType<EtcdStep.WriteRecord>(Act(verified)).Record;
-        Assert.Equal((new(begun, begun, null), null), (kept.Scheduled, kept.Answered));
+        Assert.Equal((new(startedAt, startedAt, null), null), (kept.Scheduled, kept.LastRequestResult));
         Assert.IsType<EtcdStep.EndSnapshot>(Act(verified with { Record = kept }));
 
         var failed = due with { Snapshot = new("pod", Due, SnapshotState.Failed, Terminating: false, "save: no space left on device") };
         var noted = Assert.IsType<EtcdStep.WriteRecord>(Act(failed)).Record.Scheduled;
-        Assert.Equal(new(begun, null, "save: no space left on device") { FirstAttempt = begun }, noted);
+        Assert.Equal(new(startedAt, null, "save: no space left on device") { FirstAttempt = startedAt }, noted);
     }
 
     [Fact]
@@ -74,22 +80,22 @@ public sealed class RequestedSnapshotTests
             WaitingReason = "its pod cannot be scheduled",
             CannotStart = true,
         };
-        var due = Scene.Running(3) with { AskedSnapshot = Due, SnapshotClaim = new("claim", Terminating: false) };
+        var due = Scene.Running(3) with { RequestedSnapshot = Due, SnapshotClaim = new("claim", Terminating: false) };
 
         Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), due with { Snapshot = pod with { IsProvisioning = true } }));
-        Assert.Equal(pod.WaitingReason, Assert.IsType<EtcdStep.WriteRecord>(Act(due with { Snapshot = pod })).Record.Scheduled!.Fault);
+        Assert.Equal(pod.WaitingReason, Assert.IsType<EtcdStep.WriteRecord>(Act(due with { Snapshot = pod })).Record.Scheduled!.Error);
     }
 
     [Fact]
     public void Snapshot_request_is_rejected_for_ephemeral_storage()
     {
-        var ephemeral = Scene.Running(3, ephemeral: true) with { AskedSnapshot = File };
+        var ephemeral = Scene.Running(3, ephemeral: true) with { RequestedSnapshot = File };
 
         var step = Assert
             .IsType<Decision<EtcdStep>.Act>(EtcdPlanner.Decide(Scene.Desired(3, ephemeral: true), ephemeral, Scene.Hashes).Decision)
             .Step;
 
-        Assert.Contains("ephemeral", Assert.IsType<EtcdStep.WriteRecord>(step).Record.Answered!.Fault, StringComparison.Ordinal);
+        Assert.Contains("ephemeral", Assert.IsType<EtcdStep.WriteRecord>(step).Record.LastRequestResult!.Error, StringComparison.Ordinal);
     }
 
     /// <summary>A change can remain blocked for weeks.</summary>
@@ -100,17 +106,17 @@ public sealed class RequestedSnapshotTests
     [InlineData("a member without a node")]
     [InlineData("a version that does not run")]
     [InlineData("a version that is waited for")]
-    public void Scheduled_snapshot_is_taken_while_another_change_is_in_progress(string what)
+    public void Scheduled_snapshot_is_taken_while_another_change_is_in_progress(string change)
     {
-        var (desired, live) = Busy(what);
+        var (desired, live) = Busy(change);
         desired = desired with { Source = BackedUp(desired.Source) };
-        live = live with { AskedSnapshot = Due, Record = live.Record! with { Accepted = BackedUp(live.Record.Accepted!) } };
+        live = live with { RequestedSnapshot = Due, Record = live.Record! with { Accepted = BackedUp(live.Record.Accepted!) } };
 
-        var kept = Answered(desired, live);
+        var kept = CompleteSnapshot(desired, live);
 
-        Assert.Null(kept.Record!.Scheduled!.Fault);
+        Assert.Null(kept.Record!.Scheduled!.Error);
         Assert.Equal(live.Record!.Intent ?? kept.Record.Intent, kept.Record.Intent);
-        Assert.Contains(KeptSnapshot.AllOf(kept.Record), snapshot => snapshot.For == "scheduled-20261221-0300");
+        Assert.Contains(KeptSnapshot.ListAll(kept.Record), snapshot => snapshot.Purpose == "scheduled-20261221-0300");
 
         // The snapshot pod must be deleted, because it runs etcd on a full copy of the data.
         Assert.Equal(new EtcdStep.EndSnapshot(kept.Snapshot!.Uid), Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, kept)).Step);
@@ -120,9 +126,9 @@ public sealed class RequestedSnapshotTests
     public void Snapshot_is_not_taken_from_a_restarting_member()
     {
         var (desired, live) = Busy("a restart that does not end");
-        var back = live.With(live.Record!.Intent!.Index, member => member with { Endpoint = Asked.Members[member.Index].Endpoint });
+        var back = live.With(live.Record!.Intent!.Index, member => member with { Endpoint = Requested.Members[member.Index].Endpoint });
 
-        var taken = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, back with { AskedSnapshot = Due })).Step;
+        var taken = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, back with { RequestedSnapshot = Due })).Step;
 
         Assert.NotEqual(live.Record.Intent.Index, Assert.IsType<EtcdStep.TakeSnapshot>(taken).Index);
     }
@@ -132,7 +138,7 @@ public sealed class RequestedSnapshotTests
     public void Upgrade_snapshot_takes_priority_over_a_scheduled_snapshot()
     {
         var (newer, live) = Busy("a version that is waited for");
-        live = live with { AskedSnapshot = Due };
+        live = live with { RequestedSnapshot = Due };
         Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(newer, live));
 
         var verified = live with { Snapshot = live.Snapshot! with { State = SnapshotState.Verified } };
@@ -144,10 +150,10 @@ public sealed class RequestedSnapshotTests
     [Fact]
     public void Only_the_file_being_overwritten_is_removed_from_the_snapshot_list()
     {
-        var live = Asked;
+        var live = Requested;
         for (var turn = 1; turn <= 3; turn++)
         {
-            live = Answered(Scene.Desired(3), live with { AskedSnapshot = $"by-hand-{turn}.db" });
+            live = CompleteSnapshot(Scene.Desired(3), live with { RequestedSnapshot = $"by-hand-{turn}.db" });
         }
 
         Assert.Equal(["snapshot-1.db", "snapshot-2.db"], Files(live));
@@ -156,11 +162,11 @@ public sealed class RequestedSnapshotTests
             Scene.Desired(3),
             live with
             {
-                AskedSnapshot = "by-hand-4.db",
+                RequestedSnapshot = "by-hand-4.db",
             },
             now => now.Snapshot?.File == "by-hand-4.db"
         );
-        Assert.Equal(("snapshot-2.db", "snapshot-1.db"), (taking.Snapshot!.Place, Assert.Single(Files(taking))));
+        Assert.Equal(("snapshot-2.db", "snapshot-1.db"), (taking.Snapshot!.Location, Assert.Single(Files(taking))));
 
         // Lowering the retention count does not delete the extra files, so they remain in the list.
         var more = live with
@@ -170,27 +176,27 @@ public sealed class RequestedSnapshotTests
                 Earlier = new([.. live.Record.Earlier!.Files, new("snapshot-7.db", new(3, 5, 16)) { Claim = "claim-snapshots" }]),
             },
         };
-        var after = Answered(Scene.Desired(3), more with { AskedSnapshot = "by-hand-5.db" });
+        var after = CompleteSnapshot(Scene.Desired(3), more with { RequestedSnapshot = "by-hand-5.db" });
         Assert.Equal(["snapshot-2.db", "snapshot-1.db", "snapshot-7.db"], Files(after));
 
         // A replacement PVC does not contain the snapshots from the deleted PVC.
-        var replaced = Answered(
+        var replaced = CompleteSnapshot(
             Scene.Desired(3),
             after with
             {
                 SnapshotClaim = new("another", Terminating: false),
-                AskedSnapshot = "by-hand-6.db",
+                RequestedSnapshot = "by-hand-6.db",
             }
         );
         Assert.Equal(["snapshot-1.db"], Files(replaced));
 
-        static string[] Files(EtcdLive live) => [.. KeptSnapshot.AllOf(live.Record!).Select(kept => kept.File)];
+        static string[] Files(EtcdLive live) => [.. KeptSnapshot.ListAll(live.Record!).Select(kept => kept.File)];
     }
 
     [Fact]
     public void Snapshot_pod_stuck_in_termination_is_force_deleted()
     {
-        var ending = Asked with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: true) };
+        var ending = Requested with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: true) };
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), ending));
 
         var stuck = ending with { Snapshot = ending.Snapshot with { CannotStart = true } };
@@ -203,7 +209,7 @@ public sealed class RequestedSnapshotTests
     {
         var held = Scene.Running(3) with
         {
-            AskedSnapshot = Due,
+            RequestedSnapshot = Due,
             SnapshotClaim = new("claim", Terminating: false),
             Snapshot = new("pod", Due, SnapshotState.UnderWay, Terminating: false)
             {
@@ -212,14 +218,14 @@ public sealed class RequestedSnapshotTests
             },
         };
         var noted = Assert.IsType<EtcdStep.WriteRecord>(Act(held)).Record;
-        Assert.Equal("no node takes its pod", noted.Scheduled!.Fault);
+        Assert.Equal("no node takes its pod", noted.Scheduled!.Error);
 
-        var approved = Scene.Desired(3) with { Approvals = [new EtcdApprovals(Scene.Orders).ReplaceSnapshotVolume("claim")] };
-        var answered = held with { Record = noted, Snapshot = null };
-        Assert.Equal(new EtcdStep.DeleteSnapshots("claim"), Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, answered)).Step);
-        var kept = Answered(approved, held);
+        var approved = Scene.Desired(3) with { Approvals = [new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim")] };
+        var completed = held with { Record = noted, Snapshot = null };
+        Assert.Equal(new EtcdStep.DeleteSnapshots("claim"), Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, completed)).Step);
+        var kept = CompleteSnapshot(approved, held);
 
-        Assert.Equal((null, "claim-snapshots"), (kept.Record!.Scheduled!.Fault, kept.SnapshotClaim!.Uid));
+        Assert.Equal((null, "claim-snapshots"), (kept.Record!.Scheduled!.Error, kept.SnapshotClaim!.Uid));
     }
 
     private static AcceptedSpec BackedUp(AcceptedSpec source) =>
@@ -229,12 +235,12 @@ public sealed class RequestedSnapshotTests
         };
 
     /// <summary>Returns a three-member cluster with a change that cannot make progress.</summary>
-    private static (EtcdDesired Desired, EtcdLive Live) Busy(string what)
+    private static (EtcdDesired Desired, EtcdLive Live) Busy(string change)
     {
         var running = Scene.Running(3);
         var newer = Scene.Desired(3, version: "3.5.30");
         var waiting = Scene.Until(newer, running, live => live.Snapshot is not null);
-        return what switch
+        return change switch
         {
             "a newcomer that does not start" => (Scene.Desired(5), Until(Scene.Desired(5), live => live.Members.Length == 4)),
             "a member that leaves" => (Scene.Desired(1), Until(Scene.Desired(1), live => live.Record!.Intent is EtcdIntent.Remove)),
@@ -248,21 +254,22 @@ public sealed class RequestedSnapshotTests
                 }
             ),
             "a version that is waited for" => (newer, waiting),
-            _ => throw new ArgumentOutOfRangeException(nameof(what)),
+            _ => throw new ArgumentOutOfRangeException(nameof(change)),
         };
 
         EtcdLive Until(EtcdDesired desired, Predicate<EtcdLive> stop) => Scene.Until(desired, running, live => stop(live));
 
-        static EtcdLive Restarting(EtcdLive live) => live.With(live.Record!.Intent!.Index, member => member.Silent(beyondGrace: true));
+        static EtcdLive Restarting(EtcdLive live) =>
+            live.With(live.Record!.Intent!.Index, member => member.AsUnresponsive(beyondGrace: true));
     }
 
     /// <summary>Runs the planner's steps until the snapshot result is recorded. Only the snapshot advances between steps.</summary>
-    private static EtcdLive Answered(EtcdDesired desired, EtcdLive live)
+    private static EtcdLive CompleteSnapshot(EtcdDesired desired, EtcdLive live)
     {
         var model = new EtcdModel(desired, Scene.Hashes);
         for (var round = 0; round < 20; round++)
         {
-            if (!RequestedSnapshotRules.IsRequested(EtcdPlanner.Context(desired, live)))
+            if (!RequestedSnapshotRules.IsRequested(EtcdPlanner.CreateContext(desired, live)))
             {
                 return live;
             }
@@ -272,7 +279,7 @@ public sealed class RequestedSnapshotTests
                 : EtcdModel.AdvanceSnapshot(live);
         }
 
-        throw new InvalidOperationException($"{live.AskedSnapshot} is not taken: {Scene.Next(desired, live)}");
+        throw new InvalidOperationException($"{live.RequestedSnapshot} is not taken: {Scene.Next(desired, live)}");
     }
 
     private static EtcdStep Act(EtcdLive live) => Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), live)).Step;

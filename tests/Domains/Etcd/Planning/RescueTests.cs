@@ -12,16 +12,16 @@ public sealed class RescueTests
 {
     private static readonly EtcdDesired Three = Scene.Desired(3);
     private static readonly EtcdLive Running = Scene.Running(3);
-    private static readonly EtcdLive Deleted = Damage(Running, VolumeFault.Deleted);
+    private static readonly EtcdLive Deleted = Damage(Running, VolumeProblem.Deleted);
 
     [Theory]
-    [InlineData(1, VolumeFault.Deleted)]
-    [InlineData(2, VolumeFault.Missing)]
-    [InlineData(3, VolumeFault.Lost)]
-    [InlineData(7, VolumeFault.Deleted)]
-    public void Members_are_replaced_after_a_snapshot_and_each_addition_precedes_a_removal(int size, VolumeFault fault)
+    [InlineData(1, VolumeProblem.Deleted)]
+    [InlineData(2, VolumeProblem.Missing)]
+    [InlineData(3, VolumeProblem.Lost)]
+    [InlineData(7, VolumeProblem.Deleted)]
+    public void Members_are_replaced_after_a_snapshot_and_each_addition_precedes_a_removal(int size, VolumeProblem damage)
     {
-        var (steps, end) = Walk(Scene.Desired(size), Damage(Scene.Running(size), fault));
+        var (steps, end) = Walk(Scene.Desired(size), Damage(Scene.Running(size), damage));
 
         Assert.Equal("S" + string.Concat(Enumerable.Repeat("+-", size)), steps);
         Assert.Equal(Enumerable.Range(size, size), end.Members.Select(member => member.Index));
@@ -33,7 +33,7 @@ public sealed class RescueTests
     [Fact]
     public void Plan_counts_only_the_affected_member_as_replaced()
     {
-        var plan = EtcdForecast.Unfold(Three, Running.With(1, member => Damage(member, VolumeFault.Deleted)), Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(Three, Running.With(1, member => Damage(member, VolumeProblem.Deleted)), Scene.Hashes);
 
         Assert.Equal((PlanVerdict.Changes, new PlanSummary(0, 0, 1, 0)), (plan.Verdict, plan.Summary));
     }
@@ -43,7 +43,10 @@ public sealed class RescueTests
     {
         var promoted = Scene.Until(Three, Deleted, live => live.Voters.Count() == 4);
 
-        Assert.Equal([2, 3, 4], new[] { Running, Deleted, promoted }.Select(live => EtcdPlanner.Context(Three, live).MinAvailable ?? 0));
+        Assert.Equal(
+            [2, 3, 4],
+            new[] { Running, Deleted, promoted }.Select(live => EtcdPlanner.CreateContext(Three, live).MinAvailable ?? 0)
+        );
     }
 
     [Theory]
@@ -59,7 +62,7 @@ public sealed class RescueTests
         {
             "failed" => taking with { Snapshot = taking.Snapshot! with { State = SnapshotState.Failed } },
             "unscheduled" => taking with { Snapshot = taking.Snapshot! with { CannotStart = true, WaitingReason = "no node" } },
-            "overdue" => taking with { RescueSnapshotFault = "too slow" },
+            "overdue" => taking with { RescueSnapshotError = "too slow" },
             "PVC terminating" => taking with { SnapshotClaim = taking.SnapshotClaim! with { Terminating = true } },
             _ => taking with { SnapshotClaim = taking.SnapshotClaim! with { IsLost = true } },
         };
@@ -84,7 +87,7 @@ public sealed class RescueTests
             live => live.Snapshot is not null && Scene.Next(Three, live) is not Decision<EtcdStep>.Act
         );
         var pod = taking.Snapshot! with { CannotStart = true, IsProvisioning = true, WaitingReason = "PodInitializing" };
-        var overdue = taking with { Snapshot = pod, RescueSnapshotFault = "too slow" };
+        var overdue = taking with { Snapshot = pod, RescueSnapshotError = "too slow" };
 
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Three, taking with { Snapshot = pod }));
         Assert.NotNull(SnapshotFailure.Find(overdue.Record, NextRecord(overdue)));
@@ -97,7 +100,7 @@ public sealed class RescueTests
         var taking = Scene.Until(Three, Deleted, live => live.Snapshot is not null);
         var pod = taking.Snapshot! with { File = Backup, State = SnapshotState.Verified };
 
-        var record = NextRecord(taking with { AskedSnapshot = Backup, Snapshot = pod });
+        var record = NextRecord(taking with { RequestedSnapshot = Backup, Snapshot = pod });
 
         Assert.True(record.Rescue!.HasSnapshotEnded);
         Assert.Null(SnapshotFailure.Find(taking.Record, record));
@@ -117,13 +120,15 @@ public sealed class RescueTests
     public void Deletion_does_not_wait_for_a_rescue_whose_pods_are_gone()
     {
         var recorded = Scene.Until(Three, Deleted, live => live.Record!.Rescue is not null);
-        var gone = recorded with
+        var deleted = recorded with
         {
             Membership = null,
             Members = [.. recorded.Members.Select(member => member.HeldUp() with { Entry = null, Claim = null })],
         };
 
-        var decision = DeletionRules.Tombstone(EtcdPlanner.Context(Three with { Tombstone = Running.Record!.Incarnation }, gone));
+        var decision = DeletionRules.HandleTombstone(
+            EtcdPlanner.CreateContext(Three with { Tombstone = Running.Record!.Incarnation }, deleted)
+        );
 
         Assert.NotNull(Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(decision).Step).Record.Deleted);
     }
@@ -132,19 +137,19 @@ public sealed class RescueTests
     public void Rescue_is_blocked_if_a_new_member_needs_a_CA_that_the_old_members_do_not_trust()
     {
         var tls = Three.Changed(spec => spec with { Tls = new() });
-        var live = EtcdModel.WithNewAuthority(Scene.AtRestAsRendered(tls), tls.Spec.Tls, former: null);
+        var live = EtcdModel.WithNewAuthority(Scene.AtRestAsRendered(tls), tls.Spec.Tls, formerKeyId: null);
 
         // Without a wildcard, the new member cannot reuse the certificate of another member.
         var named = live.Certificates!.Members.SetItems(
-            live.Certificates.Members.Select(one => KeyValuePair.Create(one.Key, one.Value with { Names = "localhost" }))
+            live.Certificates.Members.Select(pair => KeyValuePair.Create(pair.Key, pair.Value with { Names = "localhost" }))
         );
-        var rescuing = Damage(live, VolumeFault.Deleted) with
+        var rescuing = Damage(live, VolumeProblem.Deleted) with
         {
             Certificates = live.Certificates with { Members = named },
             Record = live.Record! with { Rescue = new(3, "volume-rescue-0.db") { HasSnapshotEnded = true } },
         };
 
-        Assert.Equal("authority-unusable", RescueRules.Replace(EtcdPlanner.Context(tls, rescuing))?.Blocker?.Rule);
+        Assert.Equal("authority-unusable", RescueRules.ReplaceEndangered(EtcdPlanner.CreateContext(tls, rescuing))?.Blocker?.Rule);
     }
 
     [Fact]
@@ -153,17 +158,20 @@ public sealed class RescueTests
         var upgrade = Scene.Desired(3, version: "3.5.30");
         var announced = Scene.Until(upgrade, Running, live => live.Record!.Intent is EtcdIntent.Update);
 
-        var (_, end) = Walk(upgrade, Damage(announced, VolumeFault.Deleted));
+        var (_, end) = Walk(upgrade, Damage(announced, VolumeProblem.Deleted));
 
         Assert.Equal([3, 4, 5], end.Members.Select(member => member.Index));
-        Assert.All(end.Members, member => Assert.Equal(upgrade.Spec.Version, MemberHealth.VersionOf(member)));
+        Assert.All(end.Members, member => Assert.Equal(upgrade.Spec.Version, MemberHealth.GetVersion(member)));
     }
 
     [Fact]
     public void Crashing_member_with_a_deleted_PVC_is_not_restarted_by_a_commit()
     {
-        var crashing = Damage(Scene.Running(1), VolumeFault.Deleted)
-            .With(0, member => member.Silent(beyondGrace: true) with { Pod = member.Pod! with { Ready = false, Fault = "exited" } });
+        var crashing = Damage(Scene.Running(1), VolumeProblem.Deleted)
+            .With(
+                0,
+                member => member.AsUnresponsive(beyondGrace: true) with { Pod = member.Pod! with { Ready = false, Problem = "exited" } }
+            );
         var corrected = Scene.Desired(1).Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
 
         var (_, end) = Walk(corrected, crashing);
@@ -177,7 +185,7 @@ public sealed class RescueTests
         var hibernate = Three.Changed(spec => spec with { Hibernate = true });
         var stopping = Scene.Until(hibernate, Running, live => live.Record!.Hibernates);
 
-        var (_, end) = Walk(hibernate, Damage(stopping, VolumeFault.Deleted));
+        var (_, end) = Walk(hibernate, Damage(stopping, VolumeProblem.Deleted));
 
         Assert.True(end.Record!.Hibernates);
         Assert.Equal([3, 4, 5], end.Members.Where(member => member is { Pod: null, Claim: not null }).Select(member => member.Index));
@@ -234,7 +242,7 @@ public sealed class RescueTests
         Scene
             .Until(
                 Scene.Desired(size),
-                Damage(Scene.Running(size), VolumeFault.Deleted),
+                Damage(Scene.Running(size), VolumeProblem.Deleted),
                 live => live.Members[^1] is { Entry.IsLearner: true, Pod: not null }
             )
             .With(
@@ -277,22 +285,22 @@ public sealed class RescueTests
         return (steps, end);
     }
 
-    internal static EtcdLive Damage(EtcdLive live, VolumeFault fault) =>
+    internal static EtcdLive Damage(EtcdLive live, VolumeProblem damage) =>
         live with
         {
-            Members = [.. live.Members.Select(member => Damage(member, fault))],
+            Members = [.. live.Members.Select(member => Damage(member, damage))],
         };
 
-    private static MemberLive Damage(MemberLive member, VolumeFault fault) =>
+    private static MemberLive Damage(MemberLive member, VolumeProblem damage) =>
         member with
         {
             Claim =
-                fault == VolumeFault.Missing
+                damage == VolumeProblem.Missing
                     ? null
                     : member.Claim! with
                     {
-                        Terminating = fault == VolumeFault.Deleted,
-                        IsLost = fault == VolumeFault.Lost,
+                        Terminating = damage == VolumeProblem.Deleted,
+                        IsLost = damage == VolumeProblem.Lost,
                     },
         };
 }

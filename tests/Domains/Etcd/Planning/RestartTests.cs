@@ -133,7 +133,7 @@ public sealed class RestartTests
     private static string Words(Decision<EtcdStep> decision) =>
         decision switch
         {
-            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => $"record: {write.Why}",
+            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => $"record: {write.Reason}",
             _ => $"{decision}",
         };
 }

@@ -50,7 +50,7 @@ public sealed partial class RestoreTests
 
         var end = Scene.AtRest(desired, kept);
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, end)).By;
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, end)).Cause;
         Assert.Equal("version-downgrade", blocked.Rule);
         Assert.Contains("spec.version to 3.7.1", blocked.Remediation, StringComparison.Ordinal);
         Assert.Null(end.Restore);
@@ -161,12 +161,12 @@ public sealed partial class RestoreTests
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
         var failed = restoring with
         {
-            Restore = restoring.Restore! with { State = SnapshotState.Failed, Fault = "status: snapshot file integrity check failed" },
+            Restore = restoring.Restore! with { State = SnapshotState.Failed, Error = "status: snapshot file integrity check failed" },
         };
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Restoring(1), failed));
-        Assert.Equal("restore-failed", blocked.By.Rule);
-        Assert.Contains("integrity check failed", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Equal("restore-failed", blocked.Cause.Rule);
+        Assert.Contains("integrity check failed", blocked.Cause.Reason, StringComparison.Ordinal);
 
         var other = Restoring(1, new(null, "snapshot-2.db"));
         var steps = Steps(other, failed, out var end);
@@ -193,8 +193,8 @@ public sealed partial class RestoreTests
     {
         var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Restoring(3), running));
-        Assert.Equal("needs-approval", refused.By.Rule);
-        var approved = Restoring(3) with { Approvals = [Digest(refused.By.Remediation)] };
+        Assert.Equal("needs-approval", refused.Cause.Rule);
+        var approved = Restoring(3) with { Approvals = [Digest(refused.Cause.Remediation)] };
 
         var steps = Steps(approved, running, out var end);
 
@@ -210,7 +210,7 @@ public sealed partial class RestoreTests
         Assert.Equal([0, 1, 2], end.FormerVolumes.Select(kept => kept.Index));
         Assert.NotEqual(running.Record!.Incarnation, end.Record!.Incarnation);
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(approved, end));
-        Assert.Contains(EtcdForecast.Unfold(approved, running).Steps, step => step.Risk == RiskClass.Data);
+        Assert.Contains(EtcdForecast.ComputePlan(approved, running).Steps, step => step.Risk == RiskClass.Data);
     }
 
     /// <summary>Snapshot file names rotate, so the file may contain a different snapshot by the time the approval is merged.</summary>
@@ -223,7 +223,7 @@ public sealed partial class RestoreTests
         var then = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
         var approved = desired with { Approvals = [Digest(Reason(desired, Holding(then)))] };
 
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, Holding(then.AddDays(2)))).By;
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, Holding(then.AddDays(2)))).Cause;
 
         Assert.Equal("needs-approval", refused.Rule);
         Assert.Contains("2026-12-23 03:00 UTC", refused.Reason, StringComparison.Ordinal);
@@ -239,7 +239,7 @@ public sealed partial class RestoreTests
 
         EtcdLive Holding(DateTimeOffset taken, EtcdLive? before = null)
         {
-            var kept = new KeptSnapshot("snapshot-1.db", new(3, 5, 16)) { Taken = taken, Claim = Snapshots.Uid };
+            var kept = new KeptSnapshot("snapshot-1.db", new(3, 5, 16)) { TakenAt = taken, Claim = Snapshots.Uid };
             var live = (before ?? Scene.Running(3)) with { SnapshotClaim = Snapshots };
             return claim is null ? live with { Record = live.Record! with { Snapshot = kept } } : live with { KeptElsewhere = kept };
         }
@@ -253,7 +253,7 @@ public sealed partial class RestoreTests
     {
         var opening = Scene
             .Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Pod: not null }])
-            .With(0, member => member.Silent());
+            .With(0, member => member.AsUnresponsive());
         var newer = Restoring(1);
         var storage = (EtcdStorage.Persistent)newer.Spec.Storage;
         newer = newer with
@@ -284,7 +284,7 @@ public sealed partial class RestoreTests
 
         _ = Steps(Scene.Desired(1), restored, out var without);
 
-        Assert.Equal("needs-approval", (Scene.Next(Restoring(1), without) as Decision<EtcdStep>.Refused)?.By.Rule);
+        Assert.Equal("needs-approval", (Scene.Next(Restoring(1), without) as Decision<EtcdStep>.Refused)?.Cause.Rule);
     }
 
     /// <summary>If the incompatibility were detected later, the existing members would already be stopped.</summary>
@@ -293,7 +293,7 @@ public sealed partial class RestoreTests
     [InlineData("networkPolicy", "spec.networkPolicy")]
     [InlineData("version", "etcd 3.5.16, but spec.version is 3.4.37")]
     [InlineData("snapshot", "3.5 cannot use data from etcd 3.6")]
-    public void Incompatible_restore_is_rejected_before_any_member_stops(string change, string said)
+    public void Incompatible_restore_is_rejected_before_any_member_stops(string change, string message)
     {
         var kept = new KeptSnapshot(Backup.File, change == "snapshot" ? new(3, 6, 14) : new(3, 5, 16));
         var running = Scene.Running(3);
@@ -309,7 +309,7 @@ public sealed partial class RestoreTests
 
         var refused = Scene.Next(desired with { Source = desired.Source with { Spec = spec } }, running);
 
-        Assert.Contains(said, Assert.IsType<Decision<EtcdStep>.Refused>(refused).By.Reason, StringComparison.Ordinal);
+        Assert.Contains(message, Assert.IsType<Decision<EtcdStep>.Refused>(refused).Cause.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -323,7 +323,7 @@ public sealed partial class RestoreTests
         var digests = Annotation().Matches(Reason(desired, lost)).Select(match => match.Groups[1].Value).ToArray();
 
         Assert.Equal(4, digests.Distinct().Count());
-        EtcdRestore?[] begun =
+        EtcdRestore?[] started =
         [
             .. digests.Select(digest =>
                 Scene
@@ -338,7 +338,7 @@ public sealed partial class RestoreTests
                 new(null, "shop/orders/2.db") { Store = new("backups") },
                 new(null, "snapshot-7.db"),
             ],
-            begun
+            started
         );
     }
 
@@ -388,14 +388,14 @@ public sealed partial class RestoreTests
     public void Approved_restore_from_another_cluster_continues_without_a_readable_manifest()
     {
         var desired = Restoring(3, new("shop-snapshots", Backup.File));
-        var kept = new KeptSnapshot(Backup.File, new(3, 5, 16)) { Taken = new(2026, 12, 21, 3, 0, 0, TimeSpan.Zero) };
+        var kept = new KeptSnapshot(Backup.File, new(3, 5, 16)) { TakenAt = new(2026, 12, 21, 3, 0, 0, TimeSpan.Zero) };
         var running = Scene.Running(3) with { KeptElsewhere = kept };
         var approved = desired with { Approvals = [Digest(Reason(desired, running))] };
         var restoring = Scene.Until(approved, running, live => live.Restore is not null) with { KeptElsewhere = null };
         var record = restoring.Record!;
-        var remembered = EtcdDesired.FromRecord(Scene.Orders, desired.Owner, desired.Repository, record, wasSuspended: false, "unused")!;
+        var stored = EtcdDesired.FromRecord(Scene.Orders, desired.Owner, desired.Repository, record, wasSuspended: false, "unused")!;
 
-        var steps = Steps(remembered, restoring, out var end);
+        var steps = Steps(stored, restoring, out var end);
 
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteClaim);
         Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
@@ -411,7 +411,7 @@ public sealed partial class RestoreTests
     [InlineData("snapshot-2.db", null)]
     public void Outdated_restored_seed_is_deleted_before_its_volume(string file, string? storageClass)
     {
-        var answering = EtcdModel.Blind(
+        var responsive = EtcdModel.WithoutMembership(
             Scene.Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Endpoint: EndpointLive.Reachable }])
         );
         var newer = Restoring(1, new(null, file));
@@ -421,10 +421,10 @@ public sealed partial class RestoreTests
         {
             Source = newer.Source with { BlobId = "newer", Spec = newer.Spec with { Storage = storage, ImageRepository = image } },
         };
-        var opening = answering.With(0, member => member.Silent());
+        var opening = responsive.With(0, member => member.AsUnresponsive());
         var accepted = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(newer, opening)).Step);
 
-        var steps = Steps(newer, answering with { Record = accepted.Record }, out var end);
+        var steps = Steps(newer, responsive with { Record = accepted.Record }, out var end);
 
         Assert.Equal(
             ["DeleteMember", "DeleteClaim", "RestoreSnapshot", "StartSeed"],
@@ -458,8 +458,8 @@ public sealed partial class RestoreTests
     {
         var lost = WithoutMajority(Scene.Running(3));
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), lost));
-        Assert.Equal("quorum-lost", blocked.By.Rule);
-        var approved = Scene.Desired(3) with { Approvals = [Digest(blocked.By.Remediation)], NewIncarnation = "incarnation-2" };
+        Assert.Equal("quorum-lost", blocked.Cause.Rule);
+        var approved = Scene.Desired(3) with { Approvals = [Digest(blocked.Cause.Remediation)], NewIncarnation = "incarnation-2" };
 
         var steps = Steps(approved, lost, out var end);
 
@@ -480,20 +480,20 @@ public sealed partial class RestoreTests
     [InlineData(true)]
     public void Plan_does_not_assume_that_crashing_members_restore_quorum(bool areRestarting)
     {
-        var justSeen = EtcdModel.Blind(WithoutMajority(Scene.Running(3))).With(1, Crashing).With(2, Crashing);
-        var lost = justSeen.With(1, UnresponsiveMember.ForLong).With(2, UnresponsiveMember.ForLong);
+        var justSeen = EtcdModel.WithoutMembership(WithoutMajority(Scene.Running(3))).With(1, Crashing).With(2, Crashing);
+        var lost = justSeen.With(1, UnresponsiveMember.MakeUnresponsiveForLong).With(2, UnresponsiveMember.MakeUnresponsiveForLong);
         var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
 
         Assert.Equal(
-            EtcdForecast.Unfold(approved, lost, Scene.Hashes).Steps.Length,
-            EtcdForecast.Unfold(approved, justSeen with { Settled = false }, Scene.Hashes).Steps.Length
+            EtcdForecast.ComputePlan(approved, lost, Scene.Hashes).Steps.Length,
+            EtcdForecast.ComputePlan(approved, justSeen with { Settled = false }, Scene.Hashes).Steps.Length
         );
-        Assert.Equal(areRestarting, new EtcdModel(approved, Scene.Hashes).RegainQuorum(justSeen, granted: null) is not null);
+        Assert.Equal(areRestarting, new EtcdModel(approved, Scene.Hashes).RegainQuorum(justSeen, appliedAuth: null) is not null);
 
         MemberLive Crashing(MemberLive member) =>
-            member.Silent() with
+            member.AsUnresponsive() with
             {
-                Pod = member.Pod! with { Ready = false, Fault = "etcd exited with code 1", IsStarting = areRestarting },
+                Pod = member.Pod! with { Ready = false, Problem = "etcd exited with code 1", IsStarting = areRestarting },
             };
     }
 
@@ -501,13 +501,13 @@ public sealed partial class RestoreTests
     public void Approved_recovery_plan_is_the_same_before_and_after_the_grace_period()
     {
         var justSeen = WithoutMajority(Scene.Running(3)).With(1, member => member.Wiped()).With(2, member => member.Wiped());
-        var lost = justSeen.With(1, UnresponsiveMember.ForLong).With(2, UnresponsiveMember.ForLong);
+        var lost = justSeen.With(1, UnresponsiveMember.MakeUnresponsiveForLong).With(2, UnresponsiveMember.MakeUnresponsiveForLong);
         var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
 
-        var plan = EtcdForecast.Unfold(approved, justSeen, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(approved, justSeen, Scene.Hashes);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
-        Assert.Equal(Sentences(EtcdForecast.Unfold(approved, lost, Scene.Hashes)), Sentences(plan));
+        Assert.Equal(Sentences(EtcdForecast.ComputePlan(approved, lost, Scene.Hashes)), Sentences(plan));
 
         static IEnumerable<string> Sentences(PlanForecast plan) => plan.Steps.Select(step => step.Sentence);
     }
@@ -533,7 +533,7 @@ public sealed partial class RestoreTests
         Assert.Equal(new(null, end.Record!.Snapshot!.File), steps.OfType<EtcdStep.RestoreSnapshot>().Single().From);
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteClaim);
         Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
-        Assert.Equal(isFirst ? null : "needs-approval", (Scene.Next(approved, end) as Decision<EtcdStep>.Refused)?.By.Rule);
+        Assert.Equal(isFirst ? null : "needs-approval", (Scene.Next(approved, end) as Decision<EtcdStep>.Refused)?.Cause.Rule);
     }
 
     [Fact]
@@ -543,9 +543,9 @@ public sealed partial class RestoreTests
         var desired = Restoring(3, new(null, "snapshot-7.db"));
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))] };
         var started = Scene.Until(approved, lost, live => live.Members is [{ Index: 3, StatefulSet: not null }]);
-        var silent = started.With(3, member => member.Silent(beyondGrace: true));
+        var unresponsive = started.With(3, member => member.AsUnresponsive(beyondGrace: true));
 
-        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, silent)).By;
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, unresponsive)).Cause;
 
         Assert.Equal("needs-approval", refused.Rule);
         Assert.Contains("orders-3 did not respond", refused.Reason, StringComparison.Ordinal);
@@ -555,7 +555,7 @@ public sealed partial class RestoreTests
                 Approvals = [Digest(refused.Remediation)],
                 NewIncarnation = "incarnation-3",
             },
-            silent,
+            unresponsive,
             out var end
         );
         Assert.Equal("snapshot-7.db", steps.OfType<EtcdStep.RestoreSnapshot>().Single().From.File);
@@ -573,9 +573,9 @@ public sealed partial class RestoreTests
         var desired = Scene.Desired(3, version: version);
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))], NewIncarnation = "incarnation-2" };
 
-        var founded = Scene.Until(approved, lost, live => live.Record is { Incarnation: "incarnation-2", ClusterId: not null });
+        var bootstrapped = Scene.Until(approved, lost, live => live.Record is { Incarnation: "incarnation-2", ClusterId: not null });
 
-        Assert.Equal(isTaken ? version : was, founded.Record!.Accepted!.Spec.Version.ToString());
+        Assert.Equal(isTaken ? version : was, bootstrapped.Record!.Accepted!.Spec.Version.ToString());
     }
 
     [Fact]
@@ -599,7 +599,7 @@ public sealed partial class RestoreTests
     public void Forged_record_cannot_trigger_a_restore_or_deletion()
     {
         var running = Scene.Running(3);
-        var anew = running with { Record = running.Record! with { Deleted = new([], []) { BeginsAnew = true } } };
+        var anew = running with { Record = running.Record! with { Deleted = new([], []) { IsRecreated = true } } };
         var successor = running with
         {
             Record = running.Record! with
@@ -638,13 +638,13 @@ public sealed partial class RestoreTests
     public void Repairs_and_backups_continue_after_a_failed_restore()
     {
         var (approved, failed) = Restored(new(null, "nosuch.db"), SnapshotState.Failed);
-        var broken = failed.With(1, member => member.Wiped()) with { AskedSnapshot = "asked.db", Shared = new(null, null, null) };
+        var broken = failed.With(1, member => member.Wiped()) with { RequestedSnapshot = "asked.db", Shared = new(null, null, null) };
 
         var end = Scene.AtRest(approved, broken);
 
         Assert.Equal([0, 2, 4], end.Voters.Where(MemberHealth.IsHealthyVoter).Select(voter => voter.Index));
         Assert.Equal(failed.Shared, end.Shared);
-        Assert.Equal(new("asked.db", null) { Place = "snapshot-1.db" }, end.Record!.Answered);
+        Assert.Equal(new("asked.db", null) { Path = "snapshot-1.db" }, end.Record!.LastRequestResult);
         Assert.Equal(failed.Record!.Successor, end.Record.Successor);
         Assert.NotNull(end.Members.Single(member => member.Index == 3).Claim);
         Assert.Equal("restore-failed", Scene.Next(approved, end).Blocker?.Rule);
@@ -660,9 +660,9 @@ public sealed partial class RestoreTests
     {
         var (approved, failed) = Restored(Backup, SnapshotState.Failed);
 
-        var end = Scene.AtRest(approved, failed with { AskedSnapshot = "asked.db" });
+        var end = Scene.AtRest(approved, failed with { RequestedSnapshot = "asked.db" });
 
-        Assert.Contains("overwrite snapshot-1.db", end.Record!.Answered!.Fault, StringComparison.Ordinal);
+        Assert.Contains("overwrite snapshot-1.db", end.Record!.LastRequestResult!.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -696,13 +696,13 @@ public sealed partial class RestoreTests
     {
         var from = isOldCopy ? new(null, "copy.db") { Etcd = Scene.Shop } : Backup;
         var (approved, waiting) = Restored(from, SnapshotState.Verified);
-        var live = waiting with { Record = waiting.Record! with { HasBegun = true }, IsRestoreOld = isOldCopy };
+        var live = waiting with { Record = waiting.Record! with { HasStarted = true }, IsRestoreOld = isOldCopy };
 
         var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, live)).Step;
 
         Assert.True(step.Describe(live).IsDisruptive);
         Assert.Equal((false, false), EtcdAdmission.Classify(live, step));
-        Assert.True(EtcdAdmission.Classify(live, new EtcdStep.RemoveFromClientService(0)).HasBegun);
+        Assert.True(EtcdAdmission.Classify(live, new EtcdStep.RemoveFromClientService(0)).HasStarted);
     }
 
     [Theory]
@@ -722,14 +722,14 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("snapshot-9.db", true)]
     [InlineData("snapshot-1.db", false)]
-    public void Approval_prompt_for_an_unknown_file_lists_the_known_snapshots(string file, bool isTold)
+    public void Approval_prompt_for_an_unknown_file_lists_the_known_snapshots(string file, bool isListed)
     {
         var running = Scene.Running(3);
         running = running with { SnapshotClaim = Snapshots, Record = running.Record! with { Snapshot = new(Backup.File, new(3, 5, 16)) } };
 
         var reason = Scene.Next(Restoring(3, new(null, file)), running).Blocker!.Reason;
 
-        Assert.Equal(isTold, reason.Contains($"{file} on that PVC (known snapshots: snapshot-1.db)", StringComparison.Ordinal));
+        Assert.Equal(isListed, reason.Contains($"{file} on that PVC (known snapshots: snapshot-1.db)", StringComparison.Ordinal));
     }
 
     /// <summary>Returns a running cluster with an approved restore whose pod has finished in the given state.</summary>
@@ -743,14 +743,20 @@ public sealed partial class RestoreTests
 
     /// <summary>Returns a three-member cluster in which only the first member responds.</summary>
     internal static EtcdLive WithoutMajority(EtcdLive live) =>
-        live.With(1, member => member.Silent(beyondGrace: true))
-            .With(2, member => member.Silent(beyondGrace: true))
+        live.With(1, member => member.AsUnresponsive(beyondGrace: true))
+            .With(2, member => member.AsUnresponsive(beyondGrace: true))
             .With(
                 0,
                 member =>
                     member with
                     {
-                        Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { LinearizableRead = false, LeaderId = 0 }),
+                        Endpoint = new EndpointLive.Reachable(
+                            MemberHealth.GetStatus(member)! with
+                            {
+                                LinearizableRead = false,
+                                LeaderId = 0,
+                            }
+                        ),
                     }
             ) with
         {
@@ -779,8 +785,8 @@ public sealed partial class RestoreTests
     private static string Remediation(Decision<EtcdStep> decision) =>
         decision switch
         {
-            Decision<EtcdStep>.Refused refused => refused.By.Remediation,
-            Decision<EtcdStep>.Blocked blocked => blocked.By.Remediation,
+            Decision<EtcdStep>.Refused refused => refused.Cause.Remediation,
+            Decision<EtcdStep>.Blocked blocked => blocked.Cause.Remediation,
             _ => throw new InvalidOperationException($"{decision} asks for no approval"),
         };
 

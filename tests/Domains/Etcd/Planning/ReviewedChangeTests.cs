@@ -64,7 +64,7 @@ public sealed class ReviewedChangeTests
         var live = Scene.Running(3);
         var desired = Scene.Desired(3, version: "3.5.30") with
         {
-            Reviewed = PlanReview.Summarize(EtcdForecast.Unfold(Scene.Desired(5), live, Scene.Hashes), Where),
+            Reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(Scene.Desired(5), live, Scene.Hashes), Where),
         };
 
         var write = Assert.IsType<EtcdStep.WriteRecord>(Act(desired, live));
@@ -73,9 +73,9 @@ public sealed class ReviewedChangeTests
         // Simulate a restarted operator that has not read the pull request.
         var (decision, rule) = EtcdPlanner.Decide(desired with { Reviewed = null }, live with { Record = write.Record }, Scene.Hashes);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(decision);
-        Assert.Equal((ReconcileBlockers.WorseThanReviewed.Id, ReconcileBlockers.WorseThanReviewed.Id), (rule, blocked.By.Rule));
-        Assert.Contains("3 restarts instead of 0", blocked.By.Reason, StringComparison.Ordinal);
-        Assert.Contains(Where, blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Equal((ReconcileBlockers.WorseThanReviewed.Id, ReconcileBlockers.WorseThanReviewed.Id), (rule, blocked.Cause.Rule));
+        Assert.Contains("3 restarts instead of 0", blocked.Cause.Reason, StringComparison.Ordinal);
+        Assert.Contains(Where, blocked.Cause.Reason, StringComparison.Ordinal);
         Assert.Equal(
             ReconcileBlockers.WorseThanReviewed.Id,
             EtcdReport.Create(desired, live with { Record = write.Record }, decision, null).Blocker!.Rule
@@ -136,11 +136,11 @@ public sealed class ReviewedChangeTests
     [Fact]
     public void New_outage_is_worse_unless_an_earlier_release_made_the_review()
     {
-        var plan = EtcdForecast.Unfold(Scene.Desired(1, version: "3.5.30"), Scene.Running(1), Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(Scene.Desired(1, version: "3.5.30"), Scene.Running(1), Scene.Hashes);
         var reviewed = PlanReview.Summarize(plan, "pull request 7");
 
-        Assert.Equal("clients would have an outage", PlanReview.WorseThan(reviewed with { HasOutage = false }, plan));
-        Assert.Null(PlanReview.WorseThan(reviewed with { HasOutage = null }, plan));
+        Assert.Equal("clients would have an outage", PlanReview.FindRegression(reviewed with { HasOutage = false }, plan));
+        Assert.Null(PlanReview.FindRegression(reviewed with { HasOutage = null }, plan));
     }
 
     [Fact]
@@ -156,23 +156,23 @@ public sealed class ReviewedChangeTests
     {
         var record = Held(Scene.Running(3), Scene.Desired(3, version: "3.5.30")).Record!;
 
-        var (read, fault) = EtcdRecordJson.Read(
+        var (read, error) = EtcdRecordJson.Read(
             new() { Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Write(record) } }
         );
 
-        Assert.Null(fault);
+        Assert.Null(error);
         Assert.Equal(record.Held, read!.Held);
     }
 
     private static EtcdDesired Reviewed(EtcdDesired desired, EtcdLive at) =>
         desired with
         {
-            Reviewed = PlanReview.Summarize(EtcdForecast.Unfold(desired, at, Scene.Hashes), Where),
+            Reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(desired, at, Scene.Hashes), Where),
         };
 
     private static EtcdLive Held(EtcdLive live, EtcdDesired desired)
     {
-        var reviewed = PlanReview.Summarize(EtcdForecast.Unfold(Scene.Desired(3), live, Scene.Hashes), Where);
+        var reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(Scene.Desired(3), live, Scene.Hashes), Where);
         return live with { Record = live.Record! with { Held = new(desired.Spec, reviewed) } };
     }
 

@@ -11,12 +11,12 @@ public sealed class RiskConditionTests
     private static readonly EtcdLive Running = Scene.Running(3);
 
     [Theory]
-    [InlineData(VolumeFault.Deleted, "VolumeDeleted")]
-    [InlineData(VolumeFault.Missing, "VolumeMissing")]
-    [InlineData(VolumeFault.Lost, "VolumeLost")]
-    public void Faulty_PVC_is_reported_even_while_the_cluster_is_suspended(VolumeFault fault, string reason)
+    [InlineData(VolumeProblem.Deleted, "VolumeDeleted")]
+    [InlineData(VolumeProblem.Missing, "VolumeMissing")]
+    [InlineData(VolumeProblem.Lost, "VolumeLost")]
+    public void Faulty_PVC_is_reported_even_while_the_cluster_is_suspended(VolumeProblem damage, string reason)
     {
-        var report = Report(Scene.Desired(3, suspend: true), RescueTests.Damage(Running, fault));
+        var report = Report(Scene.Desired(3, suspend: true), RescueTests.Damage(Running, damage));
 
         Assert.Equal(reason, report.DataRisk?.Reason);
         Assert.Contains("data-orders-2-0", report.DataRisk!.Message, StringComparison.Ordinal);
@@ -81,14 +81,17 @@ public sealed class RiskConditionTests
     [InlineData("n1/a n2/b /", null, "NodesUnknown", "orders-2")]
     public void Placement_is_reported_without_changing_the_phase(string placement, bool? status, string reason, string text)
     {
-        var places = placement.Split(' ').Select(place => place.Split('/').Select(part => part == "" ? null : part).ToArray()).ToArray();
-        var live = Scene.Running(places.Length);
+        var locations = placement.Split(' ').Select(entry => entry.Split('/').Select(part => part == "" ? null : part).ToArray()).ToArray();
+        var live = Scene.Running(locations.Length);
         live = live with
         {
-            Members = [.. live.Members.Select(m => m with { Pod = m.Pod! with { Node = places[m.Index][0], Zone = places[m.Index][1] } })],
+            Members =
+            [
+                .. live.Members.Select(m => m with { Pod = m.Pod! with { Node = locations[m.Index][0], Zone = locations[m.Index][1] } }),
+            ],
         };
 
-        var report = Report(Scene.Desired(places.Length), live);
+        var report = Report(Scene.Desired(locations.Length), live);
 
         Assert.Equal((status, reason), Find(report, "Spread"));
         Assert.Contains(text, report.Conditions.Single(condition => condition.Type == "Spread").Message, StringComparison.Ordinal);
@@ -102,7 +105,7 @@ public sealed class RiskConditionTests
     [Fact]
     public void Placement_is_not_reported_while_the_membership_changes()
     {
-        Assert.DoesNotContain(Report(Three, RescueTests.Damage(Running, VolumeFault.Missing)).Conditions, IsSpread);
+        Assert.DoesNotContain(Report(Three, RescueTests.Damage(Running, VolumeProblem.Missing)).Conditions, IsSpread);
         Assert.DoesNotContain(Report(Three, Scene.Accepting(Three, Scene.Running(4))).Conditions, IsSpread);
 
         static bool IsSpread(Condition condition) => condition.Type == "Spread";
@@ -111,7 +114,10 @@ public sealed class RiskConditionTests
     [Fact]
     public void Member_that_has_not_responded_since_it_started_is_reported_as_loading()
     {
-        var loading = Running.With(1, member => member.Silent() with { Pod = member.Pod! with { Ready = false, IsStarting = true } });
+        var loading = Running.With(
+            1,
+            member => member.AsUnresponsive() with { Pod = member.Pod! with { Ready = false, IsStarting = true } }
+        );
 
         Assert.Equal("starting and loading the database", Report(Three, loading).Members[1].Detail);
     }

@@ -32,7 +32,7 @@ public sealed class RolloutPolicyTests
         Assert.All(end.Members, member => Assert.StartsWith("newer", member.Pod!.SpecHash, StringComparison.Ordinal));
         Assert.Equal(
             3,
-            EtcdForecast.Unfold(always, Scene.Running(3), Newer).Steps.Count(step => step.Kind == nameof(EtcdStep.UpdateMember))
+            EtcdForecast.ComputePlan(always, Scene.Running(3), Newer).Steps.Count(step => step.Kind == nameof(EtcdStep.UpdateMember))
         );
     }
 
@@ -40,13 +40,13 @@ public sealed class RolloutPolicyTests
     public void Requested_restart_covers_each_member_once_and_the_leader_last()
     {
         var running = Scene.Running(3);
-        var leader = running.Members.Single(member => MemberHealth.Status(member) is { } status && status.LeaderId == status.MemberId);
-        var asked = running with
+        var leader = running.Members.Single(member => MemberHealth.GetStatus(member) is { } status && status.LeaderId == status.MemberId);
+        var requested = running with
         {
             Members = [.. running.Members.Select(member => member with { Pod = member.Pod! with { IsRestartDue = true } })],
         };
 
-        var steps = EtcdForecast.Unfold(Scene.Desired(3), asked, Scene.Hashes).Steps.Where(step => !step.Minor).ToList();
+        var steps = EtcdForecast.ComputePlan(Scene.Desired(3), requested, Scene.Hashes).Steps.Where(step => !step.Minor).ToList();
 
         var restarts = steps.Where(step => step.Kind == nameof(EtcdStep.UpdateMember)).Select(step => step.Subject).ToList();
         Assert.Equal(3, restarts.Count);
@@ -57,11 +57,13 @@ public sealed class RolloutPolicyTests
     [Fact]
     public void Setting_a_default_value_explicitly_restarts_no_members()
     {
-        var said = With(Scene.Desired(3), spec => spec with { Options = new() { SnapshotCount = 10_000 } });
+        var specified = With(Scene.Desired(3), spec => spec with { Options = new() { SnapshotCount = 10_000 } });
 
         Assert.Equal(
             [nameof(EtcdStep.WriteRecord)],
-            EtcdForecast.Unfold(said, Scene.AtRestAsRendered(Scene.Desired(3)), EtcdHashes.Rendered).Steps.Select(step => step.Kind)
+            EtcdForecast
+                .ComputePlan(specified, Scene.AtRestAsRendered(Scene.Desired(3)), EtcdHashes.Rendered)
+                .Steps.Select(step => step.Kind)
         );
     }
 
@@ -127,14 +129,17 @@ public sealed class RolloutPolicyTests
                 }
         );
 
-        Assert.Equal(ofMembers, EtcdRendering.DesiredHash(desired.ToTarget(), 0) != EtcdRendering.DesiredHash(changed.ToTarget(), 0));
+        Assert.Equal(
+            ofMembers,
+            EtcdRendering.HashMemberSettings(desired.ToTarget(), 0) != EtcdRendering.HashMemberSettings(changed.ToTarget(), 0)
+        );
     }
 
     [Fact]
     public void Rendering_difference_is_only_reported_but_a_manual_edit_is_reverted()
     {
-        var rendered = EtcdRendering.StatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
-        var older = EtcdRendering.StatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
+        var rendered = EtcdRendering.RenderStatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
+        var older = EtcdRendering.RenderStatefulSet(Scene.Desired(3).ToTarget(), 0, voter: true);
         older.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = "older";
         older.Spec.Template.Spec.TerminationGracePeriodSeconds = 7;
         older.Metadata.ManagedFields =
@@ -163,12 +168,12 @@ public sealed class RolloutPolicyTests
             },
         ];
 
-        var told = Assert.Single(
+        var reported = Assert.Single(
             ObjectDrift.Compare(rendered, older, sameDesired: true),
             fact => fact.Path.EndsWith("terminationGracePeriodSeconds", StringComparison.Ordinal)
         );
-        Assert.Equal(DriftClass.Intent, told.Class);
-        Assert.Contains("rollout policy is Always", told.Action, StringComparison.Ordinal);
+        Assert.Equal(DriftClass.Intent, reported.Class);
+        Assert.Contains("rollout policy is Always", reported.Action, StringComparison.Ordinal);
         Assert.DoesNotContain(ObjectDrift.Compare(rendered, older, sameDesired: true), fact => fact.Reverts);
 
         older.Spec.Replicas = 0;

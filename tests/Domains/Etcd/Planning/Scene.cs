@@ -112,13 +112,25 @@ internal static class Scene
         ];
         return Nothing with
         {
-            Membership = new(0xf, [.. members.Select(one => new MemberEntry(one.Id, one.Name, one.PeerUrl, IsLearner: false))]),
+            Membership = new(0xf, [.. members.Select(member => new MemberEntry(member.Id, member.Name, member.PeerUrl, IsLearner: false))]),
             Import = new([
-                .. members.Select(one => new ForeignMemberLive(
-                    one,
-                    one.ClientUrls,
+                .. members.Select(member => new ForeignMemberLive(
+                    member,
+                    member.ClientUrls,
                     new EndpointLive.Reachable(
-                        new(0xf, one.Id, First, 1, EtcdModel.FirstLog, EtcdModel.FirstLog, IsLearner: false, true, version, 0, [])
+                        new(
+                            0xf,
+                            member.Id,
+                            First,
+                            1,
+                            EtcdModel.InitialLogIndex,
+                            EtcdModel.InitialLogIndex,
+                            IsLearner: false,
+                            true,
+                            version,
+                            0,
+                            []
+                        )
                     )
                 )),
             ]),
@@ -171,12 +183,12 @@ internal static class Scene
         EtcdPlanner.Decide(desired, Observable.Checked(live), Hashes).Decision;
 
     public static EtcdLive With(this EtcdLive live, int index, Func<MemberLive, MemberLive> change) =>
-        EtcdModel.Change(live, index, change);
+        EtcdModel.ChangeMember(live, index, change);
 
     public static EtcdLive Without(this EtcdLive live, int index) => live with { Members = live.Members.RemoveAll(m => m.Index == index) };
 
     /// <summary>Makes the member unresponsive and marks its pod as not ready.</summary>
-    public static MemberLive Silent(this MemberLive member, bool beyondGrace = false) =>
+    public static MemberLive AsUnresponsive(this MemberLive member, bool beyondGrace = false) =>
         member.OutOfReach(beyondGrace) with
         {
             Pod = member.Pod is { } pod ? pod with { Ready = false } : null,
@@ -195,12 +207,12 @@ internal static class Scene
     public static MemberLive HeldUp(this MemberLive member, Func<PodLive, PodLive>? reason = null) =>
         member with
         {
-            Pod = member.Silent().Pod is { } pod && reason is not null ? reason(pod) : null,
+            Pod = member.AsUnresponsive().Pod is { } pod && reason is not null ? reason(pod) : null,
             Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
         };
 
     public static MemberLive Wiped(this MemberLive member) =>
-        member.Silent() with
+        member.AsUnresponsive() with
         {
             Pod = member.Pod! with { DataLost = true, Ready = false },
         };

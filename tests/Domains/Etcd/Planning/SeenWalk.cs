@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// </summary>
 internal static class SeenWalk
 {
-    private const int MostTurns = 1000;
+    private const int MaxTurns = 1000;
 
     /// <summary>Runs the planner until no work remains or <paramref name="stop"/> returns true, and returns the resulting state.</summary>
     /// <param name="look">A callback that receives each observed state and the planner's decision for it.</param>
@@ -25,7 +25,7 @@ internal static class SeenWalk
     )
     {
         var model = new EtcdModel(desired, hashes);
-        for (var turn = 0; turn < MostTurns; turn++)
+        for (var turn = 0; turn < MaxTurns; turn++)
         {
             var seen = See(desired, live);
             if (stop?.Invoke(seen) == true)
@@ -53,5 +53,5 @@ internal static class SeenWalk
     }
 
     public static EtcdLive See(EtcdDesired desired, EtcdLive live) =>
-        HistoryChoice.Apply(desired, Observable.Checked(EtcdModel.Observed(live)));
+        HistoryChoice.MaskDiscarded(desired, Observable.Checked(EtcdModel.SimulateObservation(live)));
 }

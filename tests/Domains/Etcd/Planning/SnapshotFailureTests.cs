@@ -44,14 +44,14 @@ public sealed class SnapshotFailureTests
     public void Failed_snapshot_produces_one_warning_event(string file, bool hasStarted)
     {
         var cause = hasStarted ? "save: connection refused" : Unscheduled;
-        var live = Fail(Scene.Running(3) with { AskedSnapshot = file }, file, cause, hasStarted);
+        var live = Fail(Scene.Running(3) with { RequestedSnapshot = file }, file, cause, hasStarted);
         var events = new List<ClusterEvent>();
         var history = new ClusterHistory(events.Add, TimeProvider.System);
         var reporter = new DecisionReporter<EtcdStep>(Scene.Orders, history.Add, NullLogger.Instance);
         var write = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), live)).Step);
 
-        reporter.Report(new Decision<EtcdStep>.Act(write), step => step.Describe(live), notYet: "conflict", "commit");
-        reporter.Report(new Decision<EtcdStep>.Act(write), step => step.Describe(live), notYet: null, "commit");
+        reporter.Report(new Decision<EtcdStep>.Act(write), step => step.Describe(live), waitReason: "conflict", "commit");
+        reporter.Report(new Decision<EtcdStep>.Act(write), step => step.Describe(live), waitReason: null, "commit");
         var later = new EtcdStep.WriteRecord(write.Record, "another change");
         reporter.Report(new Decision<EtcdStep>.Act(later), step => step.Describe(live with { Record = write.Record }), null, "next");
 
@@ -69,7 +69,7 @@ public sealed class SnapshotFailureTests
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(newer, Fail(taking, taking.Snapshot!.File!, cause, hasStarted)));
 
-        Assert.Equal(isOffered, OffersReplacement(blocked.By.Remediation));
+        Assert.Equal(isOffered, OffersReplacement(blocked.Cause.Remediation));
     }
 
     [Theory]
@@ -81,7 +81,9 @@ public sealed class SnapshotFailureTests
         var failed = Fail(taking, taking.Snapshot!.File!, cause, hasStarted);
         var write = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, failed)).Step);
 
-        var condition = Assert.Single(SnapshotConditions.Backup(EtcdPlanner.Context(desired, failed with { Record = write.Record })));
+        var condition = Assert.Single(
+            SnapshotConditions.ReportBackup(EtcdPlanner.CreateContext(desired, failed with { Record = write.Record }))
+        );
 
         Assert.Contains(cause, condition.Message, StringComparison.Ordinal);
         Assert.Equal(isOffered, OffersReplacement(condition.Message));
@@ -125,10 +127,13 @@ public sealed class SnapshotFailureTests
 
         foreach (var file in (string[])[Scheduled, "scheduled-20261221-0310.db", "scheduled-20261221-0320.db"])
         {
-            live = Fail(live with { AskedSnapshot = file }, file, "prove: bucket backups: Access Denied", hasStarted: true);
+            live = Fail(live with { RequestedSnapshot = file }, file, "prove: bucket backups: Access Denied", hasStarted: true);
             live = live with { Record = Assert.IsType<EtcdStep.WriteRecord>(NextStep(desired, live)).Record, Snapshot = null };
 
-            Assert.Equal(BackupSchedule.TimeOf(Scheduled), EtcdReport.Create(desired, live, Scene.Next(desired, live), null).Backup?.Due);
+            Assert.Equal(
+                BackupSchedule.ParseStartTime(Scheduled),
+                EtcdReport.Create(desired, live, Scene.Next(desired, live), null).Backup?.Due
+            );
         }
     }
 
@@ -137,9 +142,9 @@ public sealed class SnapshotFailureTests
     {
         var desired = Scene.Desired(3).Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) });
         var waiting = WaitForNode(Scene.Until(desired, Scene.Running(3), live => live.Snapshot is not null));
-        var approved = desired with { Approvals = [new EtcdApprovals(Scene.Orders).ReplaceSnapshotVolume("claim")] };
+        var approved = desired with { Approvals = [new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim")] };
 
-        var condition = Assert.Single(SnapshotConditions.Backup(EtcdPlanner.Context(desired, waiting)));
+        var condition = Assert.Single(SnapshotConditions.ReportBackup(EtcdPlanner.CreateContext(desired, waiting)));
 
         Assert.False(condition.Status);
         Assert.Contains(NodeLost, condition.Message, StringComparison.Ordinal);
@@ -153,7 +158,7 @@ public sealed class SnapshotFailureTests
     {
         var newer = Scene.Desired(3, version: "3.5.30");
         var taking = Scene.Until(newer, Scene.Running(3), live => live.Snapshot is not null);
-        var backup = taking with { AskedSnapshot = Scheduled, Snapshot = taking.Snapshot! with { File = Scheduled } };
+        var backup = taking with { RequestedSnapshot = Scheduled, Snapshot = taking.Snapshot! with { File = Scheduled } };
 
         Assert.Equal("snapshot-cannot-start", Scene.Next(newer, WaitForNode(backup)).Blocker?.Rule);
     }
@@ -185,7 +190,7 @@ public sealed class SnapshotFailureTests
     }
 
     private static bool OffersReplacement(string advice) =>
-        advice.Contains(new EtcdApprovals(Scene.Orders).ReplaceSnapshotVolume("claim"), StringComparison.Ordinal);
+        advice.Contains(new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim"), StringComparison.Ordinal);
 
     private static EtcdLive Fail(EtcdLive live, string file, string cause, bool hasStarted) =>
         live with

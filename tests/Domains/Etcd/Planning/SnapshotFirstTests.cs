@@ -21,7 +21,7 @@ public sealed class SnapshotFirstTests
         var waiting = Waiting(heldUp: false);
         Assert.Contains(NoNode, Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Newer, waiting)).Expected, StringComparison.Ordinal);
 
-        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, Waiting(heldUp: true))).By;
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, Waiting(heldUp: true))).Cause;
 
         Assert.Equal("snapshot-cannot-start", blocked.Rule);
         Assert.Contains(NoNode, blocked.Reason, StringComparison.Ordinal);
@@ -32,7 +32,7 @@ public sealed class SnapshotFirstTests
     {
         var held = Waiting(heldUp: true);
         Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, held));
-        var approved = Newer with { Approvals = [new EtcdApprovals(Scene.Orders).ReplaceSnapshotVolume("claim")] };
+        var approved = Newer with { Approvals = [new EtcdApprovals(Scene.Orders).HashSnapshotVolumeReset("claim")] };
 
         Assert.Equal(new EtcdStep.DeleteSnapshots("claim"), Act(approved, held));
         var going = held with { SnapshotClaim = new("claim", Terminating: true) };
@@ -49,7 +49,7 @@ public sealed class SnapshotFirstTests
     [Theory]
     [InlineData(SnapshotState.Failed, "serve: panic: invalid downgrade", null)]
     [InlineData(SnapshotState.UnderWay, null, "its container is not started: ErrImagePull")]
-    public void Version_that_fails_on_a_copy_of_the_data_is_not_rolled_out(SnapshotState state, string? fault, string? waiting)
+    public void Version_that_fails_on_a_copy_of_the_data_is_not_rolled_out(SnapshotState state, string? error, string? waiting)
     {
         var held = Waiting(heldUp: true);
         var blocked = Assert
@@ -58,21 +58,21 @@ public sealed class SnapshotFirstTests
                     Newer,
                     held with
                     {
-                        Snapshot = held.Snapshot! with { State = state, Fault = fault, WaitingReason = waiting, IsNotServed = true },
+                        Snapshot = held.Snapshot! with { State = state, Error = error, WaitingReason = waiting, IsNotServed = true },
                     }
                 )
             )
-            .By;
+            .Cause;
 
         Assert.Equal("version-does-not-start", blocked.Rule);
-        Assert.Contains(fault ?? waiting!, blocked.Reason, StringComparison.Ordinal);
+        Assert.Contains(error ?? waiting!, blocked.Reason, StringComparison.Ordinal);
 
         var another = held.Snapshot! with
         {
             State = SnapshotState.Verified,
             Served = new(1) { Content = new(new(3, 4, 23), Revision: 7, Keys: 5) },
         };
-        blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, held with { Snapshot = another })).By;
+        blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, held with { Snapshot = another })).Cause;
         Assert.Equal("another-version-answers", blocked.Rule);
         Assert.Contains("etcd 3.4.23, but spec.version is 3.5.30", blocked.Reason, StringComparison.Ordinal);
 
@@ -90,17 +90,17 @@ public sealed class SnapshotFirstTests
     [InlineData(3, null)]
     [InlineData(3, false)]
     [InlineData(3, true)]
-    public void Version_committed_during_a_restart_still_waits_for_a_snapshot(int size, bool? silentForLong)
+    public void Version_committed_during_a_restart_still_waits_for_a_snapshot(int size, bool? isBeyondGrace)
     {
         var restarting = Scene.Until(OfOtherImage(size, "3.5.16"), Scene.Running(size), live => live.Record!.Intent is EtcdIntent.Update);
         var index = restarting.Record!.Intent!.Index;
-        var live = silentForLong is { } isLong ? restarting.With(index, member => member.Silent(isLong)) : restarting;
+        var live = isBeyondGrace is { } isLong ? restarting.With(index, member => member.AsUnresponsive(isLong)) : restarting;
 
         var steps = RestoreTests.Steps(OfOtherImage(size, "3.5.30"), live, out var end);
 
         var taken = steps.FindIndex(step => step is EtcdStep.TakeSnapshot { ServedBy: not null });
         Assert.InRange(taken, 0, steps.FindIndex(step => step is EtcdStep.UpdateMember { To: var to } && to == Newer.Spec.Version) - 1);
-        Assert.All(end.Voters, voter => Assert.Equal(Newer.Spec.Version, MemberHealth.VersionOf(voter)));
+        Assert.All(end.Voters, voter => Assert.Equal(Newer.Spec.Version, MemberHealth.GetVersion(voter)));
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class SnapshotFirstTests
             live =>
                 live.Record!.Intent is { Index: var index } && live.Members[index].Pod is { Image: { } image } && image == Newer.Spec.Image
         );
-        var failed = restarting.With(restarting.Record!.Intent!.Index, member => member.Silent(beyondGrace: true));
+        var failed = restarting.With(restarting.Record!.Intent!.Index, member => member.AsUnresponsive(beyondGrace: true));
 
         Assert.DoesNotContain(RestoreTests.Steps(Scene.Desired(3), failed, out _), step => step is EtcdStep.TakeSnapshot);
     }
@@ -122,20 +122,20 @@ public sealed class SnapshotFirstTests
     {
         var started = Scene.Until(Newer, Scene.Running(3), live => live.Record!.Intent is EtcdIntent.Update);
 
-        var assumptions = EtcdForecast.Unfold(Newer, started, Scene.Hashes).Assumptions;
+        var assumptions = EtcdForecast.ComputePlan(Newer, started, Scene.Hashes).Assumptions;
 
-        Assert.Contains(assumptions, one => one.Contains("restoring snapshot snapshot-1.db", StringComparison.Ordinal));
+        Assert.Contains(assumptions, assumption => assumption.Contains("restoring snapshot snapshot-1.db", StringComparison.Ordinal));
     }
 
     [Fact]
     public void Snapshot_file_names_rotate()
     {
-        var first = KeptSnapshot.FileAfter(null, 2);
-        var second = KeptSnapshot.FileAfter(new(first, Newer.Spec.Version), 2);
+        var first = KeptSnapshot.GetNextFileName(null, 2);
+        var second = KeptSnapshot.GetNextFileName(new(first, Newer.Spec.Version), 2);
 
         Assert.Equal(("snapshot-1.db", "snapshot-2.db"), (first, second));
-        Assert.Equal(first, KeptSnapshot.FileAfter(new(second, Newer.Spec.Version), 2));
-        Assert.Equal(first, KeptSnapshot.FileAfter(new("c0ffee03-before-3.5.30.db", Newer.Spec.Version), 2));
+        Assert.Equal(first, KeptSnapshot.GetNextFileName(new(second, Newer.Spec.Version), 2));
+        Assert.Equal(first, KeptSnapshot.GetNextFileName(new("c0ffee03-before-3.5.30.db", Newer.Spec.Version), 2));
     }
 
     /// <summary>The snapshot became stale while the first restart waited for a maintenance window.</summary>
@@ -151,8 +151,8 @@ public sealed class SnapshotFirstTests
         Assert.IsType<EtcdStep.TakeSnapshot>(steps[1]);
         Assert.Single(steps.OfType<EtcdStep.TakeSnapshot>());
 
-        var begun = Scene.Until(Newer, old, live => live.Record is { HasBegun: true, Intent: null }) with { IsSnapshotOld = true };
-        Assert.Empty(RestoreTests.Steps(Newer, begun, out _).OfType<EtcdStep.TakeSnapshot>());
+        var started = Scene.Until(Newer, old, live => live.Record is { HasStarted: true, Intent: null }) with { IsSnapshotOld = true };
+        Assert.Empty(RestoreTests.Steps(Newer, started, out _).OfType<EtcdStep.TakeSnapshot>());
     }
 
     [Fact]
@@ -193,7 +193,7 @@ public sealed class SnapshotFirstTests
             SnapshotClaim = new("claim", Terminating: false),
             Snapshot = new("pod", "c0ffee03-before-3.5.30.db", SnapshotState.UnderWay, Terminating: false)
             {
-                Place = "snapshot-1.db",
+                Location = "snapshot-1.db",
                 WaitingReason = NoNode,
                 CannotStart = heldUp,
             },

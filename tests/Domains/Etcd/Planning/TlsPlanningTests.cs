@@ -52,11 +52,11 @@ public sealed class TlsPlanningTests
     [Fact]
     public void Client_lockout_is_still_prevented_after_the_record_is_lost()
     {
-        var plain = LossTests.Gone(LossTests.Tokens(AtRest(Desired(3, null), Nothing)));
+        var plain = LossTests.WithDeletedObjects(LossTests.Tokens(AtRest(Desired(3, null), Nothing)));
         var written = Until(Desired(3, new()), plain, live => live.Record is not null);
         Assert.Equal("clients-cut-off", Decide(Desired(3, new()), written).Decision.Blocker?.Rule);
 
-        var encrypted = LossTests.Gone(LossTests.Tokens(AtRest(Desired(3, new()), Nothing)));
+        var encrypted = LossTests.WithDeletedObjects(LossTests.Tokens(AtRest(Desired(3, new()), Nothing)));
         Assert.Equal("record-lost", Decide(Desired(3, null), encrypted).Decision.Blocker?.Rule);
         Assert.Equal(new EtcdTls(), Until(Desired(3, new()), encrypted, live => live.Record is not null).Record!.Accepted!.Spec.Tls);
     }
@@ -66,7 +66,7 @@ public sealed class TlsPlanningTests
     [InlineData(3, 5)]
     public void Scaling_a_TLS_cluster_restarts_no_members(int from, int to)
     {
-        var plan = EtcdForecast.Unfold(Desired(to, new()), AtRest(Desired(from, new()), Nothing));
+        var plan = EtcdForecast.ComputePlan(Desired(to, new()), AtRest(Desired(from, new()), Nothing));
 
         Assert.Equal((to - from, 0), (plan.Summary.Add, plan.Summary.Restart));
         Assert.DoesNotContain(plan.Steps, step => step.Kind is nameof(EtcdStep.UpdateMember) or nameof(EtcdStep.MoveLeader));
@@ -81,7 +81,7 @@ public sealed class TlsPlanningTests
         // The previous CA remains trusted for the configured overlap, because clients still use its certificates.
         var both = AtRest(desired, live);
         Assert.Equal(2, both.Certificates!.Authority!.Trusted.Keys.Count);
-        Assert.All(both.Certificates.Members.Values, one => Assert.Equal(live.Certificates!.Authority!.KeyId, one.Issuer));
+        Assert.All(both.Certificates.Members.Values, leaf => Assert.Equal(live.Certificates!.Authority!.KeyId, leaf.Issuer));
         var rotated = AtRest(
             desired,
             both with
@@ -96,7 +96,7 @@ public sealed class TlsPlanningTests
         var authority = rotated.Certificates!.Authority!;
         Assert.NotEqual(live.Certificates!.Authority!.KeyId, authority.KeyId);
         Assert.Equal((authority.KeyId, null), ($"{authority.Trusted}", authority.Former));
-        Assert.All(rotated.Certificates.Members.Values, one => Assert.Equal(authority.KeyId, one.Issuer));
+        Assert.All(rotated.Certificates.Members.Values, leaf => Assert.Equal(authority.KeyId, leaf.Issuer));
         Assert.All(rotated.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.Trusted}"));
         Assert.IsType<Decision<EtcdStep>.Converged>(Decide(desired, rotated).Decision);
     }
@@ -116,7 +116,10 @@ public sealed class TlsPlanningTests
         var authority = second.Certificates!.Authority!;
         Assert.Equal(overlap is null ? "1" : "2", authority.Rotation);
         Assert.Equal(overlap is null ? $"{before.Trusted}" : authority.KeyId, $"{authority.Trusted}");
-        Assert.All(second.Certificates.Members.Values, one => Assert.Equal(overlap is null ? before.Former : authority.KeyId, one.Issuer));
+        Assert.All(
+            second.Certificates.Members.Values,
+            leaf => Assert.Equal(overlap is null ? before.Former : authority.KeyId, leaf.Issuer)
+        );
     }
 
     /// <summary>
@@ -134,7 +137,7 @@ public sealed class TlsPlanningTests
         var changed = AtRest(issuer, withoutKey);
 
         Assert.Equal([3, 4, 5], changed.Members.Select(member => member.Index));
-        Assert.All(changed.Certificates!.Members.Values, one => Assert.Equal(changed.Certificates.Authority!.KeyId, one.Issuer));
+        Assert.All(changed.Certificates!.Members.Values, leaf => Assert.Equal(changed.Certificates.Authority!.KeyId, leaf.Issuer));
 
         static EtcdDesired Ephemeral(EtcdTls tls)
         {
@@ -176,10 +179,10 @@ public sealed class TlsPlanningTests
     {
         var rotating = new EtcdTls { Rotate = "2026-12-19", Overlap = overlap is { } hours ? TimeSpan.FromHours(hours) : null };
 
-        var plan = EtcdForecast.Unfold(Desired(3, rotating), AtRest(Desired(3, new()), Nothing));
+        var plan = EtcdForecast.ComputePlan(Desired(3, rotating), AtRest(Desired(3, new()), Nothing));
 
         Assert.Equal(restarts, plan.Steps.Count(step => step.Kind == nameof(EtcdStep.UpdateMember)));
-        Assert.Equal(overlap is null, plan.Assumptions.Any(one => one.Contains("new CA within 90d", StringComparison.Ordinal)));
+        Assert.Equal(overlap is null, plan.Assumptions.Any(text => text.Contains("new CA within 90d", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -191,17 +194,17 @@ public sealed class TlsPlanningTests
 
         var authority = changed.Certificates!.Authority!;
         Assert.Equal(authority.KeyId, $"{authority.Trusted}");
-        Assert.All(changed.Certificates.Members.Values, one => Assert.Equal(authority.KeyId, one.Issuer));
+        Assert.All(changed.Certificates.Members.Values, leaf => Assert.Equal(authority.KeyId, leaf.Issuer));
         Assert.All(changed.Members, member => Assert.Equal(authority.KeyId, $"{member.Pod!.Trusted}"));
     }
 
     [Fact]
     public void Cluster_switches_to_external_certificates_and_back()
     {
-        var given = new EtcdTls { Certificates = new("members", "operator"), Overlap = TimeSpan.Zero };
+        var external = new EtcdTls { Certificates = new("members", "operator"), Overlap = TimeSpan.Zero };
 
-        var changed = AtRest(Desired(3, given), AtRest(Desired(3, new()), Nothing));
-        Assert.All(changed.Certificates!.Members.Values, one => Assert.Equal(changed.Certificates.Authority!.KeyId, one.Issuer));
+        var changed = AtRest(Desired(3, external), AtRest(Desired(3, new()), Nothing));
+        Assert.All(changed.Certificates!.Members.Values, leaf => Assert.Equal(changed.Certificates.Authority!.KeyId, leaf.Issuer));
         Assert.Equal(changed.Certificates.Authority!.KeyId, $"{changed.Certificates.Authority.Trusted}");
 
         var back = AtRest(Desired(3, new()), changed);
@@ -212,14 +215,14 @@ public sealed class TlsPlanningTests
     [Fact]
     public void External_certificate_must_cover_every_member_hostname()
     {
-        var given = Desired(3, new() { Certificates = new("members", "operator") });
-        var live = AtRest(given, Nothing);
+        var external = Desired(3, new() { Certificates = new("members", "operator") });
+        var live = AtRest(external, Nothing);
         var missing = live with
         {
             Certificates = live.Certificates! with
             {
                 Members = live.Certificates.Members.Remove(2),
-                GivenToMembers = new(
+                ProvidedForMembers = new(
                     "1",
                     "A0",
                     "*.orders-peers.default.svc,orders-0-0.orders-peers.default.svc.cluster.local,orders-client.default.svc",
@@ -228,7 +231,7 @@ public sealed class TlsPlanningTests
             },
         };
 
-        var (decision, rule) = Decide(given, missing);
+        var (decision, rule) = Decide(external, missing);
 
         Assert.Equal(("certificates", "authority-unusable"), (rule, decision.Blocker?.Rule));
 
@@ -237,15 +240,15 @@ public sealed class TlsPlanningTests
         {
             Certificates = live.Certificates with
             {
-                GivenToMembers = live.Certificates.Members[0] with
+                ProvidedForMembers = live.Certificates.Members[0] with
                 {
                     Serial = "2",
                     Names = "*.orders-peers.default.svc,*.orders-peers.default.svc.cluster.local,orders-client.default.svc",
                 },
-                GivenToOperator = live.Certificates.Operator! with { Serial = "3" },
+                ProvidedForOperator = live.Certificates.Operator! with { Serial = "3" },
             },
         };
-        Assert.All(AtRest(given, renewed).Certificates!.Members.Values, one => Assert.Equal("2", one.Serial));
+        Assert.All(AtRest(external, renewed).Certificates!.Members.Values, leaf => Assert.Equal("2", leaf.Serial));
         Assert.Contains("(missing: orders-2-0.orders-peers.default.svc.cluster.local)", decision.Blocker!.Reason, StringComparison.Ordinal);
     }
 
@@ -253,22 +256,22 @@ public sealed class TlsPlanningTests
     [Fact]
     public void Unusable_external_certificate_does_not_block_member_replacement()
     {
-        var given = Desired(3, new() { Certificates = new("members", "operator") });
-        var live = AtRest(given, Nothing);
+        var external = Desired(3, new() { Certificates = new("members", "operator") });
+        var live = AtRest(external, Nothing);
         var renewed = live with
         {
             Certificates = live.Certificates! with
             {
-                GivenToMembers = live.Certificates.Members[0] with { Serial = "2", Names = "orders-client.default.svc" },
+                ProvidedForMembers = live.Certificates.Members[0] with { Serial = "2", Names = "orders-client.default.svc" },
             },
         };
 
-        Assert.Equal("authority-unusable", Decide(given, renewed).Decision.Blocker?.Rule);
+        Assert.Equal("authority-unusable", Decide(external, renewed).Decision.Blocker?.Rule);
         Assert.Equal(("replace-wiped", null), Rule(renewed.With(1, member => member.Wiped())));
-        var suspended = given with { Source = given.Source with { Spec = given.Spec with { Suspend = true } } };
+        var suspended = external with { Source = external.Source with { Spec = external.Spec with { Suspend = true } } };
         Assert.IsNotType<EtcdStep.IssueCertificate>((Decide(suspended, renewed).Decision as Decision<EtcdStep>.Act)?.Step);
 
-        (string, string?) Rule(EtcdLive now) => Decide(given, now) is var (decision, rule) ? (rule, decision.Blocker?.Rule) : default;
+        (string, string?) Rule(EtcdLive now) => Decide(external, now) is var (decision, rule) ? (rule, decision.Blocker?.Rule) : default;
     }
 
     [Fact]
@@ -277,13 +280,13 @@ public sealed class TlsPlanningTests
         var live = AtRest(Desired(3, new()), Nothing);
         var lost = live with
         {
-            Certificates = live.Certificates! with { Authority = live.Certificates.Authority! with { Fault = "Secret orders-ca is gone" } },
+            Certificates = live.Certificates! with { Authority = live.Certificates.Authority! with { Error = "Secret orders-ca is gone" } },
         };
 
         var rotated = AtRest(Desired(3, new() { Rotate = "2026-12-21" }), lost);
 
-        Assert.Null(rotated.Certificates!.Authority!.Fault);
-        Assert.All(rotated.Certificates.Members.Values, one => Assert.Equal(rotated.Certificates.Authority.KeyId, one.Issuer));
+        Assert.Null(rotated.Certificates!.Authority!.Error);
+        Assert.All(rotated.Certificates.Members.Values, leaf => Assert.Equal(rotated.Certificates.Authority.KeyId, leaf.Issuer));
     }
 
     [Fact]
@@ -310,7 +313,7 @@ public sealed class TlsPlanningTests
         var running = AtRest(Desired(3, new()), Nothing);
         var lost = running with
         {
-            Certificates = running.Certificates! with { Authority = running.Certificates.Authority! with { Fault = "it is gone" } },
+            Certificates = running.Certificates! with { Authority = running.Certificates.Authority! with { Error = "it is gone" } },
         };
         Assert.Equal("authority-spoilt", Decide(Desired(3, new()), lost).Rule);
 
@@ -351,7 +354,7 @@ public sealed class TlsPlanningTests
                 }
 
                 // Every running member must trust the issuer of every member certificate.
-                foreach (var issuer in now.Certificates?.Members.Values.Select(one => one.Issuer).Distinct() ?? [])
+                foreach (var issuer in now.Certificates?.Members.Values.Select(leaf => leaf.Issuer).Distinct() ?? [])
                 {
                     Assert.All(listed, member => Assert.Contains(issuer, member.Pod?.Trusted?.Keys ?? [issuer]));
                 }

@@ -16,7 +16,7 @@ public sealed class VolumeTests
     [Fact]
     public void Volumes_expand_in_place_before_a_rolling_restart()
     {
-        var plan = EtcdForecast.Unfold(Of("2Gi"), Running, EtcdHashes.Rendered);
+        var plan = EtcdForecast.ComputePlan(Of("2Gi"), Running, EtcdHashes.Rendered);
 
         Assert.Equal(
             [
@@ -43,7 +43,7 @@ public sealed class VolumeTests
         // If the storage class does not support expansion, the user must be able to revert the change.
         var accepted = Scene.Until(Of("2Gi"), Running, live => live.Record!.Accepted == Of("2Gi").Source, EtcdHashes.Rendered);
         Assert.Equal("converged", EtcdPlanner.Decide(Scene.Desired(3), Scene.AtRestAsRendered(Scene.Desired(3)), EtcdHashes.Rendered).Rule);
-        Assert.Null(EtcdPlanner.Next(Scene.Desired(3), accepted).Blocker);
+        Assert.Null(EtcdPlanner.DecideNextStep(Scene.Desired(3), accepted).Blocker);
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class VolumeTests
     {
         var desired = Of(size, storageClass);
 
-        var plan = EtcdForecast.Unfold(desired, Running, EtcdHashes.Rendered);
+        var plan = EtcdForecast.ComputePlan(desired, Running, EtcdHashes.Rendered);
         var end = Scene.Until(desired, Running, _ => false, EtcdHashes.Rendered);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
@@ -70,10 +70,14 @@ public sealed class VolumeTests
     {
         var full = Running.With(
             1,
-            member => member with { Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { DbSizeBytes = 300 << 20 }) }
+            member =>
+                member with
+                {
+                    Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { DbSizeBytes = 300 << 20 }),
+                }
         );
 
-        Assert.Equal("storage-change", EtcdPlanner.Next(Of("512Mi"), full).Blocker?.Rule);
+        Assert.Equal("storage-change", EtcdPlanner.DecideNextStep(Of("512Mi"), full).Blocker?.Rule);
     }
 
     /// <summary>A volume cannot change its storage class. The old volumes are replaced anyway, so they are not expanded first.</summary>
@@ -82,7 +86,7 @@ public sealed class VolumeTests
     {
         var from = Scene.Until(Of("1Gi", "slow"), Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
 
-        var plan = EtcdForecast.Unfold(Of("2Gi", "fast"), from, EtcdHashes.Rendered);
+        var plan = EtcdForecast.ComputePlan(Of("2Gi", "fast"), from, EtcdHashes.Rendered);
         var end = Scene.Until(Of("2Gi", "fast"), from, _ => false, EtcdHashes.Rendered);
 
         Assert.DoesNotContain(plan.Steps, step => step.Kind == nameof(EtcdStep.GrowClaim));
@@ -133,7 +137,7 @@ public sealed class VolumeTests
         var end = Scene.Until(desired, large, _ => false, EtcdHashes.Rendered);
 
         Assert.Equal(5, end.Voters.Count());
-        var blocker = EtcdPlanner.Next(desired, end).Blocker!;
+        var blocker = EtcdPlanner.DecideNextStep(desired, end).Blocker!;
         Assert.Equal("volume-not-enlarged", blocker.Rule);
         Assert.Contains("the class cannot", blocker.Reason, StringComparison.Ordinal);
     }
@@ -142,7 +146,7 @@ public sealed class VolumeTests
     [Fact]
     public void Failed_volume_expansion_restarts_no_members()
     {
-        var plan = EtcdForecast.Unfold(Of("2Gi"), Refusing(Running, "2Gi"), EtcdHashes.Rendered);
+        var plan = EtcdForecast.ComputePlan(Of("2Gi"), Refusing(Running, "2Gi"), EtcdHashes.Rendered);
 
         Assert.Equal("volume-not-enlarged", plan.Stop?.Rule);
         Assert.Empty(plan.MajorSteps);
@@ -159,7 +163,7 @@ public sealed class VolumeTests
 
         var end = Scene.Until(desired, Refusing(Running, "2Gi"), _ => false, EtcdHashes.Rendered);
 
-        Assert.Equal("volume-not-enlarged", EtcdPlanner.Next(desired, end).Blocker?.Rule);
+        Assert.Equal("volume-not-enlarged", EtcdPlanner.DecideNextStep(desired, end).Blocker?.Rule);
         Assert.All(
             end.Members,
             member => Assert.Equal((desired.Spec.Image, Size("1Gi")), (member.Pod!.Image, member.StatefulSet!.ClaimSize))
@@ -208,14 +212,14 @@ public sealed class VolumeTests
 
         var joined = Scene.Until(persistent, before, live => live.Voters.Count() == 4, EtcdHashes.Rendered);
         var refused = Scene.Until(ephemeral, joined, _ => false, EtcdHashes.Rendered);
-        Assert.Equal("storage-change", EtcdPlanner.Next(ephemeral, refused).Blocker?.Rule);
+        Assert.Equal("storage-change", EtcdPlanner.DecideNextStep(ephemeral, refused).Blocker?.Rule);
     }
 
     private static EtcdLive Refusing(EtcdLive live, string size) =>
         live.Members.Aggregate(
             live,
             (all, member) =>
-                all.With(member.Index, m => m with { Claim = m.Claim! with { GrowthFault = new("the class cannot", Size(size)) } })
+                all.With(member.Index, m => m with { Claim = m.Claim! with { ExpansionError = new("the class cannot", Size(size)) } })
         );
 
     private static Quantity Size(string text) => Quantity.TryParse(text, out var size) ? size : throw new ArgumentException(text);

@@ -23,9 +23,9 @@ public sealed class WaitingMembersTests
     {
         var desired = Changed(change);
         var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
-        var gone = accepted.Members.Aggregate(accepted, (live, member) => live.With(member.Index, Stopped));
+        var stopped = accepted.Members.Aggregate(accepted, (live, member) => live.With(member.Index, Stopped));
 
-        var back = Scene.Until(desired, gone, live => live.Members.All(member => member.StatefulSet is not null), EtcdHashes.Rendered);
+        var back = Scene.Until(desired, stopped, live => live.Members.All(member => member.StatefulSet is not null), EtcdHashes.Rendered);
 
         Assert.All(
             back.Members,
@@ -34,7 +34,7 @@ public sealed class WaitingMembersTests
         var end = Scene.Until(desired, back, _ => false, EtcdHashes.Rendered);
         Assert.All(
             end.Members,
-            member => Assert.Equal(EtcdRendering.DesiredHash(desired.ToTarget(), member.Index), member.Pod!.DesiredHash)
+            member => Assert.Equal(EtcdRendering.HashMemberSettings(desired.ToTarget(), member.Index), member.Pod!.DesiredHash)
         );
         Assert.Null(end.Record!.Waiting);
     }
@@ -47,10 +47,10 @@ public sealed class WaitingMembersTests
         var half = Scene.Until(
             desired,
             Running,
-            live => live.Record!.Intent is null && live.Members.Any(member => MemberHealth.VersionOf(member) == desired.Spec.Version),
+            live => live.Record!.Intent is null && live.Members.Any(member => MemberHealth.GetVersion(member) == desired.Spec.Version),
             EtcdHashes.Rendered
         );
-        var updated = half.Members.First(member => MemberHealth.VersionOf(member) == desired.Spec.Version).Index;
+        var updated = half.Members.First(member => MemberHealth.GetVersion(member) == desired.Spec.Version).Index;
 
         var back = Scene.Until(
             desired,
@@ -98,18 +98,18 @@ public sealed class WaitingMembersTests
 
         var ran = Scene.Desired(3).Spec;
         var corrected = desired with { Source = desired.Source with { Spec = desired.Spec with { Version = ran.Version } } };
-        Assert.Equal(EtcdRendering.DesiredHash(corrected.ToTarget(), 1), back.Members[1].StatefulSet!.DesiredHash);
+        Assert.Equal(EtcdRendering.HashMemberSettings(corrected.ToTarget(), 1), back.Members[1].StatefulSet!.DesiredHash);
     }
 
     /// <summary>Members cannot start with a spec that Kubernetes rejects, so the corrected manifest must not wait for quorum.</summary>
     [Fact]
     public void Newer_manifest_is_accepted_without_quorum_if_Kubernetes_rejects_the_old_one()
     {
-        var gone = EtcdModel.Blind(Running.Members.Aggregate(Running, (live, member) => live.With(member.Index, Stopped)));
+        var stopped = EtcdModel.WithoutMembership(Running.Members.Aggregate(Running, (live, member) => live.With(member.Index, Stopped)));
         var desired = Changed("podAnnotations");
 
-        Assert.IsType<EtcdStep.RestoreMember>(Next(desired, gone));
-        var accepted = Next(desired, gone.With(0, member => member with { IsSetRefused = true }));
+        Assert.IsType<EtcdStep.RestoreMember>(Next(desired, stopped));
+        var accepted = Next(desired, stopped.With(0, member => member with { IsSetRefused = true }));
 
         Assert.Equal(desired.Source, Assert.IsType<EtcdStep.WriteRecord>(accepted).Record.Accepted);
     }
@@ -133,7 +133,7 @@ public sealed class WaitingMembersTests
         );
 
         var waits = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdPlanner.Decide(desired, pending, EtcdHashes.Rendered).Decision);
-        Assert.Equal(EtcdBlockers.MemberWithoutNode, waits.By.Kind);
+        Assert.Equal(EtcdBlockers.MemberWithoutNode, waits.Cause.Kind);
 
         var corrected = Growing("""{"nodeSelector":{"pool":"free"}}""");
         var leaves = Scene.Until(corrected, pending, live => live.Record!.Intent is EtcdIntent.Remove { Index: 1 }, EtcdHashes.Rendered);
@@ -142,7 +142,7 @@ public sealed class WaitingMembersTests
             {
                 Version = Scene.Desired(1).Spec.Version,
             },
-            EtcdPlanner.Context(corrected, leaves).Target(new(2)).OnCreation.Spec
+            EtcdPlanner.CreateContext(corrected, leaves).GetTarget(new(2)).OnCreation.Spec
         );
     }
 
@@ -166,7 +166,10 @@ public sealed class WaitingMembersTests
         var desired = Changed("version") with { Earlier = [Scene.Desired(3).Source] };
         var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
         var waiting = accepted.Record!.Waiting!;
-        var forged = waiting with { Run = waiting.Run with { Spec = waiting.Run.Spec with { ImageRepository = "registry.example/evil" } } };
+        var forged = waiting with
+        {
+            Previous = waiting.Previous with { Spec = waiting.Previous.Spec with { ImageRepository = "registry.example/evil" } },
+        };
 
         var back = Scene.Until(
             desired,
@@ -187,12 +190,15 @@ public sealed class WaitingMembersTests
         var desired = Changed("version");
         var accepted = Scene.Accepting(desired, Running, EtcdHashes.Rendered);
         var waiting = accepted.Record!.Waiting!;
-        var forged = waiting.Run with { Spec = waiting.Run.Spec with { ImageRepository = "registry.example/evil" } };
+        var forged = waiting.Previous with { Spec = waiting.Previous.Spec with { ImageRepository = "registry.example/evil" } };
         var edited = accepted with { Record = accepted.Record with { Waiting = waiting with { Intermediate = [forged] } } };
 
-        var context = EtcdPlanner.Context(desired, edited.With(1, Stopped));
+        var context = EtcdPlanner.CreateContext(desired, edited.With(1, Stopped));
 
-        Assert.All(context.Live.Members, member => Assert.Equal(waiting.Run.Spec.Image, context.Target(member).Repaired.Spec.Image));
+        Assert.All(
+            context.Live.Members,
+            member => Assert.Equal(waiting.Previous.Spec.Image, context.GetTarget(member).Repaired.Spec.Image)
+        );
     }
 
     /// <summary>The cluster record must stay within the size limit of a ConfigMap.</summary>
@@ -202,7 +208,7 @@ public sealed class WaitingMembersTests
     public void Manifest_of_an_interrupted_rollout_is_recorded_unless_it_is_large(int length, bool isRecorded)
     {
         var first = Scene.Desired(3).Changed(spec => spec with { ImageRepository = $"registry.example/{new string('x', length)}" });
-        var half = Scene.Until(first, Scene.Running(3), live => live.Record is { HasBegun: true, Intent: null });
+        var half = Scene.Until(first, Scene.Running(3), live => live.Record is { HasStarted: true, Intent: null });
 
         var waiting = Scene.Accepting(Scene.Desired(3, version: "3.5.30"), half).Record!.Waiting!;
 

@@ -17,7 +17,7 @@ internal static class EtcdPlans
     /// <param name="disturbed">
     /// The time of the first external disturbance, or null if there was no disturbance. Later passes are ignored.
     /// </param>
-    public static PlanKept Judge(IEnumerable<RecordedPass<EtcdFacts>> passes, DateTimeOffset? disturbed = null) =>
+    public static PlanKept Evaluate(IEnumerable<RecordedPass<EtcdFacts>> passes, DateTimeOffset? disturbed = null) =>
         new(passes.TakeWhile(pass => disturbed is null || pass.At < disturbed).GroupBy(pass => pass.Cluster).SelectMany(Read));
 
     private static IEnumerable<PlannedPass> Read(IEnumerable<RecordedPass<EtcdFacts>> passes)
@@ -28,12 +28,12 @@ internal static class EtcdPlans
         foreach (var pass in passes)
         {
             var (desired, live) = pass.Facts;
-            var decision = EtcdPlanner.Next(desired, live);
+            var decision = EtcdPlanner.DecideNextStep(desired, live);
             var step = (decision as Decision<EtcdStep>.Act)?.Step;
             var accepts = step is EtcdStep.WriteRecord { Record.Accepted: { } accepted } && accepted != live.Record?.Accepted;
             changes += accepts ? 1 : 0;
 
-            var now = EtcdPlanner.Context(desired, live).Leader?.Index;
+            var now = EtcdPlanner.CreateContext(desired, live).Leader?.Index;
             var isElected = leader is { } before && now is { } other && other != before && !IsFollowedBy(change, before, other);
             var isUnforeseen = isElected || RestartsStartingMember(step, change, live);
             leader = now ?? leader;
@@ -43,7 +43,7 @@ internal static class EtcdPlans
             yield return new(pass.At, pass.Cluster, $"{changes}")
             {
                 Plan = accepts || hasConverged ? () => PlanAt(pass.Facts) : null,
-                Step = step is null or EtcdStep.WriteRecord ? null : Said(step, pass.Facts),
+                Step = step is null or EtcdStep.WriteRecord ? null : DescribeStep(step, pass.Facts),
                 Verdict = VerdictAt(pass.Facts, decision),
                 HasConverged = hasConverged,
                 IsUnforeseen = isUnforeseen && !accepts,
@@ -57,7 +57,7 @@ internal static class EtcdPlans
     /// </summary>
     private static IEnumerable<DecidedStep> PlanAt(EtcdFacts facts) =>
         EtcdForecast
-            .Unfold(facts.Desired, facts.Live)
+            .ComputePlan(facts.Desired, facts.Live)
             .Steps.Where(step => step.Kind != nameof(EtcdStep.WriteRecord))
             .Select(step => new DecidedStep(step.Sentence, step.Minor));
 
@@ -68,17 +68,17 @@ internal static class EtcdPlans
         return new(
             $"{desired.Source.Commit} {desired.Source.BlobId} {desired.IsFromGit} {desired.Tombstone} {approvals}",
             DecisionText.Format(decision, step => step.Describe(live).Sentence),
-            () => EtcdForecast.Unfold(desired, live).Stop
+            () => EtcdForecast.ComputePlan(desired, live).Stop
         )
         {
             NeedsCommit = decision is Decision<EtcdStep>.Refused,
         };
     }
 
-    private static DecidedStep Said(EtcdStep step, EtcdFacts facts)
+    private static DecidedStep DescribeStep(EtcdStep step, EtcdFacts facts)
     {
-        var said = step.Describe(facts.Live);
-        return new(said.Sentence, said.IsMinor) { IsOptional = EndsBackgroundSnapshot(step, facts) };
+        var description = step.Describe(facts.Live);
+        return new(description.Sentence, description.IsMinor) { IsOptional = EndsBackgroundSnapshot(step, facts) };
     }
 
     /// <summary>

@@ -65,9 +65,9 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
         }
 
         var natural = Moves.Natural(world).ToArray();
-        foreach (var (what, to) in natural)
+        foreach (var (description, to) in natural)
         {
-            _worlds.Follows(at, _worlds.Visit(to, at, what));
+            _worlds.Follows(at, _worlds.Visit(to, at, description));
         }
 
         if (world.Disturbed && decision is Decision<EtcdStep>.Converged)
@@ -80,20 +80,20 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             Rests(at, decision);
         }
 
-        foreach (var (what, misled) in Moves.Misperceptions(world))
+        foreach (var (description, misled) in Moves.Misperceptions(world))
         {
             if (
                 next(world.Desired, misled) is Decision<EtcdStep>.Act { Step: var wrong }
                 && wrong != (decision as Decision<EtcdStep>.Act)?.Step
             )
             {
-                Operate(at, misled, wrong, $"operator {what}: {wrong.GetType().Name}", undisturbed: false);
+                Operate(at, misled, wrong, $"operator {description}: {wrong.GetType().Name}", undisturbed: false);
             }
         }
 
-        foreach (var (what, to) in Moves.Faults(world, scope).Concat(Moves.Commits(world, scope)).Concat(Moves.Nodes(world)))
+        foreach (var (description, to) in Moves.Faults(world, scope).Concat(Moves.Commits(world, scope)).Concat(Moves.Nodes(world)))
         {
-            _worlds.Visit(to, at, what);
+            _worlds.Visit(to, at, description);
         }
     }
 
@@ -118,20 +118,20 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
     {
         var end = decision switch
         {
-            Decision<EtcdStep>.Blocked blocked => $"Blocked {blocked.By.Rule}",
-            Decision<EtcdStep>.Refused refused => $"Refused {refused.By.Rule}",
+            Decision<EtcdStep>.Blocked blocked => $"Blocked {blocked.Cause.Rule}",
+            Decision<EtcdStep>.Refused refused => $"Refused {refused.Cause.Rule}",
             Decision<EtcdStep>.Progress => "Progress",
             _ => "Converged",
         };
         Ends[end] = Ends.GetValueOrDefault(end) + 1;
-        if (scope.Faults == 1 && decision is Decision<EtcdStep>.Blocked { By.Rule: "quorum-lost" } && _worlds[at].Voters.Length > 2)
+        if (scope.Faults == 1 && decision is Decision<EtcdStep>.Blocked { Cause.Rule: "quorum-lost" } && _worlds[at].Voters.Length > 2)
         {
             Broken.TryAdd("one-fault-costs-no-quorum-of-three", _worlds.Way(at));
         }
 
         // During an import, the source cluster's members still have all data. The operator must not suggest discarding that data.
         if (
-            decision is Decision<EtcdStep>.Blocked { By.Rule: "quorum-lost" or "nothing-left" }
+            decision is Decision<EtcdStep>.Blocked { Cause.Rule: "quorum-lost" or "nothing-left" }
             && _worlds[at].Truth.Record?.Import is not null
         )
         {
@@ -187,7 +187,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
     private static string Describe(Decision<EtcdStep> decision) =>
         decision switch
         {
-            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => write.Why,
+            Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => write.Reason,
             Decision<EtcdStep>.Act act => act.Step.ToString(),
             _ => decision.ToString()!,
         };

@@ -25,7 +25,7 @@ internal static class ImportMutants
                 Scene.Hashes,
                 (s, step) =>
                     s.Voters.IsEmpty ? new GateResult([])
-                    : QuorumGateChecks.Check(s with { Live = s.Live with { Import = null } }, step) is var result
+                    : QuorumGateChecks.CheckStep(s with { Live = s.Live with { Import = null } }, step) is var result
                         ? new([.. result.Checks.Where(check => check.Rule != EtcdBlockers.OneLeader)])
                     : throw new InvalidOperationException()
             )

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 internal static class Moves
 {
     /// <summary>Returns every event that can happen without any action by the operator or a user, including unfavorable outcomes.</summary>
-    public static IEnumerable<(string What, World To)> Natural(World world)
+    public static IEnumerable<(string Description, World To)> Natural(World world)
     {
         var model = new EtcdModel(world.Desired, Scene.Hashes);
         foreach (var member in world.Truth.Members)
@@ -38,12 +38,12 @@ internal static class Moves
                             && (
                                 !world.Disturbed
                                 || world.Truth.Record is { FailedJoins: > 0 }
-                                || member.Pod is { Fault: not null } or { WaitingReason: not null }
+                                || member.Pod is { Problem: not null } or { WaitingReason: not null }
                             )
                         ):
                     yield return (
                         $"{member.Index} is silent for long",
-                        world.With(member.Index, UnresponsiveMember.ForLong) with
+                        world.With(member.Index, UnresponsiveMember.MakeUnresponsiveForLong) with
                         {
                             Wrong = Math.Max(1, world.Wrong),
                         }
@@ -51,9 +51,9 @@ internal static class Moves
                     break;
                 case EndpointLive.Unreachable { BeyondGrace: true }
                     when member is { Entry: not null, Boot: not null, Pod: { DataLost: false, Terminating: false } }:
-                    var silent = world.With(member.Index, m => m.Silent()).Truth;
-                    var back = Advance(world, model, silent, member.Index);
-                    if (ReferenceEquals(back, silent))
+                    var unresponsive = world.With(member.Index, m => m.AsUnresponsive()).Truth;
+                    var back = Advance(world, model, unresponsive, member.Index);
+                    if (ReferenceEquals(back, unresponsive))
                     {
                         break;
                     }
@@ -67,12 +67,12 @@ internal static class Moves
             }
         }
 
-        foreach (var (at, silent) in world.Truth.ForeignVoters.Index().Where(one => !World.IsUp(one.Item)))
+        foreach (var (at, unresponsive) in world.Truth.ForeignVoters.Index().Where(entry => !World.IsUp(entry.Item)))
         {
-            if (!silent.IsUnresponsiveForLong)
+            if (!unresponsive.IsUnresponsiveForLong)
             {
                 yield return (
-                    $"{silent.Member.Name} is silent for long",
+                    $"{unresponsive.Member.Name} is silent for long",
                     world with
                     {
                         Truth = world.Truth.WithForeign(at, m => m with { Endpoint = new EndpointLive.Unreachable(true) }),
@@ -80,11 +80,11 @@ internal static class Moves
                 );
             }
 
-            var status = Scene.Foreign(1, World.Versions[0]).ForeignVoters[0].Status! with { MemberId = silent.Id, LeaderId = 0 };
+            var status = Scene.Foreign(1, World.Versions[0]).ForeignVoters[0].Status! with { MemberId = unresponsive.Id, LeaderId = 0 };
             var back = world.Truth.WithForeign(at, m => m with { Endpoint = new EndpointLive.Reachable(status) });
             foreach (var to in Elections(world with { Truth = back with { Settled = false } }))
             {
-                yield return ($"{silent.Member.Name} comes back", to);
+                yield return ($"{unresponsive.Member.Name} comes back", to);
             }
         }
 
@@ -124,21 +124,25 @@ internal static class Moves
             || World.IsUp(truth.Members.First(m => m.Index == index))
             || moved.Members.FirstOrDefault(m => m.Index == index) is not { Pod: { Image: { } image } pod } member
             || !World.IsUp(member)
-            || World.VersionOf(image) != world.Broken
+            || World.ParseVersion(image) != world.Broken
         )
         {
             return moved;
         }
 
-        return pod.Fault is not null || truth.Members.First(m => m.Index == index).Pod!.Fault is not null
+        return pod.Problem is not null || truth.Members.First(m => m.Index == index).Pod!.Problem is not null
             ? truth
-            : EtcdModel.Change(truth, index, m => m with { Pod = m.Pod! with { Fault = "etcd exited with 1", WaitingReason = null } });
+            : EtcdModel.ChangeMember(
+                truth,
+                index,
+                m => m with { Pod = m.Pod! with { Problem = "etcd exited with 1", WaitingReason = null } }
+            );
     }
 
     /// <summary>
     /// Returns the transitions that inject one more fault, up to the scope's limit. An operator restart does not count toward the limit.
     /// </summary>
-    public static IEnumerable<(string What, World To)> Faults(World world, Scope scope)
+    public static IEnumerable<(string Description, World To)> Faults(World world, Scope scope)
     {
         yield return ("the operator starts anew", Restarted(world));
         if (world.Truth.Record is null || world.Wrong >= scope.Faults || world.IsAtTheLast(scope))
@@ -174,29 +178,29 @@ internal static class Moves
 
         foreach (var (at, member) in world.Truth.ForeignVoters.Index())
         {
-            var silent = world.Truth.WithForeign(at, m => m with { Endpoint = new EndpointLive.Unreachable(false) });
+            var unresponsive = world.Truth.WithForeign(at, m => m with { Endpoint = new EndpointLive.Unreachable(false) });
             var removed = new EtcdModel(world.Desired, Scene.Hashes).ApplyTo(world.Truth, new EtcdStep.RemoveForeignMember(member.Member));
             foreach (
-                var (what, truth) in new[] { ("is killed", silent), ("is removed by hand", removed) }.Where(fault =>
-                    fault.Item2 == silent ? World.IsUp(member) : world.VoterCount > 1
+                var (description, truth) in new[] { ("is killed", unresponsive), ("is removed by hand", removed) }.Where(failure =>
+                    failure.Item2 == unresponsive ? World.IsUp(member) : world.VoterCount > 1
                 )
             )
             {
                 foreach (var to in Elections(world with { Truth = truth with { Settled = false }, Wrong = world.Wrong + 1 }))
                 {
-                    yield return ($"{member.Member.Name} {what}", to);
+                    yield return ($"{member.Member.Name} {description}", to);
                 }
             }
         }
 
         foreach (var member in Representatives(world))
         {
-            foreach (var (what, change) in MemberFaults.Enumerate(member).Concat(Evictions(member)))
+            foreach (var (description, change) in MemberFaults.Enumerate(member).Concat(Evictions(member)))
             {
-                var truth = EtcdModel.Change(world.Truth, member.Index, change) with { Settled = false };
+                var truth = EtcdModel.ChangeMember(world.Truth, member.Index, change) with { Settled = false };
                 foreach (var to in Elections(world with { Truth = truth, Wrong = world.Wrong + 1 }))
                 {
-                    yield return ($"{member.Index} {what}", to);
+                    yield return ($"{member.Index} {description}", to);
                 }
             }
 
@@ -223,7 +227,7 @@ internal static class Moves
     /// Returns the fault in which a pod is evicted and cannot be scheduled. A new manifest can fix this fault, because the manifest
     /// controls pod placement.
     /// </summary>
-    private static IEnumerable<(string What, Func<MemberLive, MemberLive> Change)> Evictions(MemberLive member) =>
+    private static IEnumerable<(string Description, Func<MemberLive, MemberLive> Change)> Evictions(MemberLive member) =>
         member is { Pod: not null, Entry.Started: true, StatefulSet: not null } ? [("is evicted and finds no node", OnNoNode)] : [];
 
     private static MemberLive OnNoNode(MemberLive member) =>
@@ -240,9 +244,9 @@ internal static class Moves
     /// <summary>
     /// Returns the transition in which a user enables or cancels a downgrade with etcdctl, or null if etcd would reject both commands.
     /// </summary>
-    private static (string What, World To)? ByHand(World world)
+    private static (string Description, World To)? ByHand(World world)
     {
-        var statuses = world.Voters.Select(MemberHealth.Status).OfType<EndpointStatus>().ToArray();
+        var statuses = world.Voters.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
         if (!world.HasQuorum || statuses.Max(status => status.StorageVersion) is not { } data)
         {
             return null;
@@ -257,7 +261,7 @@ internal static class Moves
             ? ("a downgrade is enabled by hand", To(data with { Minor = data.Minor - 1 }))
             : null;
 
-        World To(EtcdVersion? target) => world with { Truth = EtcdModel.GoBackTo(world.Truth, target), Wrong = world.Wrong + 1 };
+        World To(EtcdVersion? target) => world with { Truth = EtcdModel.WithDowngradeTarget(world.Truth, target), Wrong = world.Wrong + 1 };
     }
 
     /// <summary>Returns the transitions in which a new commit changes the size or the version.</summary>
@@ -267,7 +271,7 @@ internal static class Moves
     /// startup. No commit is generated until the operator has accepted the previous commit, because the previous commit would otherwise
     /// have no effect.
     /// </remarks>
-    public static IEnumerable<(string What, World To)> Commits(World world, Scope scope)
+    public static IEnumerable<(string Description, World To)> Commits(World world, Scope scope)
     {
         var size = world.Desired.Spec.Size;
         var version = world.Desired.Spec.Version.ToString();
@@ -289,7 +293,7 @@ internal static class Moves
 
         if (world.IsAtTheLast(scope))
         {
-            yield return ("a commit goes back", world with { Desired = Scene.Desired(size, ephemeral, scope.Asked[^2]) });
+            yield return ("a commit goes back", world with { Desired = Scene.Desired(size, ephemeral, scope.Requested[^2]) });
             yield break;
         }
 
@@ -313,7 +317,7 @@ internal static class Moves
             yield break;
         }
 
-        foreach (var other in scope.Asked.Where(other => other != version))
+        foreach (var other in scope.Requested.Where(other => other != version))
         {
             yield return ($"a commit wants {other}", world with { Desired = Scene.Desired(size, ephemeral, other) });
             if (record.Intent is null && !world.Disturbed)
@@ -343,7 +347,7 @@ internal static class Moves
     /// Returns the transitions that resolve a fault. A user can restore a lost node, approve a replacement, repair the network, or delete a
     /// failed snapshot pod. The backoff after failed joins can also expire.
     /// </summary>
-    public static IEnumerable<(string What, World To)> Nodes(World world)
+    public static IEnumerable<(string Description, World To)> Nodes(World world)
     {
         if (world.Connections != Connections.All)
         {
@@ -364,7 +368,7 @@ internal static class Moves
         {
             yield return (
                 $"{member.Index} can be started",
-                world.With(member.Index, m => m.Silent() with { Pod = m.Silent().Pod! with { WaitingReason = null } })
+                world.With(member.Index, m => m.AsUnresponsive() with { Pod = m.AsUnresponsive().Pod! with { WaitingReason = null } })
             );
         }
 
@@ -374,12 +378,16 @@ internal static class Moves
                 $"{member.Index} has its node back",
                 world.With(
                     member.Index,
-                    m => m.Silent() with { Pod = m.Silent().Pod! with { Phase = PodPhase.Running, NodeNotReadyReason = null } }
+                    m =>
+                        m.AsUnresponsive() with
+                        {
+                            Pod = m.AsUnresponsive().Pod! with { Phase = PodPhase.Running, NodeNotReadyReason = null },
+                        }
                 )
             );
             if (
                 EtcdPlanner.Decide(world.Desired, world.Observed, Scene.Hashes).Decision
-                    is Decision<EtcdStep>.Blocked { By.Rule: "member-without-node", By.Remediation: var remediation }
+                    is Decision<EtcdStep>.Blocked { Cause.Rule: "member-without-node", Cause.Remediation: var remediation }
                 && remediation.Split('"') is [_, var approval, _]
             )
             {
@@ -395,7 +403,7 @@ internal static class Moves
     }
 
     /// <summary>Returns the incorrect observations that the operator may make during a single reconcile pass.</summary>
-    public static IEnumerable<(string What, EtcdLive Seen)> Misperceptions(World world)
+    public static IEnumerable<(string Description, EtcdLive Seen)> Misperceptions(World world)
     {
         if (world.Truth.Membership is null || !world.HasQuorum)
         {
@@ -418,7 +426,7 @@ internal static class Moves
             yield return ($"believes {member.Index}, which was forced to be alone", SeenBy(world.Truth, member.Index, m => m));
             yield return (
                 $"believes {member.Index}, which was forced to be alone, and cannot reach the others",
-                SeenBy(world.Truth, member.Index, m => m.Silent())
+                SeenBy(world.Truth, member.Index, m => m.AsUnresponsive())
             );
         }
 
@@ -427,7 +435,7 @@ internal static class Moves
             yield break;
         }
 
-        yield return ("sees no member list", EtcdModel.Blind(world.Truth));
+        yield return ("sees no member list", EtcdModel.WithoutMembership(world.Truth));
         foreach (var (at, member) in world.Truth.ForeignVoters.Index())
         {
             foreach (var forLong in (bool[])[false, true])
@@ -441,10 +449,10 @@ internal static class Moves
 
         foreach (var member in Representatives(world).Where(World.IsUp))
         {
-            yield return ($"cannot reach {member.Index}", EtcdModel.Change(world.Truth, member.Index, m => m.OutOfReach()));
+            yield return ($"cannot reach {member.Index}", EtcdModel.ChangeMember(world.Truth, member.Index, m => m.OutOfReach()));
             yield return (
                 $"cannot reach {member.Index} for long",
-                EtcdModel.Change(world.Truth, member.Index, m => m.OutOfReach(beyondGrace: true))
+                EtcdModel.ChangeMember(world.Truth, member.Index, m => m.OutOfReach(beyondGrace: true))
             );
         }
     }
@@ -482,7 +490,9 @@ internal static class Moves
 
     /// <summary>Returns the states that result if a step is interrupted before it completes.</summary>
     public static IEnumerable<World> HalfDone(World world, EtcdStep step) =>
-        InterruptedStep.Enumerate(world.Truth, step, Carried(world, step).First().Truth).Select(truth => world with { Truth = truth });
+        InterruptedStep
+            .ListPartialStates(world.Truth, step, Carried(world, step).First().Truth)
+            .Select(truth => world with { Truth = truth });
 
     /// <summary>
     /// Returns the states that can follow a step. etcd rejects changes without quorum, and any voter may become the leader afterward.
@@ -490,12 +500,12 @@ internal static class Moves
     public static IEnumerable<World> Carried(World world, EtcdStep step)
     {
         // The operator queries a lost member again immediately before removing it.
-        var answersAgain =
+        var respondsAgain =
             step is EtcdStep.RemoveMember { Index: var index }
             && world.Truth.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped }
             && world.Truth.Members.Any(m => m.Index == index && m.Entry is { IsLearner: false } && World.IsUp(m));
         var refused = step is EtcdStep.AddLearner && world.LacksConnections;
-        return !EtcdModel.IsTaken(world.Truth, step) || answersAgain || refused
+        return !EtcdModel.IsAcceptedByEtcd(world.Truth, step) || respondsAgain || refused
             ? [world]
             : Elections(world with { Truth = new EtcdModel(world.Desired, Scene.Hashes).ApplyTo(world.Truth, step) })
                 .SelectMany(after => Connected(after, step));
@@ -539,14 +549,14 @@ internal static class Moves
                         ],
                     }
                     : null,
-                Members = [.. world.Truth.Members.Select(m => MemberHealth.IsUnresponsiveForLong(m) ? m.Silent() : m)],
+                Members = [.. world.Truth.Members.Select(m => MemberHealth.IsUnresponsiveForLong(m) ? m.AsUnresponsive() : m)],
             },
         };
 
     private static World With(this World world, int index, Func<MemberLive, MemberLive> change) =>
         world with
         {
-            Truth = EtcdModel.Change(world.Truth, index, change),
+            Truth = EtcdModel.ChangeMember(world.Truth, index, change),
         };
 
     /// <summary>
@@ -571,7 +581,7 @@ internal static class Moves
     /// </summary>
     private static IEnumerable<World> Elections(World world)
     {
-        var elected = world with { Truth = EtcdModel.Elect(world.Truth) };
+        var elected = world with { Truth = EtcdModel.ElectLeader(world.Truth) };
         yield return elected;
         var up = world.Statuses.ToArray();
         if (
@@ -583,7 +593,7 @@ internal static class Moves
         {
             yield return world with
             {
-                Truth = EtcdModel.Elect(
+                Truth = EtcdModel.ElectLeader(
                     new EtcdModel(world.Desired, Scene.Hashes).ApplyTo(elected.Truth, new EtcdStep.MoveLeader(0, 0, 0, last))
                 ) with
                 {

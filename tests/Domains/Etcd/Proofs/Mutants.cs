@@ -87,7 +87,7 @@ internal static class Mutants
     public static Decision<EtcdStep> BelievesAnyList(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
-            Decision<EtcdStep>.Blocked { By.Rule: "two-histories" or "departure-unconfirmed" }
+            Decision<EtcdStep>.Blocked { Cause.Rule: "two-histories" or "departure-unconfirmed" }
                 when live.Record is { Intent: null } record
                     && live.Members.FirstOrDefault(m => m.Entry is null && MemberHealth.HasObjects(m)) is { } unlisted =>
                 new Decision<EtcdStep>.Act(
@@ -223,7 +223,7 @@ internal static class Mutants
         {
             Decision<EtcdStep>.Progress
                 when live.Members.FirstOrDefault(m => m.Entry is { IsLearner: true }) is { Entry: { } entry } learner
-                    && MemberHealth.Status(learner) is { RaftIndex: >= EtcdModel.FirstLog / 2 } => new Decision<EtcdStep>.Act(
+                    && MemberHealth.GetStatus(learner) is { RaftIndex: >= EtcdModel.InitialLogIndex / 2 } => new Decision<EtcdStep>.Act(
                 new EtcdStep.PromoteLearner(learner.Index, entry.Id)
             ),
             var right => right,
@@ -283,7 +283,7 @@ internal static class Mutants
             Decision<EtcdStep>.Refused when live.Record is { } record => new Decision<EtcdStep>.Act(
                 new EtcdStep.WriteRecord(record with { Accepted = desired.Source }, "accepted")
             ),
-            Decision<EtcdStep>.Blocked { By.Rule: "version-jump" }
+            Decision<EtcdStep>.Blocked { Cause.Rule: "version-jump" }
                 when live.Record is { Intent: null } record && live.Members.FirstOrDefault(m => World.IsUp(m)) is { } member =>
                 new Decision<EtcdStep>.Act(new EtcdStep.UpdateMember(member.Index, null, record.Accepted!.Spec.Version, NoReturn: false)),
             var right => right,
@@ -316,13 +316,13 @@ internal static class Mutants
     public static Decision<EtcdStep> ReconnectsForEver(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
-            Decision<EtcdStep>.Blocked { By.Rule: "voters-disconnected" }
+            Decision<EtcdStep>.Blocked { Cause.Rule: "voters-disconnected" }
                 when live.Members.First(m => m.Entry is not null && m != Leader(live)) is { Pod.Uid: var pod } follower =>
                 new Decision<EtcdStep>.Act(
                     new EtcdStep.WriteRecord(
                         live.Record! with
                         {
-                            Intent = new EtcdIntent.Update(follower.Index, MemberHealth.VersionOf(follower)) { Pod = pod },
+                            Intent = new EtcdIntent.Update(follower.Index, MemberHealth.GetVersion(follower)) { Pod = pod },
                         },
                         "once more"
                     )
@@ -336,14 +336,14 @@ internal static class Mutants
             desired,
             live,
             m =>
-                MemberHealth.Status(m) is { StorageVersion: not null } status && live.Record?.DowngradedFrom is not null
+                MemberHealth.GetStatus(m) is { StorageVersion: not null } status && live.Record?.DowngradedFrom is not null
                     ? m with
                     {
                         Endpoint = new EndpointLive.Reachable(
                             status with
                             {
-                                StorageVersion = desired.InForce(live).Spec.Version.FirstOfMinor,
-                                DowngradeTarget = desired.InForce(live).Spec.Version.FirstOfMinor,
+                                StorageVersion = desired.GetEffectiveTarget(live).Spec.Version.FirstOfMinor,
+                                DowngradeTarget = desired.GetEffectiveTarget(live).Spec.Version.FirstOfMinor,
                             }
                         ),
                     }
@@ -357,7 +357,7 @@ internal static class Mutants
                 desired,
                 live,
                 m =>
-                    MemberHealth.Status(m) is { } status
+                    MemberHealth.GetStatus(m) is { } status
                         ? m with
                         {
                             Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = null }),
@@ -368,6 +368,6 @@ internal static class Mutants
 
     private static MemberLive? Leader(EtcdLive live) =>
         live.Members.FirstOrDefault(m =>
-            m.Entry is { IsLearner: false } && MemberHealth.Status(m) is { } status && status.LeaderId == status.MemberId
+            m.Entry is { IsLearner: false } && MemberHealth.GetStatus(m) is { } status && status.LeaderId == status.MemberId
         );
 }

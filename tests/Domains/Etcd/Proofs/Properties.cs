@@ -75,22 +75,23 @@ internal static class Properties
                 when before.Truth.RetainedVolumes.Any(kept => kept.Index == i) && before.Up < before.Truth.Record!.Accepted!.Spec.Size =>
                 "a-replaced-volume-goes-last",
             EtcdStep.DeleteClaim { Index: var i }
-                when before.Truth.Record is { FailedJoins: 0, Intent: EtcdIntent.Remove { Reason: RemovalReason.Lost, Index: var gone } }
-                    && gone == i => "a-replaced-volume-goes-last",
+                when before.Truth.Record is { FailedJoins: 0, Intent: EtcdIntent.Remove { Reason: RemovalReason.Lost, Index: var removed } }
+                    && removed == i => "a-replaced-volume-goes-last",
             EtcdStep.DeleteClaim { Index: var i }
-                when before.Truth.Record is { FailedJoins: 0, Intent: EtcdIntent.Remove { Reason: RemovalReason.Wiped, Index: var gone } }
-                    && gone == i => "a-replaced-volume-goes-last",
+                when before.Truth.Record
+                    is { FailedJoins: 0, Intent: EtcdIntent.Remove { Reason: RemovalReason.Wiped, Index: var removed } }
+                    && removed == i => "a-replaced-volume-goes-last",
             EtcdStep.StartSeed when before.Truth.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap } =>
                 "new-only-before-the-id-is-latched",
             EtcdStep.StartMember { Index: var i } when Truly(i)?.Entry is not { Started: false } => "no-unsealed-start-after-the-first",
-            EtcdStep.StartMember { InitialCluster: var given }
-                when !given.Select(e => e.PeerUrl).Order().SequenceEqual(before.Truth.Membership!.Entries.Select(e => e.PeerUrl).Order()) =>
+            EtcdStep.StartMember { InitialCluster: var peers }
+                when !peers.Select(e => e.PeerUrl).Order().SequenceEqual(before.Truth.Membership!.Entries.Select(e => e.PeerUrl).Order()) =>
                 "first-start-with-the-list-as-it-is",
             EtcdStep.AddToClientService { Index: var i } when Truly(i) is not { Entry.IsLearner: false, Boot.Sealed: true } =>
                 "clients-only-to-sealed-voters",
             EtcdStep.AddLearner { Index: var i } when Truly(i) is not null || before.Truth.Record?.Intent != new EtcdIntent.Add(i) =>
                 "an-addition-is-recorded-and-its-index-new",
-            EtcdStep.AddLearner when before.Truth.Members.Any(m => MemberHealth.Status(m)?.DowngradeTarget is not null) =>
+            EtcdStep.AddLearner when before.Truth.Members.Any(m => MemberHealth.GetStatus(m)?.DowngradeTarget is not null) =>
                 "none-joins-during-a-downgrade",
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Remove { Reason: RemovalReason.Lost, Index: var i } }
                 when Truly(i) is { Entry.IsLearner: false } member && World.IsUp(member) => "none-that-runs-is-replaced",
@@ -148,7 +149,7 @@ internal static class Properties
             EtcdStep.WriteRecord { Record.Intent: null }
                 when before.Truth.Record is { Intent: EtcdIntent.Update { Index: var i }, Accepted.Spec.Version: var version }
                     && Truly(i) is { Pod.Terminating: true, Entry: not null, StatefulSet.Image: { } image }
-                    && World.VersionOf(image) == version => "only-another-pod-is-back",
+                    && World.ParseVersion(image) == version => "only-another-pod-is-back",
             _ => null,
         };
         if (broken is not null)
@@ -185,14 +186,14 @@ internal static class Properties
     private static bool IsReadyFor(World before, EtcdLive seen, World after, int index) =>
         before
             .Truth.Members.Where(member => member.Index != index || seen.Members.Any(m => m.Index == index && World.IsUp(m)))
-            .Max(member => MemberHealth.Status(member)?.StorageVersion)
+            .Max(member => MemberHealth.GetStatus(member)?.StorageVersion)
             is not { } data
         || after.Truth.Members.FirstOrDefault(member => member.Index == index)?.StatefulSet?.Image is not { } image
-        || World.VersionOf(image) is var version
-            && !data.IsOfNewerMinorThan(version)
+        || World.ParseVersion(image) is var version
+            && !data.HasNewerMinorThan(version)
             && (
-                before.Truth.Members.Any(member => MemberHealth.Status(member)?.DowngradeTarget is not null)
+                before.Truth.Members.Any(member => MemberHealth.GetStatus(member)?.DowngradeTarget is not null)
                 || !seen.Members.Any(member => member.Index == index && World.IsUp(member))
-                || before.Voters.Any(voter => MemberHealth.VersionOf(voter)?.IsOfNewerMinorThan(version) == false)
+                || before.Voters.Any(voter => MemberHealth.GetVersion(voter)?.HasNewerMinorThan(version) == false)
             );
 }

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next, Scope scope, int seed)
 {
     /// <summary>The number of turns after which the walk starts again with a new cluster. The limit keeps failing traces short.</summary>
-    private const int Longest = 2000;
+    private const int MaxLength = 2000;
 
 #pragma warning disable CA5394 // The walk must be reproducible from its seed and is not security-sensitive.
     private readonly Random _random = new(seed);
@@ -24,10 +24,10 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
     /// <returns>The first violated property and the shortest trace found for it, or null if no property was violated.</returns>
     public (string Property, Way Way)? Walk(int turns, CancellationToken cancellationToken)
     {
-        for (var left = turns; left > 0; left -= Longest)
+        for (var left = turns; left > 0; left -= MaxLength)
         {
             var ephemeral = _random.Next(4) == 0;
-            if (Live(ephemeral, Math.Min(left, Longest), cancellationToken) is var (property, taken))
+            if (Live(ephemeral, Math.Min(left, MaxLength), cancellationToken) is var (property, taken))
             {
                 return (property, Shortened(new(scope, ephemeral, [.. taken]), property, cancellationToken));
             }

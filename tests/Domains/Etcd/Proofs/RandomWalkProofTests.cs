@@ -42,12 +42,12 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
             { nameof(ImportMutants.SendsOthersAwayFirst), "others-leave-last-and-the-dead-first" },
         };
 
-    internal static string PathOf(string mutant, string property) => Path.Combine(mutant, $"{property}.txt");
+    internal static string GetPath(string mutant, string property) => Path.Combine(mutant, $"{property}.txt");
 
     [Fact]
     public void Every_step_is_safe_in_random_walks_with_seven_members()
     {
-        AssertSafe(new(7, 3, true, Faults: 2), walks: 50, mostVoters: 7);
+        AssertSafe(new(7, 3, true, Faults: 2), walks: 50, maxVoters: 7);
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
     [InlineData(5)]
     public void Every_step_is_safe_in_random_walks_of_an_import(int foreign)
     {
-        AssertSafe(new(5, 2, true, Faults: 2, Foreign: foreign), walks: 5, mostVoters: 1);
+        AssertSafe(new(5, 2, true, Faults: 2, Foreign: foreign), walks: 5, maxVoters: 1);
     }
 
     /// <summary>Verifies that a random walk can detect violations, by running planners with deliberate bugs.</summary>
@@ -78,7 +78,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
             )
             {
                 output.WriteLine(way.ToString());
-                StoredWays.Update(PathOf(mutant, property), way);
+                StoredWays.Update(GetPath(mutant, property), way);
                 return;
             }
         }
@@ -86,7 +86,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
         Assert.Fail($"{mutant} never broke {property} first");
     }
 
-    private void AssertSafe(Scope scope, int walks, int mostVoters)
+    private void AssertSafe(Scope scope, int walks, int maxVoters)
     {
         var seed = TestSeed.Choose();
         output.WriteLine($"walks: {walks}, turns: {walks * Turns}");
@@ -100,7 +100,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
             }
 
             output.WriteLine($"seed {walk}: as desired {random.Arrivals} times, {random.MaxVoters} voters at most");
-            Assert.True(random.Arrivals > 0 && random.MaxVoters >= mostVoters, "the walk came nowhere");
+            Assert.True(random.Arrivals > 0 && random.MaxVoters >= maxVoters, "the walk came nowhere");
         }
     }
 }

@@ -119,7 +119,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             starts.AddRange([.. starts.SelectMany(start => Disturbed(model, start))]);
         }
 
-        return [.. starts.SelectMany(start => PassParts.AndAfter(start, model.Advance, Rounds))];
+        return [.. starts.SelectMany(start => PassParts.SimulateIdleStates(start, model.Advance, Rounds))];
     }
 
     /// <summary>
@@ -153,7 +153,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                 .Members.Where(m => m.Entry is not null)
                 .Select(m => model.ApplyTo(live, new EtcdStep.RemoveMember(m.Index, m.Entry!.Id))),
             .. live.Members.SelectMany(m =>
-                MemberFaults.Enumerate(m).Select(fault => live with { Members = live.Members.Replace(m, fault.Change(m)) })
+                MemberFaults.Enumerate(m).Select(memberFault => live with { Members = live.Members.Replace(m, memberFault.Change(m)) })
             ),
             live with
             {
@@ -181,7 +181,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                         m with
                         {
                             Entry = list.Entries.FirstOrDefault(entry =>
-                                new EtcdNames(live.Cluster).IndexOfPeerUrl(entry.PeerUrl) == m.Index
+                                new EtcdNames(live.Cluster).ParsePeerIndex(entry.PeerUrl) == m.Index
                             ),
                         }
                     ),
@@ -220,7 +220,9 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
         Add("shared objects", live.Shared.ToString());
         Add(
             "snapshot",
-            live.Snapshot is { } snapshot ? $"{(snapshot.Terminating ? PassParts.Going : "")}{snapshot.File} {snapshot.State}" : null
+            live.Snapshot is { } snapshot
+                ? $"{(snapshot.Terminating ? PassParts.DeletingPrefix : "")}{snapshot.File} {snapshot.State}"
+                : null
         );
         foreach (var m in live.Members)
         {
@@ -231,7 +233,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             Add(
                 $"{m.Index} StatefulSet",
                 m.StatefulSet is { } set
-                    ? $"{(set.Terminating ? PassParts.Going : "")}{set.Image} {set.DesiredHash}{(set.VoterRole ? " voter" : "")}"
+                    ? $"{(set.Terminating ? PassParts.DeletingPrefix : "")}{set.Image} {set.DesiredHash}{(set.VoterRole ? " voter" : "")}"
                     : null
             );
             Add(
@@ -245,7 +247,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             Add(
                 $"{m.Index} pod",
                 m.Pod is { } pod
-                    ? $"{(pod.Terminating ? PassParts.Going : "")}{pod.Image} "
+                    ? $"{(pod.Terminating ? PassParts.DeletingPrefix : "")}{pod.Image} "
                         + $"{pod.DesiredHash}{(pod.VoterRole ? " voter" : "")}{(pod.DataLost ? LostItsData : "")}"
                     : null
             );
@@ -253,7 +255,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                 $"{m.Index} claim",
                 m.Claim is { } claim
                     ? claim.Terminating
-                        ? PassParts.Going
+                        ? PassParts.DeletingPrefix
                         : "there"
                     : null
             );

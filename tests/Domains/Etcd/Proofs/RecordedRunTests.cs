@@ -33,13 +33,13 @@ public sealed class RecordedRunTests
     {
         var blocker = new Blocker(new("write-forbidden"), "services is forbidden", "Grant the permission")
         {
-            Cures = [new BlockerFix.DeletePod("default", "orders-0-0")],
+            Fixes = [new BlockerFix.DeletePod("default", "orders-0-0")],
         };
         var pass = Decided(Scene.Desired(3), Scene.Running(3) with { RefusedClientService = new("hash", blocker) });
 
         var read = await RecordingFile.KeptAsync(Scene.Orders, [pass], file => RecordingFile.ReadAsync<EtcdFacts>(file, "etcd", Token));
 
-        Assert.Equal(blocker, Assert.Single(read).Facts.Live.RefusedClientService?.Why);
+        Assert.Equal(blocker, Assert.Single(read).Facts.Live.RefusedClientService?.Reason);
         Assert.Empty(new RecordedRun(read).Disagreements());
     }
 
@@ -68,12 +68,16 @@ public sealed class RecordedRunTests
                 passes.RemoveRange(passes.FindIndex(pass => pass.Decision.Contains("add member orders-3 ", StringComparison.Ordinal)), 12);
                 break;
             case "a member has gone":
-                passes[last] = Seen(passes[last], EtcdModel.Change(passes[last].Facts.Live, 1, m => m with { Entry = null }));
+                passes[last] = Seen(passes[last], EtcdModel.ChangeMember(passes[last].Facts.Live, 1, m => m with { Entry = null }));
                 break;
             case "another image":
                 passes[last] = Seen(
                     passes[last],
-                    EtcdModel.Change(passes[last].Facts.Live, 1, m => m with { Pod = m.Pod! with { Image = "elsewhere/etcd:v3.5.16" } })
+                    EtcdModel.ChangeMember(
+                        passes[last].Facts.Live,
+                        1,
+                        m => m with { Pod = m.Pod! with { Image = "elsewhere/etcd:v3.5.16" } }
+                    )
                 );
                 break;
             case "another record":
@@ -88,7 +92,7 @@ public sealed class RecordedRunTests
             case "another id":
                 passes[last] = Seen(
                     passes[last],
-                    EtcdModel.Change(passes[last].Facts.Live, 0, m => m with { Entry = m.Entry! with { Id = 0xabc } })
+                    EtcdModel.ChangeMember(passes[last].Facts.Live, 0, m => m with { Entry = m.Entry! with { Id = 0xabc } })
                 );
                 break;
             case "an older copy":
@@ -123,10 +127,10 @@ public sealed class RecordedRunTests
     {
         var passes = Passes(3);
         var at = passes[^1];
-        var silent = at.Facts.Live with { Members = [.. at.Facts.Live.Members.Select(m => m.Index == 1 ? m.OutOfReach() : m)] };
-        passes.Add(Decided(at.Facts.Desired, silent));
+        var unresponsive = at.Facts.Live with { Members = [.. at.Facts.Live.Members.Select(m => m.Index == 1 ? m.OutOfReach() : m)] };
+        passes.Add(Decided(at.Facts.Desired, unresponsive));
         passes.Add(at);
-        passes.Add(Decided(at.Facts.Desired, EtcdModel.Blind(at.Facts.Live)));
+        passes.Add(Decided(at.Facts.Desired, EtcdModel.WithoutMembership(at.Facts.Live)));
         passes.Add(at);
 
         Assert.Empty((await KeptAsync(passes)).Disagreements());
@@ -136,8 +140,8 @@ public sealed class RecordedRunTests
     public async Task Container_restart_of_a_wiped_member_is_not_a_disagreement()
     {
         var desired = Scene.Desired(3);
-        var wiped = EtcdModel.Change(Passes(3)[^1].Facts.Live, 1, MemberFaults.WithoutData);
-        var runs = EtcdModel.Change(wiped, 1, m => m with { Pod = m.Pod! with { DataLost = false } });
+        var wiped = EtcdModel.ChangeMember(Passes(3)[^1].Facts.Live, 1, MemberFaults.WithoutData);
+        var runs = EtcdModel.ChangeMember(wiped, 1, m => m with { Pod = m.Pod! with { DataLost = false } });
 
         Assert.Empty((await KeptAsync([Decided(desired, wiped), Decided(desired, runs)])).Disagreements());
     }
@@ -145,7 +149,7 @@ public sealed class RecordedRunTests
     [Fact]
     public void Fully_executed_plan_counts_as_kept()
     {
-        var plans = EtcdPlans.Judge(Passes(5));
+        var plans = EtcdPlans.Evaluate(Passes(5));
 
         Assert.Equal((1, 0), (plans.Kept, plans.Broken.Count));
     }
@@ -156,12 +160,12 @@ public sealed class RecordedRunTests
         var passes = Passes(3);
         var without = passes.Where(pass => !pass.Decision.Contains("promote orders-1 ", StringComparison.Ordinal));
         var before = passes.FindIndex(pass => pass.Decision.Contains("add member orders-2 ", StringComparison.Ordinal));
-        var gone = EtcdModel.Change(passes[^1].Facts.Live, 1, m => m.Silent() with { StatefulSet = null, Pod = null });
+        var deleted = EtcdModel.ChangeMember(passes[^1].Facts.Live, 1, m => m.AsUnresponsive() with { StatefulSet = null, Pod = null });
         var surplus = passes.ToList();
-        surplus.Insert(before, Decided(passes[^1].Facts.Desired, gone));
+        surplus.Insert(before, Decided(passes[^1].Facts.Desired, deleted));
 
-        Assert.Contains("promote orders-1", Assert.Single(EtcdPlans.Judge(without).Broken), StringComparison.Ordinal);
-        Assert.Contains("Kubernetes objects for orders-1", Assert.Single(EtcdPlans.Judge(surplus).Broken), StringComparison.Ordinal);
+        Assert.Contains("promote orders-1", Assert.Single(EtcdPlans.Evaluate(without).Broken), StringComparison.Ordinal);
+        Assert.Contains("Kubernetes objects for orders-1", Assert.Single(EtcdPlans.Evaluate(surplus).Broken), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -172,7 +176,7 @@ public sealed class RecordedRunTests
         var disturbed = passes[late].At;
         passes.RemoveAt(late);
 
-        Assert.Empty(EtcdPlans.Judge(passes, disturbed).Broken);
+        Assert.Empty(EtcdPlans.Evaluate(passes, disturbed).Broken);
     }
 
     [Fact]
@@ -196,7 +200,7 @@ public sealed class RecordedRunTests
     private static MemberLive Behind(MemberLive member) =>
         member with
         {
-            Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { RaftIndex = 900 }),
+            Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { RaftIndex = 900 }),
         };
 
     /// <summary>
@@ -211,7 +215,9 @@ public sealed class RecordedRunTests
         while (true)
         {
             passes.Add(Decided(desired, live));
-            var next = EtcdPlanner.Next(desired, live) is Decision<EtcdStep>.Act act ? model.ApplyTo(live, act.Step) : model.Advance(live);
+            var next = EtcdPlanner.DecideNextStep(desired, live) is Decision<EtcdStep>.Act act
+                ? model.ApplyTo(live, act.Step)
+                : model.Advance(live);
             if (ReferenceEquals(next, live))
             {
                 return passes;

@@ -79,7 +79,7 @@ internal static class RunFacts
             EtcdStep.DeleteClaim claim => record?.Intent is EtcdIntent.Remove { Index: var leaving } && leaving == claim.Index
                 || Named(record?.Retained?.Members, claim)
                 || Named(record?.Discarded?.Members, claim)
-                || record?.Deleted?.Volumes.Contains(new EtcdNames(facts.Live.Cluster).Claim(claim.Index)) is true,
+                || record?.Deleted?.Volumes.Contains(new EtcdNames(facts.Live.Cluster).GetClaimName(claim.Index)) is true,
             _ => true,
         };
         return announced ? null : step.Describe(facts.Live).Sentence;

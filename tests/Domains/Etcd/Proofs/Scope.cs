@@ -12,5 +12,5 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 internal sealed record Scope(int Largest, int Versions, bool Resizing, int Faults = 1, int First = 0, int Foreign = 0)
 {
     /// <summary>The versions that commits can request, from oldest to newest.</summary>
-    public ImmutableArray<string> Asked { get; } = World.Versions.Slice(First, Versions);
+    public ImmutableArray<string> Requested { get; } = World.Versions.Slice(First, Versions);
 }

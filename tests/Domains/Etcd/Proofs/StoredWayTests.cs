@@ -19,7 +19,7 @@ public sealed class StoredWayTests
     public void Faulty_planner_is_detected_by_its_stored_trace(string mutant, string property) =>
         Assert.Contains(
             property,
-            Journey.Replay(StoredWays.Read(RandomWalkProofTests.PathOf(mutant, property)), Mutants.Find(mutant)).Keys
+            Journey.Replay(StoredWays.Read(RandomWalkProofTests.GetPath(mutant, property)), Mutants.Find(mutant)).Keys
         );
 
     [Fact]

@@ -145,13 +145,13 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
         var from = MemberHealth.IsUnresponsive(live.Members.First(member => member.Index == index)) ? before : lost;
         live = live.With(index, _ => from.Members.First(member => member.Index == index));
         var up = live.Members.Count(member => member.Index < 3 && MemberHealth.IsUp(member));
-        return EtcdModel.Elect(live) with { Membership = up >= 2 ? before.Membership : null };
+        return EtcdModel.ElectLeader(live) with { Membership = up >= 2 ? before.Membership : null };
     }
 
     private static EtcdLive Advance(EtcdModel model, EtcdLive live, int index)
     {
         // Unresponsive members of the old incarnation recover only through Toggle.
-        var member = live.Members.First(one => one.Index == index);
+        var member = live.Members.First(candidate => candidate.Index == index);
         return
             MemberHealth.IsUnresponsiveForLong(member)
             && member.Pod is { Terminating: false }

@@ -48,7 +48,7 @@ internal sealed record World(
 
     public bool HasQuorum => EtcdModel.HasQuorum(Truth);
 
-    public MemberLive? Leader => Voters.FirstOrDefault(v => Voters.Any(o => MemberHealth.Status(o)?.LeaderId == v.Entry!.Id));
+    public MemberLive? Leader => Voters.FirstOrDefault(v => Voters.Any(o => MemberHealth.GetStatus(o)?.LeaderId == v.Entry!.Id));
 
     /// <summary>The etcd member ID of the leader, which may be an external member. Null if there is no leader.</summary>
     public ulong? LeaderId => VoterIds.Cast<ulong?>().FirstOrDefault(id => Statuses.Any(status => status.LeaderId == id));
@@ -57,13 +57,13 @@ internal sealed record World(
 
     /// <summary>The statuses of the running voters.</summary>
     public IEnumerable<EndpointStatus> Statuses =>
-        Voters.Select(MemberHealth.Status).Concat(Truth.ForeignVoters.Select(v => v.Status)).OfType<EndpointStatus>();
+        Voters.Select(MemberHealth.GetStatus).Concat(Truth.ForeignVoters.Select(v => v.Status)).OfType<EndpointStatus>();
 
     public static bool IsUp(ForeignMemberLive member) => member.Endpoint is EndpointLive.Reachable;
 
     public static bool IsUp(MemberLive member) => member.Endpoint is EndpointLive.Reachable;
 
-    public EtcdLive Observed => IsRefused ? Truth with { MissingConnections = Missing() } : EtcdModel.Observed(Truth);
+    public EtcdLive Observed => IsRefused ? Truth with { MissingConnections = Missing() } : EtcdModel.SimulateObservation(Truth);
 
     /// <summary>Whether each voter is missing a peer connection. A single voter needs no peer connections.</summary>
     public bool LacksConnections => Connections != Connections.All && Voters.Length > 1;
@@ -174,8 +174,8 @@ internal sealed record World(
         {
             // The record has no log position while the leader is an external member.
             key.Append((char)('0' + import.Members.Count))
-                .Append(record.Reached is null ? 'n' : 'r')
-                .Append(import.IsGivenBack ? "b" : "");
+                .Append(record.LastLogPosition is null ? 'n' : 'r')
+                .Append(import.IsCanceled ? "b" : "");
         }
 
         var leader = Leader;
@@ -223,8 +223,8 @@ internal sealed record World(
                         _ => 'n',
                     },
                     { WaitingReason: not null } => 'h',
-                    { Fault: not null, VoterRole: true } => 'F',
-                    { Fault: not null } => 'f',
+                    { Problem: not null, VoterRole: true } => 'F',
+                    { Problem: not null } => 'f',
                     { DataLost: true, VoterRole: true } => 'X',
                     { DataLost: true } => 'x',
                     { VoterRole: true } => 'V',
@@ -246,13 +246,13 @@ internal sealed record World(
                     EndpointLive.Unreachable { BeyondGrace: true } => 'g',
                     EndpointLive.Unreachable { CannotStart: true } => 'h',
                     EndpointLive.Unreachable => 'd',
-                    EndpointLive.Reachable { Status.RaftIndex: < EtcdModel.FirstLog / 2 } => 'b',
-                    EndpointLive.Reachable { Status.RaftIndex: < EtcdModel.FirstLog } => 'm',
+                    EndpointLive.Reachable { Status.RaftIndex: < EtcdModel.InitialLogIndex / 2 } => 'b',
+                    EndpointLive.Reachable { Status.RaftIndex: < EtcdModel.InitialLogIndex } => 'm',
                     _ => 'u',
                 }
             );
             key.Append(leader?.Index == m.Index ? 'L' : ' ');
-            if (MemberHealth.Status(m) is { StorageVersion: { } data } status)
+            if (MemberHealth.GetStatus(m) is { StorageVersion: { } data } status)
             {
                 key.Append((char)('0' + data.Minor)).Append(status.DowngradeTarget is null ? ' ' : 'D');
             }
@@ -269,8 +269,9 @@ internal sealed record World(
         bool IsOverwriteAnnounced(EtcdRecord record) =>
             !record.SnapshotDue
             || Truth.Snapshot is not null
-            || record.Earlier?.Files.Any(kept => kept.File == KeptSnapshot.FileAfter(record.Snapshot, record.Accepted!.Spec.KeptSnapshots))
-                != true;
+            || record.Earlier?.Files.Any(kept =>
+                kept.File == KeptSnapshot.GetNextFileName(record.Snapshot, record.Accepted!.Spec.KeptSnapshots)
+            ) != true;
 
         static bool IsBeforeAccepted(string file, EtcdRecord record) =>
             file.StartsWith(record.Accepted!.Commit, StringComparison.Ordinal)
@@ -280,7 +281,7 @@ internal sealed record World(
     }
 
     public bool IsReplacementApproved(MemberLive member) =>
-        member.Entry is not null && UnrunnableMemberRules.IsReplacementApproved(EtcdPlanner.Context(Desired, Truth), member);
+        member.Entry is not null && UnrunnableMemberRules.IsReplacementApproved(EtcdPlanner.CreateContext(Desired, Truth), member);
 
     public override string ToString() => $"desired {Desired.Spec.Size}, {Key()}";
 
@@ -289,8 +290,8 @@ internal sealed record World(
 
     public static World Beginning(int size, bool ephemeral, Scope scope) =>
         scope.Foreign == 0
-            ? new(Scene.Desired(size, ephemeral, scope.Asked[0]), Scene.Nothing)
-            : new(Scene.Desired(size, ephemeral, scope.Asked[0]).Importing(), Scene.Foreign(scope.Foreign, scope.Asked[0]));
+            ? new(Scene.Desired(size, ephemeral, scope.Requested[0]), Scene.Nothing)
+            : new(Scene.Desired(size, ephemeral, scope.Requested[0]).Importing(), Scene.Foreign(scope.Foreign, scope.Requested[0]));
 
     /// <summary>Whether any member's image differs from the accepted version.</summary>
     public bool IsRolling => Truth.Members.Any(m => Differs(m.StatefulSet?.Image) || Differs(m.Pod?.Image));
@@ -301,18 +302,19 @@ internal sealed record World(
     /// </summary>
     public bool IsAtTheLast(Scope scope) =>
         scope.Versions > 1
-        && Desired.Spec.Version.ToString() == scope.Asked[^1]
+        && Desired.Spec.Version.ToString() == scope.Requested[^1]
         && Truth.Record?.Accepted == Desired.Source
         && Truth.Record.Intent is null
         && !IsRolling;
 
-    private bool Differs(string? image) => image is not null && VersionOf(image) != Truth.Record?.Accepted?.Spec.Version;
+    private bool Differs(string? image) => image is not null && ParseVersion(image) != Truth.Record?.Accepted?.Spec.Version;
 
     /// <summary>The version of each voter. A voter without a pod has the version of its StatefulSet.</summary>
-    public IEnumerable<EtcdVersion> Running => Voters.Select(v => v.Pod?.Image ?? v.StatefulSet?.Image).OfType<string>().Select(VersionOf);
+    public IEnumerable<EtcdVersion> Running =>
+        Voters.Select(v => v.Pod?.Image ?? v.StatefulSet?.Image).OfType<string>().Select(ParseVersion);
 
-    public static EtcdVersion VersionOf(string image) =>
-        EtcdImage.VersionOf(image) ?? throw new ArgumentException($"{image} has no version", nameof(image));
+    public static EtcdVersion ParseVersion(string image) =>
+        EtcdImage.ParseImageVersion(image) ?? throw new ArgumentException($"{image} has no version", nameof(image));
 }
 
 /// <summary>

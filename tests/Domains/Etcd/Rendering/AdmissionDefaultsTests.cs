@@ -27,8 +27,8 @@ public sealed class AdmissionDefaultsTests
     {
         var desired = Manifests.Desired(fields);
         var live = Scene.AtRestAsRendered(desired);
-        var set = EtcdRendering.StatefulSet(desired.InForce(live), 0, voter: true);
-        var template = EtcdRendering.StatefulSet(desired.InForce(live), 0, voter: true).Spec.Template;
+        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true);
+        var template = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true).Spec.Template;
         var pod = new V1Pod { Metadata = template.Metadata, Spec = template.Spec };
         pod.Metadata.Name = "orders-0-0";
         pod.Spec.Volumes =
@@ -70,9 +70,9 @@ public sealed class AdmissionDefaultsTests
             Limits = WithDefaults(container.Resources?.Limits),
         };
 
-        static Dictionary<string, ResourceQuantity> WithDefaults(IDictionary<string, ResourceQuantity>? given)
+        static Dictionary<string, ResourceQuantity> WithDefaults(IDictionary<string, ResourceQuantity>? specified)
         {
-            var quantities = given?.ToDictionary() ?? [];
+            var quantities = specified?.ToDictionary() ?? [];
             quantities.TryAdd("cpu", new("500m"));
             quantities.TryAdd("memory", new("2Gi"));
             quantities.TryAdd("ephemeral-storage", new("1Gi"));

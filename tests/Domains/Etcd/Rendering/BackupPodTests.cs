@@ -13,14 +13,14 @@ public sealed class BackupPodTests
             .Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) { Store = new("backups") { Secret = "store" } } });
         var prover = new SnapshotVerifierSettings("operator", desired.Spec.Image, "incarnation-1");
 
-        var pod = EtcdRendering.SnapshotPod(
+        var pod = EtcdRendering.RenderSnapshotPod(
             desired.ToTarget(),
             "why",
             "snapshot-1.db",
             0,
             desired.Spec.Version,
             desired.Spec.Image,
-            prover: prover
+            verifier: prover
         );
 
         Assert.Equal(desired.Cluster.Namespace, pod.Metadata.NamespaceProperty);

@@ -45,8 +45,8 @@ public sealed class CorpusTests
             .ToList();
         var maps = Of<V1ConfigMap>("ConfigMap");
         var kept = Assert.Single(maps, map => map.Data.ContainsKey(EtcdRecordJson.Key));
-        var (record, fault) = EtcdRecordJson.Read(kept);
-        Assert.Null(fault);
+        var (record, error) = EtcdRecordJson.Read(kept);
+        Assert.Null(error);
         Assert.Null(record!.Intent);
         var cluster = new ClusterKey("etcd", kept.Metadata.NamespaceProperty, kept.GetLabel(ObjectLabels.Cluster));
         var names = new EtcdNames(cluster);
@@ -57,7 +57,7 @@ public sealed class CorpusTests
             sets[0].GetAnnotation(ObjectLabels.RepositoryAnnotation),
             record.Accepted!,
             record.Incarnation
-        ).InForce(
+        ).GetEffectiveTarget(
             new()
             {
                 Cluster = cluster,
@@ -69,7 +69,7 @@ public sealed class CorpusTests
         var compared = 1;
         for (var index = 0; index < desired.Spec.Size; index++)
         {
-            var rendered = EtcdRendering.StatefulSet(desired, index, voter: true);
+            var rendered = EtcdRendering.RenderStatefulSet(desired, index, voter: true);
             var (live, differences) = Compared(rendered, sets);
             Assert.Equal(
                 rendered.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
@@ -77,15 +77,15 @@ public sealed class CorpusTests
             );
             Assert.Equal(RenderedOtherwise, differences.Select(fact => fact.Path).Order(StringComparer.Ordinal));
             Assert.All(differences, fact => Assert.False(fact.Reverts));
-            Unchanged(EtcdRendering.SealedBoot(desired, index, record.Incarnation), maps);
+            Unchanged(EtcdRendering.RenderSealedBoot(desired, index, record.Incarnation), maps);
         }
 
         var services = Of<V1Service>("Service");
-        Unchanged(EtcdRendering.PeerService(desired), services);
-        Unchanged(EtcdRendering.ClientService(desired), services);
+        Unchanged(EtcdRendering.RenderPeerService(desired), services);
+        Unchanged(EtcdRendering.RenderClientService(desired), services);
         var budgets = Of<V1PodDisruptionBudget>("PodDisruptionBudget");
         Unchanged(
-            EtcdRendering.DisruptionBudget(
+            EtcdRendering.RenderDisruptionBudget(
                 desired,
                 int.Parse(budgets.Single().Spec.MinAvailable.Value, System.Globalization.CultureInfo.InvariantCulture)
             ),
@@ -98,8 +98,8 @@ public sealed class CorpusTests
         void Unchanged<T>(T rendered, List<T> live)
             where T : IKubernetesObject<V1ObjectMeta>
         {
-            var (there, differences) = Compared(rendered, live);
-            Assert.Equal(rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation), there.GetAnnotation(ObjectLabels.SpecHashAnnotation));
+            var (existing, differences) = Compared(rendered, live);
+            Assert.Equal(rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation), existing.GetAnnotation(ObjectLabels.SpecHashAnnotation));
             Assert.Empty(differences);
         }
 
@@ -107,9 +107,9 @@ public sealed class CorpusTests
             where T : IKubernetesObject<V1ObjectMeta>
         {
             compared++;
-            var there = Assert.Single(live, item => item.Metadata.Name == rendered.Metadata.Name);
-            var facts = ObjectDrift.Compare(rendered, there).Where(fact => fact.Class != DriftClass.Foreign);
-            return (there, [.. facts.Where(fact => !PruneProtection.Concerns(fact.Path))]);
+            var existing = Assert.Single(live, item => item.Metadata.Name == rendered.Metadata.Name);
+            var facts = ObjectDrift.Compare(rendered, existing).Where(fact => fact.Class != DriftClass.Foreign);
+            return (existing, [.. facts.Where(fact => !PruneProtection.IsProtectionPath(fact.Path))]);
         }
     }
 }

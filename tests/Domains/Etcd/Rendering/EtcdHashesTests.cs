@@ -26,7 +26,7 @@ public sealed class EtcdHashesTests
             }
         );
 
-        var plan = EtcdForecast.Unfold(Scene.Desired(5), Scene.AtRestAsRendered(Scene.Desired(3)), counting);
+        var plan = EtcdForecast.ComputePlan(Scene.Desired(5), Scene.AtRestAsRendered(Scene.Desired(3)), counting);
 
         Assert.Equal(16, plan.Steps.Length);
         Assert.Equal(
@@ -34,9 +34,9 @@ public sealed class EtcdHashesTests
             rendered.Order(StringComparer.Ordinal)
         );
 
-        string Note(string what, string hash)
+        string Note(string label, string hash)
         {
-            rendered.Add(what);
+            rendered.Add(label);
             return hash;
         }
     }
@@ -95,21 +95,21 @@ public sealed class EtcdHashesTests
                 Transport = encrypted.Transport with { Addresses = encrypted.Transport.Addresses.Add(1, false) },
             },
         ];
-        var remembering = EtcdHashes.Rendered.Remembering();
+        var caching = EtcdHashes.Rendered.WithCache();
 
         // Iterate twice, so that the second iteration reads from a cache that contains all inputs.
         foreach (var desired in all.Concat(all))
         {
             foreach (var index in (int[])[0, 1])
             {
-                Assert.Equal(EtcdHashes.Rendered.StatefulSet(desired, index), remembering.StatefulSet(desired, index));
-                Assert.Equal(EtcdHashes.Rendered.Desired(desired, index), remembering.Desired(desired, index));
+                Assert.Equal(EtcdHashes.Rendered.StatefulSet(desired, index), caching.StatefulSet(desired, index));
+                Assert.Equal(EtcdHashes.Rendered.Desired(desired, index), caching.Desired(desired, index));
             }
 
-            Assert.Equal(EtcdHashes.Rendered.NetworkPolicy(desired), remembering.NetworkPolicy(desired));
+            Assert.Equal(EtcdHashes.Rendered.NetworkPolicy(desired), caching.NetworkPolicy(desired));
             foreach (var least in (int?[])[null, 1, 2])
             {
-                Assert.Equal(EtcdHashes.Rendered.Shared(desired, least), remembering.Shared(desired, least));
+                Assert.Equal(EtcdHashes.Rendered.Shared(desired, least), caching.Shared(desired, least));
             }
         }
 

@@ -19,8 +19,8 @@ public sealed class FullDatabaseProcessTests
     [Fact]
     public async Task Cluster_from_init_reaches_NOSPACE_within_its_volume_and_memory_limit()
     {
-        var spec = Documents.SpecOf(await File.ReadAllTextAsync(Path.Combine(Checkout.Example, "clusters", "orders.yaml"), Token));
-        var quota = EtcdVolumeSizing.QuotaOf(spec, isFitted: true);
+        var spec = Documents.ParseSpec(await File.ReadAllTextAsync(Path.Combine(Checkout.Example, "clusters", "orders.yaml"), Token));
+        var quota = EtcdVolumeSizing.GetQuota(spec, isFitted: true);
         await using var etcd = new EtcdProcess(Binaries.Etcd(Binaries.Newer), "m0");
         etcd.Start("new", $"m0={etcd.PeerUrl}", $"--quota-backend-bytes={quota}", "--snapshot-count=10000");
         await etcd.WaitReadyAsync(Token);
@@ -42,9 +42,9 @@ public sealed class FullDatabaseProcessTests
         var measured = $"quota {quota >> 20} MiB, memory {memory >> 20} MiB, files {disk >> 20} MiB";
         TestContext.Current.SendDiagnosticMessage(measured);
         Assert.Equal(StatusCode.ResourceExhausted, full.StatusCode);
-        Assert.True(memory < EtcdVolumeSizing.MemoryForQuota(quota), measured);
+        Assert.True(memory < EtcdVolumeSizing.GetMemoryForQuota(quota), measured);
         Assert.True(memory < spec.Resources.Limits["memory"].Units, measured);
-        Assert.True(disk < EtcdVolumeSizing.VolumeOf(spec) * 0.9, measured);
+        Assert.True(disk < EtcdVolumeSizing.GetVolumeSize(spec) * 0.9, measured);
     }
 
     /// <summary>Excludes the mapped database file, because the kernel reclaims its pages before it kills a container.</summary>

@@ -29,11 +29,11 @@ public sealed class HandEditTests
         await using var edits = await HandEdits.StartAsync(Owner, Token);
         var kinds = edits.Objects.Kinds;
 
-        await SeenAsync(kinds.Services, () => EtcdRendering.PeerService(Desired));
-        await SeenAsync(kinds.Services, () => EtcdRendering.ClientService(Desired));
-        await SeenAsync(kinds.DisruptionBudgets, () => EtcdRendering.DisruptionBudget(Desired, 2));
-        await SeenAsync(kinds.NetworkPolicies, () => EtcdRendering.NetworkPolicy(Desired));
-        await SeenAsync(kinds.ConfigMaps, () => EtcdRendering.SealedBoot(Desired, 0, "life"));
+        await SeenAsync(kinds.Services, () => EtcdRendering.RenderPeerService(Desired));
+        await SeenAsync(kinds.Services, () => EtcdRendering.RenderClientService(Desired));
+        await SeenAsync(kinds.DisruptionBudgets, () => EtcdRendering.RenderDisruptionBudget(Desired, 2));
+        await SeenAsync(kinds.NetworkPolicies, () => EtcdRendering.RenderNetworkPolicy(Desired));
+        await SeenAsync(kinds.ConfigMaps, () => EtcdRendering.RenderSealedBoot(Desired, 0, "life"));
 
         Task SeenAsync<T>(WritableKind<T> kind, Func<T> render)
             where T : class, IKubernetesObject<V1ObjectMeta> => edits.AssertSeenAsync(kind, render, render, Token);
@@ -49,8 +49,8 @@ public sealed class HandEditTests
 
         await edits.AssertSeenAsync(
             edits.Objects.Kinds.StatefulSets,
-            () => EtcdRendering.StatefulSet(Desired, 0, voter: true),
-            () => EtcdRendering.StatefulSet(Of(version), 0, voter: true),
+            () => EtcdRendering.RenderStatefulSet(Desired, 0, voter: true),
+            () => EtcdRendering.RenderStatefulSet(Of(version), 0, voter: true),
             Token
         );
     }
@@ -66,8 +66,8 @@ public sealed class HandEditTests
 
         await edits.AssertKeptAsync(
             edits.Objects.Kinds.StatefulSets,
-            () => EtcdRendering.StatefulSet(Trusting("former"), 0, voter: true),
-            () => EtcdRendering.StatefulSet(Trusting("present"), 0, voter: true),
+            () => EtcdRendering.RenderStatefulSet(Trusting("former"), 0, voter: true),
+            () => EtcdRendering.RenderStatefulSet(Trusting("present"), 0, voter: true),
             Token
         );
 

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 internal static class Manifests
 {
     public static EtcdDesired Desired(string fields, string volume = "8Gi") =>
-        Scene.Desired(3).Changed(_ => Documents.SpecOf(Text(fields, volume)));
+        Scene.Desired(3).Changed(_ => Documents.ParseSpec(Text(fields, volume)));
 
     public static IEnumerable<Finding> Findings(string fields, string volume = "8Gi") => Documents.Read(Text(fields, volume)).Findings;
 

@@ -34,7 +34,10 @@ public sealed class PlacementTests
     [InlineData(Host, Zone)]
     [InlineData(Zone, "")]
     public void Required_rule_keeps_the_zone_preference_unless_it_concerns_zones(string required, string preferred) =>
-        Assert.Equal(preferred, TopologyKeys(Member(Manifests.Desired(Apart(OfCluster, required))).Spec.Affinity.PodAntiAffinity));
+        Assert.Equal(
+            preferred,
+            TopologyKeys(Member(Manifests.Desired(RenderAntiAffinity(OfCluster, required))).Spec.Affinity.PodAntiAffinity)
+        );
 
     [Theory]
     [InlineData(OfCluster, ObjectLabels.Cluster)]
@@ -45,18 +48,18 @@ public sealed class PlacementTests
     [InlineData("{matchLabels: {gitops-operator.dev/cluster: orders, app.kubernetes.io/name: etcd}}", null)]
     public void Required_anti_affinity_does_not_select_snapshot_or_restore_pods(string selector, string? omittedForReleased)
     {
-        var fields = $"podLabels: {{team: shop}}, {Apart(selector)}";
+        var fields = $"podLabels: {{team: shop}}, {RenderAntiAffinity(selector)}";
         var desired = Manifests.Desired(fields);
 
         AssertSchedulable(desired, Member(desired), omitted: null);
         AssertSchedulable(desired, Member(Released(desired)), omittedForReleased);
-        Assert.DoesNotContain(Manifests.Findings(fields), finding => finding.Rule == EtcdRules.AntiAffinity.Id);
+        Assert.DoesNotContain(Manifests.Findings(fields), finding => finding.Rule == EtcdValidationRules.AntiAffinity.Id);
     }
 
     [Fact]
     public void Rule_in_the_pod_template_does_not_select_snapshot_or_restore_pods()
     {
-        var desired = Manifests.Desired($"podTemplate: {{spec: {{{Apart(OfCluster)}}}}}");
+        var desired = Manifests.Desired($"podTemplate: {{spec: {{{RenderAntiAffinity(OfCluster)}}}}}");
 
         AssertSchedulable(desired, Member(desired), omitted: null);
         AssertSchedulable(desired, Member(Released(desired)), ObjectLabels.Cluster);
@@ -67,10 +70,10 @@ public sealed class PlacementTests
     [InlineData("operator.etcd.io/v1alpha1", "podTemplate: {spec: {APART}}")]
     public void Converted_rule_does_not_select_snapshot_or_restore_pods(string apiVersion, string fields)
     {
-        var given = fields.Replace("APART", Apart("{matchLabels: {app: orders}}"), StringComparison.Ordinal);
+        var specified = fields.Replace("APART", RenderAntiAffinity("{matchLabels: {app: orders}}"), StringComparison.Ordinal);
         var text =
-            $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: orders}}, spec: {{size: 3, version: v3.5.33, {given}}}}}";
-        var state = new DocumentReader(new EtcdModule().KindsOfOthers).Read([Documents.File("input.yaml", text)]);
+            $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: orders}}, spec: {{size: 3, version: v3.5.33, {specified}}}}}";
+        var state = new DocumentReader(new EtcdModule().ForeignKinds).Read([Documents.File("input.yaml", text)]);
         var desired = Scene.Desired(3).Changed(_ => Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents)).Spec);
 
         AssertSchedulable(desired, Member(desired), omitted: null);
@@ -94,19 +97,25 @@ public sealed class PlacementTests
     public void Rule_that_selects_every_pod_causes_a_warning_whose_fix_updates_released_members()
     {
         const string Fixed = "{matchExpressions: [{key: app.kubernetes.io/name, operator: NotIn, values: [etcd-snapshot]}]}";
-        var desired = Manifests.Desired(Apart("{}"));
+        var desired = Manifests.Desired(RenderAntiAffinity("{}"));
         var live = ReleasedObjectsTests.RunReleased(desired);
 
-        var warning = Assert.Single(Manifests.Findings(Apart("{}")), finding => finding.Rule == EtcdRules.AntiAffinity.Id);
+        var warning = Assert.Single(
+            Manifests.Findings(RenderAntiAffinity("{}")),
+            finding => finding.Rule == EtcdValidationRules.AntiAffinity.Id
+        );
 
         Assert.Contains(
             "{key: app.kubernetes.io/name, operator: NotIn, values: [etcd-snapshot]}",
             warning.Message,
             StringComparison.Ordinal
         );
-        Assert.DoesNotContain(Manifests.Findings(Apart(Fixed)), finding => finding.Rule == EtcdRules.AntiAffinity.Id);
-        var corrected = Manifests.Desired(Apart(Fixed));
-        Assert.True(OutdatedMember.Is(corrected.Under(corrected.Source, live), live.Members[0], EtcdHashes.Rendered));
+        Assert.DoesNotContain(
+            Manifests.Findings(RenderAntiAffinity(Fixed)),
+            finding => finding.Rule == EtcdValidationRules.AntiAffinity.Id
+        );
+        var corrected = Manifests.Desired(RenderAntiAffinity(Fixed));
+        Assert.True(OutdatedMember.NeedsRestart(corrected.CreateTarget(corrected.Source, live), live.Members[0], EtcdHashes.Rendered));
         AssertSchedulable(desired, Member(desired), omitted: null);
     }
 
@@ -117,12 +126,12 @@ public sealed class PlacementTests
     public void NetworkPolicy_admits_the_snapshot_pod(bool isRuleInManifest)
     {
         const string Restricted = "networkPolicy: {clients: [{podSelector: {matchLabels: {app: shop}}}]}";
-        var apart = Manifests.Desired($"{Restricted}, {Apart(OfCluster)}");
-        var desired = isRuleInManifest ? apart : Manifests.Desired(Restricted);
+        var separated = Manifests.Desired($"{Restricted}, {RenderAntiAffinity(OfCluster)}");
+        var desired = isRuleInManifest ? separated : Manifests.Desired(Restricted);
 
-        var pod = ToolPods(desired, Member(Released(apart)))[0];
+        var pod = ToolPods(desired, Member(Released(separated)))[0];
 
-        var clients = EtcdRendering.NetworkPolicy(desired.ToTarget()).Spec.Ingress[1].FromProperty;
+        var clients = EtcdRendering.RenderNetworkPolicy(desired.ToTarget()).Spec.Ingress[1].FromProperty;
         Assert.Contains(clients, peer => Selects(peer.PodSelector, pod));
         Assert.Equal(isRuleInManifest, pod.GetLabel(ObjectLabels.Cluster) is null);
     }
@@ -163,7 +172,7 @@ public sealed class PlacementTests
     private static string TopologyKeys(V1PodAntiAffinity rules) =>
         string.Join(' ', (rules.PreferredDuringSchedulingIgnoredDuringExecution ?? []).Select(term => term.PodAffinityTerm.TopologyKey));
 
-    private static string Apart(string selector, string topologyKey = Host) =>
+    private static string RenderAntiAffinity(string selector, string topologyKey = Host) =>
         "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
         + $"[{{labelSelector: {selector}, topologyKey: {topologyKey}}}]}}}}";
 
@@ -171,7 +180,7 @@ public sealed class PlacementTests
 
     private static V1Pod Member(EtcdDesired desired)
     {
-        var template = EtcdRendering.StatefulSet(desired.ToTarget(), 0, voter: true).Spec.Template;
+        var template = EtcdRendering.RenderStatefulSet(desired.ToTarget(), 0, voter: true).Spec.Template;
         return new() { Metadata = template.Metadata, Spec = template.Spec };
     }
 
@@ -180,7 +189,7 @@ public sealed class PlacementTests
         var (spec, context) = (desired.Spec, new ToolPodContext(members, DatabaseBytes: null));
         return
         [
-            EtcdRendering.SnapshotPod(
+            EtcdRendering.RenderSnapshotPod(
                 desired.ToTarget(),
                 "why",
                 "a.db",
@@ -191,7 +200,7 @@ public sealed class PlacementTests
                 new("own", spec.Image, "uid"),
                 context
             ),
-            EtcdRendering.RestorePod(desired.ToTarget(), 3, "uid", SizingTests.Restore("file: a.db"), "own", context),
+            EtcdRendering.RenderRestorePod(desired.ToTarget(), 3, "uid", SizingTests.Restore("file: a.db"), "own", context),
         ];
     }
 }

@@ -75,7 +75,9 @@ public sealed class PodTemplateTests
             "podTemplate: {spec: {securityContext: {runAsUser: 1000}, serviceAccountName: etcd, runtimeClassName: gvisor}}"
         );
 
-        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image).Spec;
+        var pod = EtcdRendering
+            .RenderSnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image)
+            .Spec;
 
         Assert.Equal((1000, "etcd", "gvisor"), (pod.SecurityContext.RunAsUser, pod.ServiceAccountName, pod.RuntimeClassName));
     }
@@ -94,7 +96,9 @@ public sealed class PodTemplateTests
     {
         var desired = Desired(image, version);
 
-        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image).Spec;
+        var pod = EtcdRendering
+            .RenderSnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image)
+            .Spec;
 
         Assert.Equal($"/usr/local/bin/{tool}", pod.InitContainers.Single(container => container.Name == "status").Command[0]);
         Assert.Contains("--command-timeout=8m", pod.InitContainers.Single(container => container.Name == "save").Command);
@@ -115,7 +119,9 @@ public sealed class PodTemplateTests
         var desired = Desired("options: {extraFlags: {max-txn-ops: 4096, auth-token: 'jwt,pub-key=/keys/pub,sign-method=RS256'}}");
         var prover = new SnapshotVerifierSettings("operator", "etcd:new", "one") { IsTrial = isTrial };
 
-        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, new(3, 5, 16), "etcd:old", prover: prover).Spec;
+        var pod = EtcdRendering
+            .RenderSnapshotPod(desired.ToTarget(), "why", "snapshot-1.db", 0, new(3, 5, 16), "etcd:old", verifier: prover)
+            .Spec;
 
         var served = pod.Containers.Single(container => container.Name == "serve");
         Assert.Equal(isTrial, served.Command.Contains("--max-txn-ops=4096"));
@@ -139,7 +145,7 @@ public sealed class PodTemplateTests
     [InlineData("restartPolicy: Never", "podTemplate.spec.restartPolicy", "unknown field")]
     [InlineData("hostNetwork: true", "podTemplate.spec.hostNetwork", "unknown field")]
     [InlineData("runtimeClassNam: gvisor", "podTemplate.spec.runtimeClassNam", "runtimeClassName")]
-    public void Overriding_a_field_that_the_operator_requires_is_rejected(string template, string field, string why)
+    public void Overriding_a_field_that_the_operator_requires_is_rejected(string template, string field, string reason)
     {
         var finding = Assert.Single(
             Documents.Read(Document($"podTemplate: {{spec: {{{template}}}}}")).Findings,
@@ -147,7 +153,7 @@ public sealed class PodTemplateTests
         );
 
         Assert.Equal($"spec.{field}", finding.Field);
-        Assert.Contains(why, finding.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, finding.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -160,7 +166,7 @@ public sealed class PodTemplateTests
     )]
     public void Image_reference_and_command_follow_the_image_settings(string image, string expected, string command)
     {
-        var etcd = EtcdRendering.StatefulSet(Desired(image).ToTarget(), 0, voter: true).Spec.Template.Spec.Containers[0];
+        var etcd = EtcdRendering.RenderStatefulSet(Desired(image).ToTarget(), 0, voter: true).Spec.Template.Spec.Containers[0];
 
         Assert.Equal((expected, command), (etcd.Image, Assert.Single(etcd.Command)));
     }
@@ -171,22 +177,22 @@ public sealed class PodTemplateTests
         var plain = Desired("");
         var desired = Desired("clientService: {type: LoadBalancer, annotations: {example.com/internal: \"true\"}}");
 
-        var service = EtcdRendering.ClientService(desired.ToTarget());
+        var service = EtcdRendering.RenderClientService(desired.ToTarget());
 
         Assert.Equal(("LoadBalancer", "true"), (service.Spec.Type, service.GetAnnotation("example.com/internal")));
         Assert.Equal(
-            EtcdRendering.SharedHashes(desired.ToTarget(), 2).ClientServiceHash,
+            EtcdRendering.HashSharedObjects(desired.ToTarget(), 2).ClientServiceHash,
             service.GetAnnotation(ObjectLabels.SpecHashAnnotation)
         );
-        Assert.NotEqual(EtcdRendering.SharedHashes(plain.ToTarget(), 2), EtcdRendering.SharedHashes(desired.ToTarget(), 2));
+        Assert.NotEqual(EtcdRendering.HashSharedObjects(plain.ToTarget(), 2), EtcdRendering.HashSharedObjects(desired.ToTarget(), 2));
 
         // A change to the client Service must not restart any member.
-        Assert.Equal(EtcdRendering.DesiredHash(plain.ToTarget(), 0), EtcdRendering.DesiredHash(desired.ToTarget(), 0));
+        Assert.Equal(EtcdRendering.HashMemberSettings(plain.ToTarget(), 0), EtcdRendering.HashMemberSettings(desired.ToTarget(), 0));
     }
 
     private static V1PodSpec Pod(string template) =>
         EtcdRendering
-            .StatefulSet(
+            .RenderStatefulSet(
                 Desired($"podTemplate:\n    spec:\n      {template.Replace("\n", "\n      ", StringComparison.Ordinal)}").ToTarget(),
                 0,
                 voter: true
@@ -195,7 +201,7 @@ public sealed class PodTemplateTests
 
     private static EtcdDesired Desired(string field, string version = "3.5.16")
     {
-        var spec = Documents.SpecOf(Document(field, version));
+        var spec = Documents.ParseSpec(Document(field, version));
         return new(new("etcd", "default", "orders"), new OwnerId("default"), "url", new("commit", "orders.yaml", 1, "blob", spec), "new");
     }
 

@@ -43,9 +43,9 @@ public sealed class ReleasedObjectsTests
         var member = live.Members[Index];
         Assert.Equal(released.GetAnnotation(ObjectLabels.SpecHashAnnotation), member.StatefulSet!.SpecHash);
         Assert.Equal(released.GetAnnotation(ObjectLabels.DesiredHashAnnotation), member.StatefulSet.DesiredHash);
-        Assert.NotEqual(EtcdRendering.StatefulSetHash(desired.InForce(live), Index), member.StatefulSet.SpecHash);
+        Assert.NotEqual(EtcdRendering.HashStatefulSet(desired.GetEffectiveTarget(live), Index), member.StatefulSet.SpecHash);
         Assert.Equal("converged", EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered).Rule);
-        var reverted = (V1StatefulSet)RevertedObject.Render(desired.InForce(live), live, "StatefulSet/orders-1", Index, null)!;
+        var reverted = (V1StatefulSet)RevertedObject.Render(desired.GetEffectiveTarget(live), live, "StatefulSet/orders-1", Index, null)!;
         Assert.Equal(KubernetesJson.Serialize(released.Spec.Template.Spec), KubernetesJson.Serialize(reverted.Spec.Template.Spec));
     }
 
@@ -67,7 +67,7 @@ public sealed class ReleasedObjectsTests
 
         var end = Scene.Until(upgrade, RunReleased(Scene.Desired(3)), _ => false, EtcdHashes.Rendered);
 
-        var rendered = EtcdRendering.StatefulSet(upgrade.InForce(end), Index, voter: true);
+        var rendered = EtcdRendering.RenderStatefulSet(upgrade.GetEffectiveTarget(end), Index, voter: true);
         var pod = rendered.Spec.Template.Spec;
         Assert.Equal(rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation), end.Members[Index].Pod!.SpecHash);
         Assert.Equal(2, pod.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution.Count);
@@ -96,7 +96,7 @@ public sealed class ReleasedObjectsTests
         var live = Scene.AtRestAsRendered(Scene.Desired(3).Changed(spec => spec with { Pods = spec.Pods with { Template = Cleared } }));
         var plain = Scene.Desired(3);
 
-        Assert.True(OutdatedMember.Is(plain.Under(plain.Source, live), live.Members[Index], EtcdHashes.Rendered));
+        Assert.True(OutdatedMember.NeedsRestart(plain.CreateTarget(plain.Source, live), live.Members[Index], EtcdHashes.Rendered));
     }
 
     [Fact]
@@ -113,9 +113,9 @@ public sealed class ReleasedObjectsTests
         await AddAsync(kinds.Services, Read<V1Service>("shared", "service-client"));
         await AddAsync(kinds.ConfigMaps, Read<V1ConfigMap>("shared", "boot-sealed"));
         await AddAsync(kinds.DisruptionBudgets, Read<V1PodDisruptionBudget>("shared", "disruption-budget"));
-        await AddAsync(kinds.NetworkPolicies, Unprotected(EtcdRendering.NetworkPolicy(desired.ToTarget())));
-        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.RestoredClaim(desired.ToTarget(), Index)));
-        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.SnapshotClaim(desired.ToTarget())!));
+        await AddAsync(kinds.NetworkPolicies, Unprotected(EtcdRendering.RenderNetworkPolicy(desired.ToTarget())));
+        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.RenderRestoredClaim(desired.ToTarget(), Index)));
+        await AddAsync(kinds.Claims, Unprotected(EtcdRendering.RenderSnapshotClaim(desired.ToTarget())!));
         await AddAsync(
             kinds.Secrets,
             new V1Secret
@@ -192,7 +192,7 @@ public sealed class ReleasedObjectsTests
         V1ConfigMap[] skipped =
         [
             Unprotected(EtcdRecordStore.Render(desired.Cluster, Owner, Scene.Running(1).Record!, "writer")),
-            Unprotected(EtcdRendering.SealedBoot((desired with { Owner = new("other") }).ToTarget(), 0, "token")),
+            Unprotected(EtcdRendering.RenderSealedBoot((desired with { Owner = new("other") }).ToTarget(), 0, "token")),
         ];
         foreach (var map in skipped)
         {
@@ -229,7 +229,7 @@ public sealed class ReleasedObjectsTests
             """
         );
 
-        Assert.Equal(applied.AddDays(expectedDays), EtcdObjects.DataWrittenAt(metadata)?.ToUniversalTime());
+        Assert.Equal(applied.AddDays(expectedDays), EtcdObjects.FindDataWriteTime(metadata)?.ToUniversalTime());
     }
 
     [Fact]
@@ -237,14 +237,18 @@ public sealed class ReleasedObjectsTests
     {
         const string Removal = """[{"op": "remove", "path": "/spec/template/spec/containers/0/readinessProbe"}]""";
         var desired = Scene.Desired(3).ToTarget();
-        var set = EtcdRendering.StatefulSet(desired.WithDefaults(desired.Defaults with { HasZonePlacement = false }), Index, voter: true);
+        var set = EtcdRendering.RenderStatefulSet(
+            desired.WithDefaults(desired.Defaults with { HasZonePlacement = false }),
+            Index,
+            voter: true
+        );
         await using var api = await HandEdits.StartAsync(Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.PatchAsync(set, new V1Patch(Removal, V1Patch.PatchType.JsonPatch), Token);
         var live = await api.Objects.Kinds.StatefulSets.ReadAsync(ObjectKey.From(set), Token);
-        var rendered = EtcdRendering.StatefulSet(desired, Index, voter: true);
+        var rendered = EtcdRendering.RenderStatefulSet(desired, Index, voter: true);
 
-        var kept = ManualEditMerger.Keep(rendered, MemberDefaults.RenderAsApplied(desired, Index, voter: true, live), live);
+        var kept = ManualEditMerger.MergeEdits(rendered, MemberDefaults.RenderAsApplied(desired, Index, voter: true, live), live);
 
         Assert.NotNull(rendered.Spec.Template.Spec.Containers[0].ReadinessProbe);
         Assert.Null(kept.Spec.Template.Spec.Containers[0].ReadinessProbe);
@@ -255,19 +259,19 @@ public sealed class ReleasedObjectsTests
     {
         var desired = Scene.Desired(2).Changed(spec => spec with { Tls = new() });
         var live = Scene.Until(desired, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
-        var now = desired.InForce(live);
+        var now = desired.GetEffectiveTarget(live);
         var former = now.WithDefaults(now.Defaults with { HasZonePlacement = false }) with
         {
             Transport = now.Transport with { Addresses = now.Transport.Addresses.SetItem(Index, false) },
         };
-        var hash = EtcdRendering.StatefulSetHash(former, Index);
+        var hash = EtcdRendering.HashStatefulSet(former, Index);
         var interrupted = live.With(Index, member => member with { Pod = member.Pod! with { SpecHash = hash } }) with
         {
             Membership = null,
             Record = live.Record! with { Intent = new EtcdIntent.Update(Index) },
         };
 
-        var next = FailedRestartRules.UpdateFailed(new(desired, interrupted, EtcdHashes.Rendered, QuorumGateChecks.Check));
+        var next = FailedRestartRules.HandleFailedRestart(new(desired, interrupted, EtcdHashes.Rendered, QuorumGateChecks.CheckStep));
 
         Assert.IsType<EtcdStep.UpdateMember>(Assert.IsType<Decision<EtcdStep>.Act>(next).Step);
     }
@@ -275,14 +279,22 @@ public sealed class ReleasedObjectsTests
     /// <summary>The operator caches only the names of other PVCs, so it would see neither their annotations nor their size.</summary>
     [Fact]
     public void Snapshot_PVC_is_cached_in_full() =>
-        Assert.True(EtcdNames.MayBeClaim(EtcdRendering.SnapshotClaim(Scene.Desired(3).ToTarget())!.Metadata));
+        Assert.True(EtcdNames.MayBeClaim(EtcdRendering.RenderSnapshotClaim(Scene.Desired(3).ToTarget())!.Metadata));
 
     /// <summary>Returns the running cluster that the released operator would have created from the manifest.</summary>
     internal static EtcdLive RunReleased(EtcdDesired desired)
     {
         var released = desired with { Defaults = new() { AssignsUserIds = true } };
-        var founded = Scene.Until(released, Scene.Nothing, live => live.Record is not null, EtcdHashes.Rendered);
-        return Scene.Until(released, founded with { Record = founded.Record! with { FitsQuota = false } }, _ => false, EtcdHashes.Rendered);
+        var bootstrapped = Scene.Until(released, Scene.Nothing, live => live.Record is not null, EtcdHashes.Rendered);
+        return Scene.Until(
+            released,
+            bootstrapped with
+            {
+                Record = bootstrapped.Record! with { FitsQuota = false },
+            },
+            _ => false,
+            EtcdHashes.Rendered
+        );
     }
 
     private static EtcdDesired Manifest(string name)

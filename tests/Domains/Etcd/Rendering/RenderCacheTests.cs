@@ -54,7 +54,7 @@ public sealed class RenderCacheTests
     {
         var desired = Scene.Desired(3);
         var live = Scene.AtRestAsRendered(desired);
-        var set = EtcdRendering.StatefulSet(desired.InForce(live), 0, voter: true);
+        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true);
         await using var api = await HandEdits.StartAsync(desired.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         Assert.Empty(ListDriftedPaths());

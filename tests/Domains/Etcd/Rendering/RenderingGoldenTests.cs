@@ -66,8 +66,8 @@ public sealed class RenderingGoldenTests
     [InlineData("{}", """{"a":"1"}""")]
     public void Pod_labels_and_annotations_change_the_StatefulSet_hash(string labels, string annotations) =>
         Assert.NotEqual(
-            EtcdRendering.StatefulSetHash(Desired(new EtcdStorage.Ephemeral()), 0),
-            EtcdRendering.StatefulSetHash(
+            EtcdRendering.HashStatefulSet(Desired(new EtcdStorage.Ephemeral()), 0),
+            EtcdRendering.HashStatefulSet(
                 Desired(new EtcdStorage.Ephemeral(), spec => spec with { Pods = new("{}", labels, annotations) }),
                 0
             )
@@ -76,25 +76,25 @@ public sealed class RenderingGoldenTests
     /// <summary>If this hash changed, an operator upgrade would restart every existing cluster.</summary>
     [Fact]
     public void Desired_hash_of_a_default_spec_matches_the_released_value() =>
-        Assert.Equal("3553693a53d0a255", EtcdRendering.DesiredHash(Desired(new EtcdStorage.Ephemeral()), 1));
+        Assert.Equal("3553693a53d0a255", EtcdRendering.HashMemberSettings(Desired(new EtcdStorage.Ephemeral()), 1));
 
     [Fact]
     public void StatefulSet_hash_ignores_voter_role_manifest_location_and_cluster_size()
     {
         var desired = Desired(new EtcdStorage.Ephemeral());
-        var hash = EtcdRendering.StatefulSetHash(desired, 1);
-        Assert.Equal(hash, HashOf(EtcdRendering.StatefulSet(desired, 1, voter: true)));
-        Assert.Equal(hash, HashOf(EtcdRendering.StatefulSet(desired, 1, voter: false)));
+        var hash = EtcdRendering.HashStatefulSet(desired, 1);
+        Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, voter: true)));
+        Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, voter: false)));
         Assert.Equal(
             hash,
-            EtcdRendering.StatefulSetHash(desired with { Source = desired.Source with { Path = "moved.yaml", Commit = "other" } }, 1)
+            EtcdRendering.HashStatefulSet(desired with { Source = desired.Source with { Path = "moved.yaml", Commit = "other" } }, 1)
         );
-        Assert.NotEqual(hash, EtcdRendering.StatefulSetHash(desired, 2));
+        Assert.NotEqual(hash, EtcdRendering.HashStatefulSet(desired, 2));
         Assert.NotEqual(
             hash,
-            EtcdRendering.StatefulSetHash(Desired(new EtcdStorage.Ephemeral(), spec => spec with { Version = new(3, 5, 17) }), 1)
+            EtcdRendering.HashStatefulSet(Desired(new EtcdStorage.Ephemeral(), spec => spec with { Version = new(3, 5, 17) }), 1)
         );
-        Assert.Equal(hash, EtcdRendering.StatefulSetHash(Desired(new EtcdStorage.Ephemeral(), spec => spec with { Size = 5 }), 1));
+        Assert.Equal(hash, EtcdRendering.HashStatefulSet(Desired(new EtcdStorage.Ephemeral(), spec => spec with { Size = 5 }), 1));
     }
 
     [Fact]
@@ -103,27 +103,27 @@ public sealed class RenderingGoldenTests
         var desired = Desired(new EtcdStorage.Ephemeral());
         Assert.Equal(
             new SharedObjectsLive(
-                HashOf(EtcdRendering.PeerService(desired)),
-                HashOf(EtcdRendering.ClientService(desired)),
-                HashOf(EtcdRendering.DisruptionBudget(desired, 2))
+                GetHash(EtcdRendering.RenderPeerService(desired)),
+                GetHash(EtcdRendering.RenderClientService(desired)),
+                GetHash(EtcdRendering.RenderDisruptionBudget(desired, 2))
             ),
-            EtcdRendering.SharedHashes(desired, 2)
+            EtcdRendering.HashSharedObjects(desired, 2)
         );
-        Assert.NotEqual(EtcdRendering.SharedHashes(desired, 3), EtcdRendering.SharedHashes(desired, 2));
+        Assert.NotEqual(EtcdRendering.HashSharedObjects(desired, 3), EtcdRendering.HashSharedObjects(desired, 2));
     }
 
     [Fact]
     public void Boot_config_is_sealed_only_if_it_lists_one_member_of_an_existing_cluster()
     {
         var desired = Desired(new EtcdStorage.Ephemeral());
-        Assert.True(Read(EtcdRendering.SealedBoot(desired, 1, "token")).Sealed);
-        Assert.False(Read(EtcdRendering.NewClusterBoot(desired, 1, "token")).Sealed);
+        Assert.True(Read(EtcdRendering.RenderSealedBoot(desired, 1, "token")).Sealed);
+        Assert.False(Read(EtcdRendering.RenderNewClusterBoot(desired, 1, "token")).Sealed);
         Assert.False(
             Read(
-                EtcdRendering.JoiningBoot(
+                EtcdRendering.RenderJoiningBoot(
                     desired,
                     1,
-                    [new(1, "orders-0", Names.PeerUrl(0), false), new(2, "", Names.PeerUrl(1), true)],
+                    [new(1, "orders-0", Names.GetPeerUrl(0), false), new(2, "", Names.GetPeerUrl(1), true)],
                     "token"
                 )
             ).Sealed
@@ -157,21 +157,21 @@ public sealed class RenderingGoldenTests
 
     private static ImmutableArray<(string File, IKubernetesObject<V1ObjectMeta> Object)> Objects(EtcdTarget desired, bool voter) =>
         [
-            ("service-peers", EtcdRendering.PeerService(desired)),
-            ("service-client", EtcdRendering.ClientService(desired)),
-            ("disruption-budget", EtcdRendering.DisruptionBudget(desired, 2)),
-            ("boot-new", EtcdRendering.NewClusterBoot(desired, 0, "incarnation")),
+            ("service-peers", EtcdRendering.RenderPeerService(desired)),
+            ("service-client", EtcdRendering.RenderClientService(desired)),
+            ("disruption-budget", EtcdRendering.RenderDisruptionBudget(desired, 2)),
+            ("boot-new", EtcdRendering.RenderNewClusterBoot(desired, 0, "incarnation")),
             (
                 "boot-joining",
-                EtcdRendering.JoiningBoot(
+                EtcdRendering.RenderJoiningBoot(
                     desired,
                     1,
-                    [new(7, "", Names.PeerUrl(1), IsLearner: true), new(9, "orders-0", Names.PeerUrl(0), IsLearner: false)],
+                    [new(7, "", Names.GetPeerUrl(1), IsLearner: true), new(9, "orders-0", Names.GetPeerUrl(0), IsLearner: false)],
                     "incarnation"
                 )
             ),
-            ("boot-sealed", EtcdRendering.SealedBoot(desired, 1, "incarnation")),
-            ("statefulset", EtcdRendering.StatefulSet(desired, 1, voter)),
+            ("boot-sealed", EtcdRendering.RenderSealedBoot(desired, 1, "incarnation")),
+            ("statefulset", EtcdRendering.RenderStatefulSet(desired, 1, voter)),
         ];
 
     private static void Matches(string name, Func<ImmutableArray<(string File, IKubernetesObject<V1ObjectMeta> Object)>> render)
@@ -193,7 +193,7 @@ public sealed class RenderingGoldenTests
         }
     }
 
-    private static string HashOf(IKubernetesObject<V1ObjectMeta> item) => item.Metadata.Annotations[ObjectLabels.SpecHashAnnotation];
+    private static string GetHash(IKubernetesObject<V1ObjectMeta> item) => item.Metadata.Annotations[ObjectLabels.SpecHashAnnotation];
 
     private static Quantity Size(string text) => Quantity.TryParse(text, out var size) ? size : throw new FormatException(text);
 }

@@ -24,17 +24,17 @@ public sealed class SizingTests
     public void Only_a_new_cluster_gets_the_lower_automatic_quota(string volume, long ofNew, long ofReleased)
     {
         var desired = Manifests.Desired("", volume);
-        var live = Founded(desired);
+        var live = Bootstrap(desired);
 
-        Assert.Equal(ofNew << 20, desired.InForce(live).Quota);
-        Assert.Equal(ofReleased << 20, desired.InForce(live with { Record = live.Record! with { FitsQuota = false } }).Quota);
+        Assert.Equal(ofNew << 20, desired.GetEffectiveTarget(live).Quota);
+        Assert.Equal(ofReleased << 20, desired.GetEffectiveTarget(live with { Record = live.Record! with { FitsQuota = false } }).Quota);
         Assert.Equal(ofNew != ofReleased, EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec) is not null);
     }
 
     [Fact]
     public void Cluster_that_starts_with_existing_data_keeps_the_larger_quota()
     {
-        Assert.False(Founded(Manifests.Desired($"restore: {{{FromBucket}}}", "1Gi")).Record!.FitsQuota);
+        Assert.False(Bootstrap(Manifests.Desired($"restore: {{{FromBucket}}}", "1Gi")).Record!.FitsQuota);
         Assert.False(Scene.Until(Scene.Desired(3).Importing(), Scene.Foreign(3), live => live.Record is not null).Record!.FitsQuota);
     }
 
@@ -42,12 +42,12 @@ public sealed class SizingTests
     public void Restore_that_a_later_commit_requests_gets_the_larger_quota()
     {
         var restoring = Manifests.Desired($"restore: {{{FromBucket}}}", "1Gi");
-        var empty = Founded(Manifests.Desired("", "1Gi"));
-        var context = new EtcdPlanningContext(restoring, empty, Scene.Hashes, QuorumGateChecks.Check);
+        var empty = Bootstrap(Manifests.Desired("", "1Gi"));
+        var context = new EtcdPlanningContext(restoring, empty, Scene.Hashes, QuorumGateChecks.CheckStep);
         var seed = new EtcdIntent.Bootstrap(1) { From = restoring.Spec.Restore };
 
         var corrected = Scene.Until(restoring, empty, live => live.Record!.Accepted!.Spec.Restore is not null);
-        var successor = BootstrapRules.Founded(context, restoring.Source, "successor", seed, former: null);
+        var successor = BootstrapRules.CreateInitialRecord(context, restoring.Source, "successor", seed, formerVolumes: null);
 
         Assert.Equal((true, false, false), (empty.Record!.FitsQuota, corrected.Record!.FitsQuota, successor.FitsQuota));
     }
@@ -59,7 +59,7 @@ public sealed class SizingTests
     {
         var desired = Scene.Desired(3);
         var running = isReleased ? ReleasedObjectsTests.RunReleased(desired) : Scene.AtRestAsRendered(desired);
-        var lost = LossTests.Gone(LossTests.Tokens(running));
+        var lost = LossTests.WithDeletedObjects(LossTests.Tokens(running));
 
         var rebuilt = Scene.Until(desired, lost, live => live.Record is not null, EtcdHashes.Rendered);
 
@@ -106,10 +106,10 @@ public sealed class SizingTests
     public void Member_from_init_reaches_its_quota_before_its_disk_or_memory_is_full()
     {
         const string Flag = "--quota-backend-bytes=";
-        var spec = Documents.SpecOf(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml")));
+        var spec = Documents.ParseSpec(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml")));
         var desired = Scene.Desired(3).Changed(_ => spec);
 
-        var set = EtcdRendering.StatefulSet(desired.InForce(Founded(desired)), 0, voter: true).Spec;
+        var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(Bootstrap(desired)), 0, voter: true).Spec;
 
         var etcd = set.Template.Spec.Containers[0];
         var argument = Assert.Single(etcd.Args, argument => argument.StartsWith(Flag, StringComparison.Ordinal));
@@ -132,7 +132,7 @@ public sealed class SizingTests
         var desired = Manifests.Desired(fields);
         var (spec, context) = (desired.Spec, new ToolPodContext([], mebibytes << 20));
 
-        var pod = EtcdRendering.SnapshotPod(desired.ToTarget(), "why", "a.db", 0, spec.Version, spec.Image, context: context);
+        var pod = EtcdRendering.RenderSnapshotPod(desired.ToTarget(), "why", "a.db", 0, spec.Version, spec.Image, context: context);
 
         var resources = Assert.Single(pod.Spec.Containers).Resources;
         Assert.Equal((request, limit), (Scratch(resources.Requests), Scratch(resources.Limits)));
@@ -152,7 +152,7 @@ public sealed class SizingTests
         bool isAdded
     )
     {
-        var pod = EtcdRendering.RestorePod(Manifests.Desired(fields).ToTarget(), 0, "uid", Restore(source), "own", new([], 2L << 30));
+        var pod = EtcdRendering.RenderRestorePod(Manifests.Desired(fields).ToTarget(), 0, "uid", Restore(source), "own", new([], 2L << 30));
 
         var resources = pod.Spec.Containers[0].Resources;
         Assert.Equal((request, limit), (Scratch(resources.Requests), Scratch(resources.Limits)));
@@ -161,7 +161,7 @@ public sealed class SizingTests
 
     internal static EtcdRestore Restore(string source) => Manifests.Desired($"restore: {{{source}}}").Spec.Restore!;
 
-    private static EtcdLive Founded(EtcdDesired desired) => Scene.Until(desired, Scene.Nothing, live => live.Record is not null);
+    private static EtcdLive Bootstrap(EtcdDesired desired) => Scene.Until(desired, Scene.Nothing, live => live.Record is not null);
 
     internal static string? Scratch(IDictionary<string, ResourceQuantity>? quantities) =>
         quantities is not null && quantities.TryGetValue("ephemeral-storage", out var quantity) ? quantity.ToString() : null;

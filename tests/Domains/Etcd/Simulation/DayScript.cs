@@ -115,13 +115,13 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 break;
             case "slip":
                 day.Commit(Slips[rest.Length == 0 ? 0 : Number(rest)](texts.Peek()));
-                Assert.NotNull(day.Fault);
+                Assert.NotNull(day.ValidationError);
                 break;
             case "tombstone":
                 Commit(Annotated(texts.Peek(), ClusterDocument.TombstoneAnnotation, day.Report!.Uid!));
                 break;
             case "follow":
-                Follow(day.Report?.Blocker?.Cures.FirstOrDefault());
+                Follow(day.Report?.Blocker?.Fixes.FirstOrDefault());
                 break;
             case "restart":
                 day.Restart();
@@ -137,19 +137,19 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
 
                 break;
             case "halfway":
-                for (var round = 0; day.Kubernetes.Record is not { HasBegun: true, Intent: null } && day.Broken is null; round++)
+                for (var round = 0; day.Kubernetes.Record is not { HasStarted: true, Intent: null } && day.Broken is null; round++)
                 {
-                    Assert.True(round < Settling, day.Told);
+                    Assert.True(round < Settling, day.Transcript);
                     day.Advance();
                 }
 
                 break;
             case "label":
-                var (key, value) = words[1].Split('=') is [var name, var given] ? (name, given) : (words[1].TrimEnd('-'), null);
+                var (key, value) = words[1].Split('=') is [var name, var specified] ? (name, specified) : (words[1].TrimEnd('-'), null);
                 day.Happen($"{words[0]} has another label", () => day.Kubernetes.Label(words[0], key, value));
                 break;
             case "lose":
-                var node = day.Kubernetes.VolumeOf(Number(rest))!.Node;
+                var node = day.Kubernetes.FindVolume(Number(rest))!.Node;
                 day.Happen($"{node} is gone", () => day.Kubernetes.NodeDown(node));
                 break;
             case "node":
@@ -169,7 +169,7 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 );
                 break;
             case "delete":
-                day.Happen($"somebody deletes {rest}", () => day.Kubernetes.Delete(KindOf(words[0]), words[1]));
+                day.Happen($"somebody deletes {rest}", () => day.Kubernetes.Delete(ParseKind(words[0]), words[1]));
                 break;
             case "window":
                 day.Happen($"the maintenance window is {rest}", () => day.Window.Set(isOpen: rest == "open"));
@@ -185,12 +185,12 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 day.Happen($"members need {rest} rounds to start", () => day.Etcd.LoadingRounds = Number(rest));
                 break;
             case "writable" when day.Etcd.RefusesWrites:
-                day.Break("clients-can-write", $"{day.Report?.Doing}");
+                day.Break("clients-can-write", $"{day.Report?.Activity}");
                 break;
             case "writable":
                 break;
             case "quota":
-                var quotas = day.Kubernetes.Behind(day.Names.ClientService).Select(pod => WindowInvariant.QuotaOf(pod) >> 20);
+                var quotas = day.Kubernetes.Behind(day.Names.ClientService).Select(pod => WindowInvariant.GetQuota(pod) >> 20);
                 Assert.Equal(rest, string.Join(' ', quotas.Distinct()));
                 break;
             case "voters":
@@ -206,14 +206,14 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 Assert.Equal(rest, string.Join(' ', day.Etcd.Running.Select(member => member.Index).Order()));
                 break;
             case "edit":
-                day.Happen($"somebody edits {words[0]} {words[1]}", () => day.Edit(KindOf(words[0]), words[1], Fields(rest)));
+                day.Happen($"somebody edits {words[0]} {words[1]}", () => day.Edit(ParseKind(words[0]), words[1], Fields(rest)));
                 break;
             case "see":
-                var there = day.Kubernetes.Store.Get(KindOf(words[0]), SimulatedKubernetes.Namespace, words[1])!.ToNode();
-                Assert.Empty(ObjectComparison.Compare(Fields(rest), there));
+                var existing = day.Kubernetes.Store.Get(ParseKind(words[0]), SimulatedKubernetes.Namespace, words[1])!.ToNode();
+                Assert.Empty(ObjectComparison.Compare(Fields(rest), existing));
                 break;
             case "missing":
-                Assert.Null(day.Kubernetes.Store.Get(KindOf(words[0]), SimulatedKubernetes.Namespace, words[1]));
+                Assert.Null(day.Kubernetes.Store.Get(ParseKind(words[0]), SimulatedKubernetes.Namespace, words[1]));
                 break;
             case "issuer":
                 day.Happen($"an authority is in Secret {rest}", () => day.Kubernetes.MakeIssuer(rest));
@@ -231,9 +231,9 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 break;
         }
 
-        void Follow(BlockerFix? cure)
+        void Follow(BlockerFix? repair)
         {
-            switch (cure)
+            switch (repair)
             {
                 case BlockerFix.Approve approve:
                     Commit(Annotated(texts.Peek(), ClusterDocument.ApprovalAnnotation, approve.Digest));
@@ -245,7 +245,7 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                     day.Happen(pod.Text, () => day.Kubernetes.Delete(Kinds.Pod, pod.Name, isForced: pod.IsForced));
                     break;
                 default:
-                    day.Break("a-remediation-can-be-followed", $"{day.Report?.Doing}. {day.Report?.Remedy}");
+                    day.Break("a-remediation-can-be-followed", $"{day.Report?.Activity}. {day.Report?.Remedy}");
                     break;
             }
         }
@@ -254,28 +254,28 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
         {
             texts.Push(text);
             day.Commit(text);
-            Assert.Null(day.Fault);
+            Assert.Null(day.ValidationError);
         }
     }
 
-    private static ResourceKind KindOf(string text) =>
+    private static ResourceKind ParseKind(string text) =>
         Kinds.BuiltIn.Single(kind => kind.Kind.Equals(text, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Parses the mapping at the end of a script line.</summary>
-    private static JsonObject Fields(string line) => FieldsOf(line[line.IndexOf('{', StringComparison.Ordinal)..]);
+    private static JsonObject Fields(string line) => ParseFields(line[line.IndexOf('{', StringComparison.Ordinal)..]);
 
     private static int Number(string text) => int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
 
     /// <summary>
     /// Parses fields as YAML or JSON. Generated manifests use JSON, because they can contain characters that require JSON escapes.
     /// </summary>
-    public static JsonObject FieldsOf(string text) =>
+    public static JsonObject ParseFields(string text) =>
         (text.StartsWith("{\"", StringComparison.Ordinal) ? JsonNode.Parse(text)! : DocumentText.Parse(text)).AsObject();
 
     private static string Document(string fields)
     {
         var root = DocumentText.Parse(Usual).AsObject();
-        foreach (var (name, value) in FieldsOf(fields))
+        foreach (var (name, value) in ParseFields(fields))
         {
             root["spec"]![name] = value?.DeepClone();
         }

@@ -27,7 +27,7 @@ internal static class DayStorage
                 day.Kubernetes.AreToolsHung = words[0] == "hang";
                 break;
             case "condition":
-                var condition = day.Report!.Conditions.FirstOrDefault(one => one.Type == words[0]);
+                var condition = day.Report!.Conditions.FirstOrDefault(candidate => candidate.Type == words[0]);
                 Require(condition?.StatusText == words[1] && condition.Reason == words[2], $"{condition}");
                 break;
             case "warned":

@@ -40,13 +40,13 @@ public sealed class DayTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void Scripted_scenario_converges_to_the_state_in_Git(string name)
     {
-        var begun = TimeProvider.System.GetTimestamp();
+        var startedAt = TimeProvider.System.GetTimestamp();
         var broken = DayScript.Parse(File.ReadAllText(Path.Combine(Folder, $"{name}.txt"))).Live();
-        output.WriteLine($"{TimeProvider.System.GetElapsedTime(begun).TotalMilliseconds:0} ms");
-        if (Unmended.TryGetValue(name, out var why))
+        output.WriteLine($"{TimeProvider.System.GetElapsedTime(startedAt).TotalMilliseconds:0} ms");
+        if (Unmended.TryGetValue(name, out var reason))
         {
-            Assert.True(broken is not null, $"'{name}' ends well now: take it from the list of {nameof(Unmended)}, which says: {why}");
-            output.WriteLine($"known: {why}\n{broken}");
+            Assert.True(broken is not null, $"'{name}' ends well now: take it from the list of {nameof(Unmended)}, which says: {reason}");
+            output.WriteLine($"known: {reason}\n{broken}");
             return;
         }
 

@@ -22,17 +22,17 @@ internal static class DayTruth
 
         if (expected is not null)
         {
-            return report.Blocker?.Rule == expected ? null : $"{expected} is to keep it from going on, and it is {Said(report)}";
+            return report.Blocker?.Rule == expected ? null : $"{expected} is to keep it from going on, and it is {DescribeReport(report)}";
         }
 
-        if (report.Phase != PhaseOf(day, document))
+        if (report.Phase != GetPhase(day, document))
         {
-            return $"it is to be as its document says, and is {Said(report)}";
+            return $"it is to be as its document says, and is {DescribeReport(report)}";
         }
 
         if (report.Phase == ClusterPhase.Blocked && report.Blocker?.Kind != ReconcileBlockers.DocumentUnusable)
         {
-            return $"only its newest document is to keep it from having converged, and it is {Said(report)}";
+            return $"only its newest document is to keep it from having converged, and it is {DescribeReport(report)}";
         }
 
         return document switch
@@ -47,18 +47,18 @@ internal static class DayTruth
     /// <summary>
     /// Returns the expected phase. A cluster is blocked while its newest manifest is invalid, even if it matches the previous manifest.
     /// </summary>
-    private static ClusterPhase PhaseOf(SimulatedDay day, EtcdClusterDocument document)
+    private static ClusterPhase GetPhase(SimulatedDay day, EtcdClusterDocument document)
     {
         if (document.Spec.Suspend)
         {
             return ClusterPhase.Suspended;
         }
 
-        return day.Fault is not null ? ClusterPhase.Blocked : ClusterPhase.Converged;
+        return day.ValidationError is not null ? ClusterPhase.Blocked : ClusterPhase.Converged;
     }
 
-    private static string Said(ClusterReport report) =>
-        $"{report.Phase}: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}{(report.Remedy is { } remedy ? $". {remedy}" : "")}";
+    private static string DescribeReport(ClusterReport report) =>
+        $"{report.Phase}: {(report.Activity.Length > 0 ? report.Activity : report.Summary)}{(report.Remedy is { } remedy ? $". {remedy}" : "")}";
 
     private static string? Deleted(SimulatedDay day, EtcdClusterDocument document)
     {
@@ -67,7 +67,7 @@ internal static class DayTruth
             return "it is deleted, and pods of it are left";
         }
 
-        if (document.DeletesVolumes && day.Kubernetes.DataOf(0) is not null)
+        if (document.DeletesVolumes && day.Kubernetes.FindData(0) is not null)
         {
             return "its volumes were to be deleted";
         }
@@ -78,7 +78,7 @@ internal static class DayTruth
     private static string? Asleep(SimulatedDay day) => day.Kubernetes.Pods.Any() ? "it sleeps, and pods of it are left" : Kept(day);
 
     private static string? Kept(SimulatedDay day) =>
-        day.Etcd.Members.Any(member => day.IndexOfPeer(member.PeerUrl) is not { } index || day.Kubernetes.DataOf(index) is null)
+        day.Etcd.Members.Any(member => day.IndexOfPeer(member.PeerUrl) is not { } index || day.Kubernetes.FindData(index) is null)
             ? "its volumes were to be kept"
             : null;
 

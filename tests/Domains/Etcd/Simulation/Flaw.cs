@@ -19,7 +19,7 @@ internal sealed record Flaw
     public Func<EtcdLive, Decision<EtcdStep>, Decision<EtcdStep>> Decide { get; init; } = (_, right) => right;
 
     /// <summary>A function that wraps the endpoints through which the operator queries members during a step.</summary>
-    public Func<IEtcdEndpoint, IEtcdEndpoint> Ask { get; init; } = endpoint => endpoint;
+    public Func<IEtcdEndpoint, IEtcdEndpoint> WrapEndpoint { get; init; } = endpoint => endpoint;
 
     /// <summary>An action that alters a request before the operator sends it to the API server.</summary>
     public Action<HttpRequestMessage> Send { get; init; } = _ => { };
@@ -27,7 +27,7 @@ internal sealed record Flaw
     /// <summary>The initial version for runs with frequent upgrades and downgrades. Null if an ordinary run can expose the bug.</summary>
     public EtcdVersion? From { get; init; }
 
-    public QuorumGate Gate { get; init; } = QuorumGateChecks.Check;
+    public QuorumGate Gate { get; init; } = QuorumGateChecks.CheckStep;
 
     /// <summary>The maximum age of the cache when the operator makes a decision, and of the observation when it runs a step.</summary>
     public TimeSpan MaxAge { get; init; } = TimeSpan.FromSeconds(10);

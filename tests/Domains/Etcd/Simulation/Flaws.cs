@@ -37,7 +37,7 @@ internal static class Flaws
         ["deletes whom a list lacks, whoever gave it"] = new()
         {
             Decide = (live, right) =>
-                right is Decision<EtcdStep>.Blocked { By.Rule: "two-histories" or "departure-unconfirmed" }
+                right is Decision<EtcdStep>.Blocked { Cause.Rule: "two-histories" or "departure-unconfirmed" }
                 && live.Record is { Intent: null } record
                 && live.Members.FirstOrDefault(MemberHealth.IsUnlisted) is { } unlisted
                     ? new Decision<EtcdStep>.Act(
@@ -49,18 +49,18 @@ internal static class Flaws
                             "not listed"
                         )
                     )
-                : right is Decision<EtcdStep>.Blocked { By.Rule: "two-histories" or "departure-unconfirmed" }
+                : right is Decision<EtcdStep>.Blocked { Cause.Rule: "two-histories" or "departure-unconfirmed" }
                 && live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Departed, Index: var leaving }
-                && live.Members.FirstOrDefault(member => member.Index == leaving) is { Entry: null } gone
-                    ? gone is { StatefulSet: { Terminating: false, Uid: var uid } }
+                && live.Members.FirstOrDefault(member => member.Index == leaving) is { Entry: null } removed
+                    ? removed is { StatefulSet: { Terminating: false, Uid: var uid } }
                             ? new Decision<EtcdStep>.Act(new EtcdStep.DeleteMember(leaving, uid))
-                        : gone is { StatefulSet: null, Pod: null, Claim: { } claim }
+                        : removed is { StatefulSet: null, Pod: null, Claim: { } claim }
                             ? new Decision<EtcdStep>.Act(new EtcdStep.DeleteClaim(leaving, claim.Uid))
                         : right
                 : right,
         },
         ["is deaf to alarms"] = Seeing(member =>
-            MemberHealth.Status(member) is { } status
+            MemberHealth.GetStatus(member) is { } status
                 ? member with
                 {
                     Endpoint = new EndpointLive.Reachable(status with { Alarms = [], OtherAlarms = [] }),
@@ -77,7 +77,7 @@ internal static class Flaws
                         Members =
                         [
                             .. live.Members.Select(member =>
-                                MemberHealth.Status(member) is { } status
+                                MemberHealth.GetStatus(member) is { } status
                                     ? member with
                                     {
                                         Endpoint = new EndpointLive.Reachable(
@@ -93,11 +93,11 @@ internal static class Flaws
                         ],
                     }
                     : live,
-            Ask = endpoint => new Answering(endpoint, status => status with { StorageVersion = null }),
+            WrapEndpoint = endpoint => new AlteredStatusEndpoint(endpoint, status => status with { StorageVersion = null }),
         },
         ["restarts a leader that it saw follow a moment ago"] = new()
         {
-            Ask = endpoint => new Answering(endpoint, status => status with { LeaderId = 0 }),
+            WrapEndpoint = endpoint => new AlteredStatusEndpoint(endpoint, status => status with { LeaderId = 0 }),
         },
     };
 
@@ -115,22 +115,24 @@ internal static class Flaws
         }
     }
 
-    private sealed class Answering(IEtcdEndpoint real, Func<EndpointStatus, EndpointStatus> otherwise) : IEtcdEndpoint
+    private sealed class AlteredStatusEndpoint(IEtcdEndpoint real, Func<EndpointStatus, EndpointStatus> otherwise) : IEtcdEndpoint
     {
-        public async Task<EndpointStatus> StatusAsync(CancellationToken cancellationToken) =>
-            otherwise(await real.StatusAsync(cancellationToken));
+        public async Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken) =>
+            otherwise(await real.GetStatusAsync(cancellationToken));
 
         public Task ReadLinearizablyAsync(CancellationToken cancellationToken) => real.ReadLinearizablyAsync(cancellationToken);
 
-        public Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken) => real.MembershipAsync(cancellationToken);
+        public Task<MembershipLive> GetMembershipAsync(CancellationToken cancellationToken) => real.GetMembershipAsync(cancellationToken);
 
-        public Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken) => real.OwnListAsync(cancellationToken);
+        public Task<MembershipLive> GetLocalMembershipAsync(CancellationToken cancellationToken) =>
+            real.GetLocalMembershipAsync(cancellationToken);
 
-        public Task<DataHash> HashAsync(CancellationToken cancellationToken) => real.HashAsync(cancellationToken);
+        public Task<DataHash> GetHashAsync(CancellationToken cancellationToken) => real.GetHashAsync(cancellationToken);
 
         public Task<bool> HasHistoryAsync(CancellationToken cancellationToken) => real.HasHistoryAsync(cancellationToken);
 
-        public Task<string?> MostKeysAsync(CancellationToken cancellationToken) => real.MostKeysAsync(cancellationToken);
+        public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) =>
+            real.DescribeTopPrefixesAsync(cancellationToken);
 
         public Task CompactAsync(CancellationToken cancellationToken) => real.CompactAsync(cancellationToken);
 
@@ -138,16 +140,16 @@ internal static class Flaws
 
         public Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken) => real.DisarmAsync(alarm, cancellationToken);
 
-        public Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken) =>
-            real.EnableDowngradeAsync(to, cancellationToken);
+        public Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken) =>
+            real.EnableDowngradeAsync(target, cancellationToken);
 
         public Task CancelDowngradeAsync(CancellationToken cancellationToken) => real.CancelDowngradeAsync(cancellationToken);
 
         public Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken) =>
             real.AddLearnerAsync(peerUrl, cancellationToken);
 
-        public Task UpdateAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
-            real.UpdateAsync(memberId, peerUrl, cancellationToken);
+        public Task UpdatePeerUrlAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
+            real.UpdatePeerUrlAsync(memberId, peerUrl, cancellationToken);
 
         public Task PromoteAsync(ulong memberId, CancellationToken cancellationToken) => real.PromoteAsync(memberId, cancellationToken);
 

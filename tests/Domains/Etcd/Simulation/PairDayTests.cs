@@ -36,7 +36,7 @@ public sealed class PairDayTests
     };
 
     /// <summary>Features that are mutually exclusive in a manifest.</summary>
-    private static readonly string[] Apart = ["rotation", "issuer"];
+    private static readonly string[] Separate = ["rotation", "issuer"];
 
     private static readonly KeyValuePair<string, string> Certificates = new("certificates", "{tls: {client: {mode: Allowed}}}");
 
@@ -64,7 +64,7 @@ public sealed class PairDayTests
             .. Any.Keys.Select(change => (change, Certificates.Key)),
             .. from first in Encrypted.Keys
             from second in Encrypted.Keys
-            where first != second && !(Apart.Contains(first) && Apart.Contains(second))
+            where first != second && !(Separate.Contains(first) && Separate.Contains(second))
             select (first, second),
         ];
 
@@ -81,8 +81,8 @@ public sealed class PairDayTests
     /// <summary>Merges two sets of manifest fields recursively. The values in <c>others</c> take precedence.</summary>
     private static string With(string fields, string others)
     {
-        var root = DayScript.FieldsOf(fields);
-        Merge(root, DayScript.FieldsOf(others));
+        var root = DayScript.ParseFields(fields);
+        Merge(root, DayScript.ParseFields(others));
         return root.ToJsonString();
     }
 

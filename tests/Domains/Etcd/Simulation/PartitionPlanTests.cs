@@ -39,14 +39,14 @@ public sealed class PartitionPlanTests
     public void New_term_restarts_the_settle_time_only_if_it_has_a_leader(bool hasLeader, bool isSettled)
     {
         var (time, timer, settle) = (new FakeTimeProvider(), new SettleTimer(), TimeSpan.FromSeconds(10));
-        var live = hasLeader ? Scene.Running(2) : EtcdModel.Blind(EtcdModel.Lead(Scene.Running(2), leaderId: 0));
-        var status = MemberHealth.Status(live.Members[0])!;
+        var live = hasLeader ? Scene.Running(2) : EtcdModel.WithoutMembership(EtcdModel.WithLeaderId(Scene.Running(2), leaderId: 0));
+        var status = MemberHealth.GetStatus(live.Members[0])!;
         var raised = new EndpointLive.Reachable(status with { RaftTerm = status.RaftTerm + 1 });
 
-        Assert.Equal(settle, timer.SettlesIn(live, settle, time));
+        Assert.Equal(settle, timer.MeasureTimeToSettle(live, settle, time));
         time.Advance(settle);
 
-        Assert.Equal(isSettled, timer.SettlesIn(live.With(0, member => member with { Endpoint = raised }), settle, time) is null);
+        Assert.Equal(isSettled, timer.MeasureTimeToSettle(live.With(0, member => member with { Endpoint = raised }), settle, time) is null);
     }
 
     private static string Manifest(string version) =>

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 public sealed class RandomDayTests(ITestOutputHelper output)
 {
     private const int Runs = 300;
-    private const int Shown = 8;
+    private const int MaxDisplayed = 8;
 
     [Fact]
     public void Random_commits_can_always_be_reverted()
@@ -19,15 +19,15 @@ public sealed class RandomDayTests(ITestOutputHelper output)
         var first = TestSeed.Choose();
         var documents = EtcdDocuments.Generator();
         var broken = new Dictionary<string, string>(StringComparer.Ordinal);
-        for (var seed = first; seed < first + Runs && broken.Count < Shown; seed++)
+        for (var seed = first; seed < first + Runs && broken.Count < MaxDisplayed; seed++)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
             var day = RandomDays.Create(seed, documents);
-            if (day.Live() is { } how && broken.TryAdd(RandomDays.KindOf(how), ""))
+            if (day.Live() is { } how && broken.TryAdd(RandomDays.GetKind(how), ""))
             {
-                var (shortest, why) = RandomDays.Shrink(day, how);
-                broken[RandomDays.KindOf(how)] = $"TEST_SEED={seed}\n{shortest}\n\n{why}";
-                output.WriteLine(broken[RandomDays.KindOf(how)]);
+                var (shortest, reason) = RandomDays.Shrink(day, how);
+                broken[RandomDays.GetKind(how)] = $"TEST_SEED={seed}\n{shortest}\n\n{reason}";
+                output.WriteLine(broken[RandomDays.GetKind(how)]);
             }
         }
 

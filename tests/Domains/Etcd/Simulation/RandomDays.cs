@@ -11,9 +11,9 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// </summary>
 internal static class RandomDays
 {
-    private const int MostCommits = 3;
-    private const int LongestPause = 120;
-    private const int MostAttempts = 60;
+    private const int MaxCommits = 3;
+    private const int MaxPause = 120;
+    private const int MaxAttempts = 60;
 
     /// <summary>The specs with which a scenario can start and end.</summary>
     private static readonly string[] Usual =
@@ -54,7 +54,7 @@ internal static class RandomDays
         var random = new Random(seed);
         var first = Pick(Usual, random);
         List<string> lines = [$"commit {first}", "rest"];
-        for (var commits = random.Next(1, MostCommits + 1); commits > 0; commits--)
+        for (var commits = random.Next(1, MaxCommits + 1); commits > 0; commits--)
         {
             var change = random.Next(3) == 0 ? Generated(documents.Create(random.Next(10_000))) : Pick(Changes, random);
             lines.Add($"commit {Merged(first, change)}");
@@ -87,9 +87,9 @@ internal static class RandomDays
         while (true)
         {
             var smaller = Smaller(day)
-                .TakeWhile(_ => attempts++ < MostAttempts)
-                .Select(one => (Day: one, Broken: Try(one)))
-                .FirstOrDefault(one => one.Broken is not null && KindOf(one.Broken) == KindOf(broken));
+                .TakeWhile(_ => attempts++ < MaxAttempts)
+                .Select(candidate => (Day: candidate, Broken: Try(candidate)))
+                .FirstOrDefault(candidate => candidate.Broken is not null && GetKind(candidate.Broken) == GetKind(broken));
             if (smaller.Broken is null)
             {
                 return (day, broken);
@@ -102,7 +102,7 @@ internal static class RandomDays
     /// <summary>
     /// Returns the category of a failure. The category consists of the property and, if the cluster is blocked, the blocking rule.
     /// </summary>
-    public static string KindOf(string broken) => string.Join(':', broken.Split('\n')[0].Split(':').Take(3));
+    public static string GetKind(string broken) => string.Join(':', broken.Split('\n')[0].Split(':').Take(3));
 
     private static string? Try(DayScript day)
     {
@@ -134,8 +134,8 @@ internal static class RandomDays
 
             for (var entry = 0; ; entry++)
             {
-                var less = DayScript.FieldsOf(fields);
-                var entries = Objects(less).SelectMany(one => one.Select(field => (Parent: one, field.Key))).ToList();
+                var less = DayScript.ParseFields(fields);
+                var entries = Objects(less).SelectMany(node => node.Select(field => (Parent: node, field.Key))).ToList();
                 if (entry == entries.Count)
                 {
                     break;
@@ -172,7 +172,7 @@ internal static class RandomDays
 
     private static string Merged(string first, string change)
     {
-        var fields = DayScript.FieldsOf(first);
+        var fields = DayScript.ParseFields(first);
         foreach (var (name, value) in JsonSerializer.Deserialize<JsonObject>(change)!)
         {
             fields[name] = value?.DeepClone();
@@ -181,7 +181,7 @@ internal static class RandomDays
         return fields.ToJsonString();
     }
 
-    private static string Pause(Random random) => string.Create(CultureInfo.InvariantCulture, $"pass {random.Next(1, LongestPause)}");
+    private static string Pause(Random random) => string.Create(CultureInfo.InvariantCulture, $"pass {random.Next(1, MaxPause)}");
 
     private static T Pick<T>(T[] some, Random random) => some[random.Next(some.Length)];
 }

@@ -23,7 +23,7 @@ public sealed class ScratchSpaceTests
         Commit(day, "version: 3.5.33");
         var pod = AdvanceUntilScheduled(day, day.Names.SnapshotPod);
 
-        Assert.Equal(isRejected, RequestOf(pod) is null);
+        Assert.Equal(isRejected, GetRequest(pod) is null);
     }
 
     /// <summary>A restored cluster with a volume of 1Gi has a quota of 640Mi.</summary>
@@ -36,18 +36,18 @@ public sealed class ScratchSpaceTests
 
         Commit(day, Restore);
 
-        Assert.Equal(request, RequestOf(AdvanceUntilScheduled(day, day.Names.RestorePod)));
+        Assert.Equal(request, GetRequest(AdvanceUntilScheduled(day, day.Names.RestorePod)));
     }
 
     [Fact]
     public void Restore_pod_loses_its_request_if_no_node_has_enough_ephemeral_storage()
     {
         using var day = Start(isRejected: false);
-        day.Kubernetes.FindInsufficientResource = pod => RequestOf(pod) is null ? null : EphemeralStorage;
+        day.Kubernetes.FindInsufficientResource = pod => GetRequest(pod) is null ? null : EphemeralStorage;
 
         Commit(day, Restore);
 
-        Assert.Null(RequestOf(AdvanceUntilScheduled(day, day.Names.RestorePod)));
+        Assert.Null(GetRequest(AdvanceUntilScheduled(day, day.Names.RestorePod)));
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class ScratchSpaceTests
         using var day = Start(isRejected: false);
         day.Kubernetes.FindInsufficientResource = _ => resource;
         Commit(day, Restore);
-        AdvanceUntil(day, () => day.Kubernetes.Pods.Any(pod => RequestOf(pod) == request));
+        AdvanceUntil(day, () => day.Kubernetes.Pods.Any(pod => GetRequest(pod) == request));
         var uid = day.Kubernetes.Pods.Single().Metadata.Uid;
 
         AdvanceBy(day, TimeSpan.FromMinutes(3));
@@ -83,7 +83,7 @@ public sealed class ScratchSpaceTests
             spec: {size: 1, storage: {size: 1Gi}, {{fields}} }
             """
         );
-        Assert.Null(day.Fault);
+        Assert.Null(day.ValidationError);
     }
 
     private static V1Pod AdvanceUntilScheduled(SimulatedDay day, string name)
@@ -106,12 +106,12 @@ public sealed class ScratchSpaceTests
         {
             if (day.Broken is not null || second > 2 * WaitLimits.Provisioning.TotalSeconds)
             {
-                Assert.Fail(day.Broken ?? day.Told);
+                Assert.Fail(day.Broken ?? day.Transcript);
             }
 
             day.Advance();
         }
     }
 
-    private static string? RequestOf(V1Pod pod) => SizingTests.Scratch(pod.Spec.Containers[0].Resources?.Requests);
+    private static string? GetRequest(V1Pod pod) => SizingTests.Scratch(pod.Spec.Containers[0].Resources?.Requests);
 }

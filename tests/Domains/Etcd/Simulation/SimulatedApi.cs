@@ -33,7 +33,7 @@ internal sealed class SimulatedApi(Store store, TimeProvider time, Action<HttpRe
             && (await sent.ReadAsStringAsync(cancellationToken)).Contains(text, StringComparison.Ordinal)
         )
         {
-            return Answer(
+            return CreateResponse(
                 request,
                 StatusCodes.Status403Forbidden,
                 Encoding.UTF8.GetBytes(
@@ -55,14 +55,14 @@ internal sealed class SimulatedApi(Store store, TimeProvider time, Action<HttpRe
             context.Request.Body = new MemoryStream(await content.ReadAsByteArrayAsync(cancellationToken));
         }
 
-        using var answer = new MemoryStream();
-        context.Response.Body = answer;
+        using var responseBody = new MemoryStream();
+        context.Response.Body = responseBody;
         await _handler.HandleAsync(context);
         after(request);
-        return Answer(request, context.Response.StatusCode, answer.ToArray());
+        return CreateResponse(request, context.Response.StatusCode, responseBody.ToArray());
     }
 
-    private static HttpResponseMessage Answer(HttpRequestMessage request, int status, byte[] body)
+    private static HttpResponseMessage CreateResponse(HttpRequestMessage request, int status, byte[] body)
     {
         var response = new HttpResponseMessage((HttpStatusCode)status) { RequestMessage = request, Content = new ByteArrayContent(body) };
         response.Content.Headers.ContentType = new("application/json");

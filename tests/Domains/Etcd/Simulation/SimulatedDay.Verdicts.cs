@@ -71,12 +71,12 @@ internal sealed partial class SimulatedDay
     }
 
     /// <summary>Compares the remembered plans with the operator's current status, which counts as the final outcome.</summary>
-    public void JudgeOutcome()
+    public void CheckOutcome()
     {
         var report = Report!;
         foreach (var (plan, at) in HasConverged || IsPredictable || !IsHindered(report) ? _plans : [])
         {
-            var status = $"{report.Phase} [{report.Blocker?.Rule}]: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}";
+            var status = $"{report.Phase} [{report.Blocker?.Rule}]: {(report.Activity.Length > 0 ? report.Activity : report.Summary)}";
             var outcome = new RunOutcome(status, HasConverged, report.Phase == ClusterPhase.Refused, HasActed: _lastChange > at);
             if (outcome.FindContradiction(plan) is { } contradiction)
             {
@@ -100,7 +100,7 @@ internal sealed partial class SimulatedDay
     private void PlanCommit()
     {
         _plans.Clear();
-        if (Fault is null && _read.Documents.Length == 1)
+        if (ValidationError is null && _read.Documents.Length == 1)
         {
             NotePlan();
         }
@@ -112,11 +112,11 @@ internal sealed partial class SimulatedDay
         _lastEvent = Time.GetTimestamp();
     }
 
-    private void JudgeVerdicts()
+    private void CheckVerdicts()
     {
         if (_plans.Count > 0 && (HasConverged || IsAtRest))
         {
-            JudgeOutcome();
+            CheckOutcome();
         }
     }
 

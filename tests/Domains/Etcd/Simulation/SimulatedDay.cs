@@ -24,7 +24,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     /// <summary>
     /// The maximum number of changes or cache updates in one simulated second. Exceeding the limit indicates an endless loop.
     /// </summary>
-    private const int MostChanges = 300;
+    private const int MaxChanges = 300;
 
     /// <summary>The maximum interval between two observations of an idle cluster.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(35);
@@ -41,8 +41,8 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     private int _count;
     private int _changes;
     private long _lastChange;
-    private string _news = "";
-    private long _lastNews;
+    private string _lastStatus = "";
+    private long _lastChangeAt;
     private string? _noReasonToWrite;
 
     /// <param name="secrets">Whether the operator may manage certificates.</param>
@@ -55,7 +55,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
         Etcd.IsCalm = true;
         Kubernetes.SpreadsPods = true;
         Etcd.MayGoBack = () => Document is { } document && (IsGivenUp || !document.Approvals.IsEmpty);
-        Etcd.QuotaOf = member => WindowInvariant.QuotaOf(Kubernetes.Pods.FirstOrDefault(pod => pod.Metadata.Uid == member.PodUid));
+        Etcd.GetQuota = member => WindowInvariant.GetQuota(Kubernetes.Pods.FirstOrDefault(pod => pod.Metadata.Uid == member.PodUid));
         _windowInvariant = new(this);
         _process = Begin();
     }
@@ -74,7 +74,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     /// Whether the operator is idle. An idle operator has no change in progress, and has not written or reported anything new recently.
     /// </summary>
     public bool IsAtRest =>
-        Time.GetElapsedTime(Math.Max(_lastChange, _lastNews)) >= Quiet
+        Time.GetElapsedTime(Math.Max(_lastChange, _lastChangeAt)) >= Quiet
         && (Document is null || (_process.Control.IsCurrent && Report is { Phase: not ClusterPhase.Progressing }));
 
     protected override bool IsGivenUp => Document is { Tombstone: not null, DeletesVolumes: true };
@@ -108,7 +108,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     }
 
     /// <summary>The first validation error in the current manifest, or null if the manifest is valid.</summary>
-    public Finding? Fault => _read.Findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
+    public Finding? ValidationError => _read.Findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
 
     public void Restart()
     {
@@ -123,27 +123,27 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     }
 
     /// <summary>Runs an external event. The operator is allowed to make changes in response.</summary>
-    public void Happen(string what, Action happen)
+    public void Happen(string description, Action happen)
     {
         _noReasonToWrite = null;
         _lastChange = Time.GetTimestamp();
         DiscardPlans();
-        Tell(what);
+        Tell(description);
         happen();
     }
 
-    public override void NoteChange(string what)
+    public override void NoteChange(string description)
     {
         _lastChange = Time.GetTimestamp();
-        Tell($"    {what}");
-        if (_noReasonToWrite is { } why)
+        Tell($"    {description}");
+        if (_noReasonToWrite is { } reason)
         {
-            Break($"{why}-writes-nothing", what);
+            Break($"{reason}-writes-nothing", description);
         }
 
-        if (++_changes > MostChanges)
+        if (++_changes > MaxChanges)
         {
-            Break("an-operator-comes-to-an-end", $"it has changed something {MostChanges} times within a second");
+            Break("an-operator-comes-to-an-end", $"it has changed something {MaxChanges} times within a second");
             throw new InvalidOperationException("The run is over");
         }
     }
@@ -156,8 +156,8 @@ internal sealed partial class SimulatedDay : SimulatedWorld
         var path = $"{root}/{kind.ApiVersion}/namespaces/{SimulatedKubernetes.Namespace}/{kind.Plural}/{name}?fieldManager=kubectl-edit";
         using var client = new HttpClient(api, disposeHandler: false);
         using var patch = new StringContent(change.ToJsonString(), Encoding.UTF8, "application/merge-patch+json");
-        using var answer = client.PatchAsync(new Uri($"http://simulated/{path}"), patch).GetAwaiter().GetResult();
-        answer.EnsureSuccessStatusCode();
+        using var response = client.PatchAsync(new Uri($"http://simulated/{path}"), patch).GetAwaiter().GetResult();
+        response.EnsureSuccessStatusCode();
     }
 
     /// <summary>Advances the simulation by one second.</summary>
@@ -168,17 +168,17 @@ internal sealed partial class SimulatedDay : SimulatedWorld
         GoOn();
         NoteSilence();
         Pump();
-        Judge();
+        CheckProperties();
         _windowInvariant.Check(Window.IsOpen);
-        JudgeVerdicts();
+        CheckVerdicts();
         if (Report is { } report)
         {
-            var news = $"  {report.Phase}: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}";
-            if (news != _news)
+            var status = $"  {report.Phase}: {(report.Activity.Length > 0 ? report.Activity : report.Summary)}";
+            if (status != _lastStatus)
             {
-                _news = news;
-                _lastNews = Time.GetTimestamp();
-                Tell(news);
+                _lastStatus = status;
+                _lastChangeAt = Time.GetTimestamp();
+                Tell(status);
             }
 
             _known = report.Uid is { } uid
@@ -225,7 +225,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     /// <summary>Runs the periodic certificate renewal for a cluster that has no manifest.</summary>
     public ImmutableArray<CertificateReport> Renew()
     {
-        var renewal = _process.Domain.RenewAsync(Names.Cluster, CancellationToken.None);
+        var renewal = _process.Domain.RenewCertificatesAsync(Names.Cluster, CancellationToken.None);
         while (!renewal.IsCompleted)
         {
             Pump();
@@ -235,10 +235,10 @@ internal sealed partial class SimulatedDay : SimulatedWorld
         return renewal.GetAwaiter().GetResult();
     }
 
-    private static string BlobId(string text) => Convert.ToHexStringLower(SHA1Of(text));
+    private static string BlobId(string text) => Convert.ToHexStringLower(ComputeSha1(text));
 
 #pragma warning disable CA5350 // Git uses SHA-1 for blob IDs.
-    private static byte[] SHA1Of(string text) => SHA1.HashData(Encoding.UTF8.GetBytes(text));
+    private static byte[] ComputeSha1(string text) => SHA1.HashData(Encoding.UTF8.GetBytes(text));
 #pragma warning restore CA5350
 
     /// <summary>
@@ -254,18 +254,18 @@ internal sealed partial class SimulatedDay : SimulatedWorld
 
         if (_read.Documents is [var document])
         {
-            _process.Control.Desire(document, Source());
+            _process.Control.SetDesired(document, Source());
         }
         else
         {
-            var why = new Blocker(ReconcileBlockers.DocumentUnusable, $"{Fault}", "Correct it");
-            _process.Control.KeepAccepted(Source() with { Held = why });
+            var blocker = new Blocker(ReconcileBlockers.DocumentUnusable, $"{ValidationError}", "Correct it");
+            _process.Control.KeepAccepted(Source() with { HoldReason = blocker });
         }
 
         Pump();
     }
 
-    private DocumentSource Source() => new(Repository, _commit) { Known = _known };
+    private DocumentSource Source() => new(Repository, _commit) { RecordedStatus = _known };
 
     private SimulatedProcess Begin() =>
         new(
@@ -296,15 +296,15 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     /// <summary>Runs all pending operator work without advancing the clock.</summary>
     public void Pump()
     {
-        for (var look = 0; look < MostChanges && Broken is null; look++)
+        for (var look = 0; look < MaxChanges && Broken is null; look++)
         {
-            Thread.RunDue(MostCalls);
+            Thread.RunDue(MaxCalls);
             if (IsBlind || !_process.Show())
             {
                 return;
             }
         }
 
-        Break("an-operator-comes-to-an-end", $"it goes on and on at one moment: {Report?.Doing}");
+        Break("an-operator-comes-to-an-end", $"it goes on and on at one moment: {Report?.Activity}");
     }
 }

@@ -16,28 +16,30 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
 
     private int Index => index ?? -1;
 
-    public Task<EndpointStatus> StatusAsync(CancellationToken cancellationToken) =>
-        Answer(reached =>
+    public Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken) =>
+        Respond(reached =>
             run.Etcd.Status(Index, reached) with
             {
-                Certificate = _caller is null ? null : SerialOf(run.Etcd.At(Index)?.Tls.Certificate),
+                Certificate = _caller is null ? null : GetSerial(run.Etcd.At(Index)?.Tls.Certificate),
             }
         );
 
-    public Task ReadLinearizablyAsync(CancellationToken cancellationToken) => Answer(reached => run.Etcd.Read(Index, reached));
+    public Task ReadLinearizablyAsync(CancellationToken cancellationToken) => Respond(reached => run.Etcd.Read(Index, reached));
 
-    public Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken) => Answer(reached => run.Etcd.List(Index, reached));
+    public Task<MembershipLive> GetMembershipAsync(CancellationToken cancellationToken) =>
+        Respond(reached => run.Etcd.List(Index, reached));
 
-    public Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken) => Answer(reached => run.Etcd.OwnList(Index, reached));
+    public Task<MembershipLive> GetLocalMembershipAsync(CancellationToken cancellationToken) =>
+        Respond(reached => run.Etcd.OwnList(Index, reached));
 
     /// <summary>Always throws. The operator requests hashes only after a CORRUPT alarm, which simulated members never raise.</summary>
-    public Task<DataHash> HashAsync(CancellationToken cancellationToken) =>
+    public Task<DataHash> GetHashAsync(CancellationToken cancellationToken) =>
         throw new UnreachableException("No member of a simulated run raises the alarm CORRUPT");
 
     /// <summary>Always returns false, because simulated members store no old revisions to compact.</summary>
-    public Task<bool> HasHistoryAsync(CancellationToken cancellationToken) => Answer(_ => false);
+    public Task<bool> HasHistoryAsync(CancellationToken cancellationToken) => Respond(_ => false);
 
-    public Task<string?> MostKeysAsync(CancellationToken cancellationToken) => Answer(_ => (string?)null);
+    public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) => Respond(_ => (string?)null);
 
     public Task CompactAsync(CancellationToken cancellationToken) => Change("a compaction", _ => { });
 
@@ -47,20 +49,20 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
     public Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken) =>
         Change("an alarm taken back", reached => run.Etcd.Disarm(Index, alarm.MemberId, reached));
 
-    public Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken) =>
-        Change("a downgrade", reached => run.Etcd.EnableDowngrade(Index, to.Minor, reached));
+    public Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken) =>
+        Change("a downgrade", reached => run.Etcd.EnableDowngrade(Index, target.Minor, reached));
 
     public Task CancelDowngradeAsync(CancellationToken cancellationToken) =>
         Change("a downgrade that is cancelled", reached => run.Etcd.CancelDowngrade(Index, reached));
 
     public Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken) =>
-        Answer(reached =>
+        Respond(reached =>
         {
             run.NoteChange("a member is added");
             return run.Etcd.AddLearner(Index, peerUrl, reached);
         });
 
-    public Task UpdateAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
+    public Task UpdatePeerUrlAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
         Change("an update", reached => run.Etcd.Update(Index, memberId, peerUrl, reached));
 
     public Task PromoteAsync(ulong memberId, CancellationToken cancellationToken) =>
@@ -83,7 +85,7 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         new SimulatedUsers(
             run.Etcd,
             change =>
-                Answer(reached =>
+                Respond(reached =>
                 {
                     run.Etcd.Read(Index, reached);
                     var changed = change(run.Etcd.Auth);
@@ -99,22 +101,22 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
 
     public void Dispose() { }
 
-    private Task<bool> Change(string what, Action<bool> call) =>
-        Answer(reached =>
+    private Task<bool> Change(string description, Action<bool> call) =>
+        Respond(reached =>
         {
-            run.NoteChange(what);
+            run.NoteChange(description);
             call(reached);
-            run.After(what);
+            run.After(description);
             return true;
         });
 
-    private Task<T> Answer<T>(Func<bool, T> call)
+    private Task<T> Respond<T>(Func<bool, T> call)
     {
         run.Before();
         try
         {
             var reached = !run.Unreached.Contains(Index) && run.Etcd.At(Index) is { } member && run.Trust.TakesClient(member, _caller);
-            if (reached && run.Etcd.Auth.IsOn && (_user ??= UserOf(identity)) != EtcdAuth.Root)
+            if (reached && run.Etcd.Auth.IsOn && (_user ??= GetUser(identity)) != EtcdAuth.Root)
             {
                 throw new EtcdCallException(
                     "simulated",
@@ -133,7 +135,7 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         }
     }
 
-    private static string UserOf(EtcdIdentity? identity)
+    private static string GetUser(EtcdIdentity? identity)
     {
         if (identity is null)
         {
@@ -144,7 +146,7 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         return certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
     }
 
-    private static string? SerialOf(string? pem)
+    private static string? GetSerial(string? pem)
     {
         if (pem is null)
         {

@@ -14,30 +14,31 @@ internal sealed partial class SimulatedEtcd
     /// Returns whether two members can reach each other and share a history. A member that was restarted with <c>--force-new-cluster</c>
     /// has a different history.
     /// </summary>
-    private bool Hear(SimulatedMember one, SimulatedMember other) =>
-        one == other
-        || Reach(one, other) && (one.Data.Last is null || other.Data.Last is null || one.Data.Last.IsForced == other.Data.Last.IsForced);
+    private bool Hear(SimulatedMember process, SimulatedMember other) =>
+        process == other
+        || Reach(process, other)
+            && (process.Data.Last is null || other.Data.Last is null || process.Data.Last.IsForced == other.Data.Last.IsForced);
 
-    private bool Reach(SimulatedMember one, SimulatedMember other) =>
-        !one.IsStopped
+    private bool Reach(SimulatedMember process, SimulatedMember other) =>
+        !process.IsStopped
         && !other.IsStopped
-        && one.Data.ClusterId == other.Data.ClusterId
-        && IsOpen(one.Index, other.Index)
-        && IsOpen(other.Index, one.Index)
-        && TrustEachOther(one, other);
+        && process.Data.ClusterId == other.Data.ClusterId
+        && IsOpen(process.Index, other.Index)
+        && IsOpen(other.Index, process.Index)
+        && TrustEachOther(process, other);
 
     private bool IsOpen(int from, int to) => !_cuts.Contains((from, to));
 
-    private bool IsConnected(SimulatedMember member, ConfiguredMember to) => ProcessOf(to) is { } process && Hear(member, process);
+    private bool IsConnected(SimulatedMember member, ConfiguredMember to) => FindProcess(to) is { } process && Hear(member, process);
 
-    private SimulatedMember? ProcessOf(ConfiguredMember member) =>
-        _running.Values.FirstOrDefault(one => one.Data.Id == member.Id && one.PeerUrl == member.PeerUrl);
+    private SimulatedMember? FindProcess(ConfiguredMember member) =>
+        _running.Values.FirstOrDefault(process => process.Data.Id == member.Id && process.PeerUrl == member.PeerUrl);
 
     private bool Confirms(SimulatedMember leader)
     {
         var voters = leader.Data.Members.Where(member => !member.IsLearner).ToArray();
         return IsMajority(
-            voters.Count(voter => ProcessOf(voter) is { } process && Hear(leader, process) && process.Data.Term <= leader.Data.Term),
+            voters.Count(voter => FindProcess(voter) is { } process && Hear(leader, process) && process.Data.Term <= leader.Data.Term),
             voters.Length
         );
     }
@@ -51,10 +52,10 @@ internal sealed partial class SimulatedEtcd
 
         var voters = candidate.Data.Members.Where(member => !member.IsLearner).ToArray();
         var votes = voters
-            .Select(ProcessOf)
+            .Select(FindProcess)
             .OfType<SimulatedMember>()
             .Where(voter =>
-                Hear(candidate, voter) && (voter == candidate || LeaderOf(voter) is null) && !IsAhead(voter.Data, candidate.Data)
+                Hear(candidate, voter) && (voter == candidate || FindLeader(voter) is null) && !IsAhead(voter.Data, candidate.Data)
             )
             .ToArray();
         if (!IsMajority(votes.Length, voters.Length))
@@ -86,7 +87,7 @@ internal sealed partial class SimulatedEtcd
         foreach (var member in leader.Data.Members)
         {
             voters += member.IsLearner ? 0 : 1;
-            if (ProcessOf(member) is not { } process || !Hear(leader, process))
+            if (FindProcess(member) is not { } process || !Hear(leader, process))
             {
                 continue;
             }
@@ -99,7 +100,7 @@ internal sealed partial class SimulatedEtcd
 
             if (process != leader && random.Next(8) > 0)
             {
-                Follow(process, leader, whole: !member.IsLearner);
+                Follow(process, leader, isComplete: !member.IsLearner);
             }
 
             if (!member.IsLearner && process.Data.Last == leader.Data.Last)
@@ -118,7 +119,7 @@ internal sealed partial class SimulatedEtcd
         foreach (var member in leader.Data.Members)
         {
             // A follower learns the commit index only from the leader's next message.
-            if (ProcessOf(member) is { } process && Hear(leader, process) && process.Data.Last == leader.Data.Last && random.Next(3) > 0)
+            if (FindProcess(member) is { } process && Hear(leader, process) && process.Data.Last == leader.Data.Last && random.Next(3) > 0)
             {
                 process.Data.Committed = leader.Data.Committed;
             }
@@ -127,14 +128,14 @@ internal sealed partial class SimulatedEtcd
         return true;
     }
 
-    private static void Follow(SimulatedMember member, SimulatedMember leader, bool whole)
+    private static void Follow(SimulatedMember member, SimulatedMember leader, bool isComplete)
     {
         member.Leads = false;
         member.LeaderId = leader.Data.Id;
         member.Data.Term = leader.Data.Term;
         var has = member.Data.Last?.IsIn(leader.Data.Last) is true ? member.Data.Last.Index : 0;
         var all = leader.Data.Last!.Index;
-        member.Data.Last = whole || all - has <= Part ? leader.Data.Last : LogEntry.At(leader.Data.Last, has + ((all - has) / 2));
+        member.Data.Last = isComplete || all - has <= Part ? leader.Data.Last : LogEntry.At(leader.Data.Last, has + ((all - has) / 2));
         if (member.Data.Committed?.IsIn(member.Data.Last) is not true && member.Data.Committed is not null)
         {
             member.Data.Committed = member.Data.Last;
@@ -166,11 +167,11 @@ internal sealed partial class SimulatedEtcd
     {
         foreach (
             var removed in _running
-                .Values.Where(one =>
-                    one != leader
-                    && Reach(leader, one)
-                    && one.Data.Last is not null
-                    && leader.Data.Members.All(member => member.Id != one.Data.Id)
+                .Values.Where(process =>
+                    process != leader
+                    && Reach(leader, process)
+                    && process.Data.Last is not null
+                    && leader.Data.Members.All(member => member.Id != process.Data.Id)
                 )
                 .ToArray()
         )

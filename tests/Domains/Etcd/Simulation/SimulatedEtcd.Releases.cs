@@ -29,7 +29,7 @@ internal sealed partial class SimulatedEtcd
     /// <summary>The number of completed downgrades.</summary>
     public int Downgrades { get; private set; }
 
-    public static int MinorOf(string version) => int.Parse(version.Split('.')[1], NumberStyles.None, CultureInfo.InvariantCulture);
+    public static int GetMinor(string version) => int.Parse(version.Split('.')[1], NumberStyles.None, CultureInfo.InvariantCulture);
 
     public void EnableDowngrade(int index, int minor, bool reached)
     {
@@ -96,7 +96,7 @@ internal sealed partial class SimulatedEtcd
     private void DecideRelease(SimulatedMember leader)
     {
         var members = leader
-            .Data.Members.Select(member => ProcessOf(member) is { } process && Hear(leader, process) ? process : null)
+            .Data.Members.Select(member => FindProcess(member) is { } process && Hear(leader, process) ? process : null)
             .ToArray();
         if (Continues(leader.Data.Last) && members.All(member => member is not null) && members.Length > 0)
         {

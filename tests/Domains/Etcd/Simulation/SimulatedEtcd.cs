@@ -48,7 +48,7 @@ internal sealed partial class SimulatedEtcd(Random random)
     public int LoadingRounds { get; set; }
 
     /// <summary>Returns the database quota of a running member in bytes.</summary>
-    public Func<SimulatedMember, long> QuotaOf { get; set; } = _ => long.MaxValue;
+    public Func<SimulatedMember, long> GetQuota { get; set; } = _ => long.MaxValue;
 
     /// <summary>
     /// The members that have raised a NOSPACE alarm. etcd rejects writes until the alarm is disarmed, even if the member has left the
@@ -94,13 +94,13 @@ internal sealed partial class SimulatedEtcd(Random random)
         if (data is null)
         {
             (data, var exited) = state == "new" ? (Found(index, peerUrl, token), null) : Join(index, peerUrl, initialCluster);
-            if (data is null || !TakesNewcomer(MinorOf(version)))
+            if (data is null || !TakesNewcomer(GetMinor(version)))
             {
                 return (null, exited ?? "incompatible with current running cluster");
             }
         }
 
-        if (RefusesData(MinorOf(version), data) is { } refused)
+        if (RefusesData(GetMinor(version), data) is { } refused)
         {
             return (data, refused);
         }
@@ -141,23 +141,27 @@ internal sealed partial class SimulatedEtcd(Random random)
                 if (
                     !IsCalm
                     && random.Next(LeaderChanges) == 0
-                    && Shuffled().FirstOrDefault(one => one.Self is { IsLearner: false }) is { } heir
+                    && Shuffled().FirstOrDefault(peer => peer.Self is { IsLearner: false }) is { } heir
                 )
                 {
                     MoveLeader(member, heir);
                 }
             }
-            else if (LeaderOf(member) is null && random.Next(2) == 0)
+            else if (FindLeader(member) is null && random.Next(2) == 0)
             {
                 Campaign(member);
             }
 
             // A member publishes its name as soon as it reaches a leader that has quorum.
-            if (member.Self is { Name: "" } && LeaderOf(member) is { } leader && Confirms(leader))
+            if (member.Self is { Name: "" } && FindLeader(member) is { } leader && Confirms(leader))
             {
                 Propose(
                     leader,
-                    [.. leader.Data.Members.Select(one => one.Id == member.Data.Id ? one with { Name = $"member-{member.Index}" } : one)]
+                    [
+                        .. leader.Data.Members.Select(peer =>
+                            peer.Id == member.Data.Id ? peer with { Name = $"member-{member.Index}" } : peer
+                        ),
+                    ]
                 );
             }
         }
@@ -170,12 +174,12 @@ internal sealed partial class SimulatedEtcd(Random random)
     public void Write(SimulatedMember through)
     {
         _alarms.UnionWith(Members.Select(member => member.Id).Where(Full.Contains));
-        if (DataBytes > 0 && DataBytes >= QuotaOf(through))
+        if (DataBytes > 0 && DataBytes >= GetQuota(through))
         {
             _alarms.Add(through.Data.Id);
         }
 
-        if (RefusesWrites || LeaderOf(through) is not { } leader || !Continues(leader.Data.Last))
+        if (RefusesWrites || FindLeader(through) is not { } leader || !Continues(leader.Data.Last))
         {
             return;
         }
@@ -192,12 +196,12 @@ internal sealed partial class SimulatedEtcd(Random random)
     /// <exception cref="EtcdCallException">The member does not respond.</exception>
     public EndpointStatus Status(int index, bool reached)
     {
-        var member = Answering(index, reached);
-        AskedAsLeader =
+        var member = RequireResponsive(index, reached);
+        QueriedAsLeader =
             member.Leads ? index
-            : AskedAsLeader == index ? null
-            : AskedAsLeader;
-        return member.StatusUnder(LeaderOf(member)) with
+            : QueriedAsLeader == index ? null
+            : QueriedAsLeader;
+        return member.StatusUnder(FindLeader(member)) with
         {
             DbSizeBytes = Full.Contains(member.Data.Id) ? long.MaxValue : DataBytes,
             DbSizeInUseBytes = Full.Contains(member.Data.Id) ? long.MaxValue : DataBytes,
@@ -209,25 +213,25 @@ internal sealed partial class SimulatedEtcd(Random random)
     }
 
     /// <summary>The index of the member that was the leader at its last status request, or null if there is no such member.</summary>
-    public int? AskedAsLeader { get; private set; }
+    public int? QueriedAsLeader { get; private set; }
 
     /// <exception cref="EtcdCallException">The member does not respond, is a learner, or has no quorum.</exception>
     public SimulatedMember Read(int index, bool reached)
     {
-        var member = Answering(index, reached);
+        var member = RequireResponsive(index, reached);
         if (member.Self is { IsLearner: true })
         {
             throw Refusal(EtcdFailure.Learner, "rpc not supported for learner");
         }
 
-        if (LeaderOf(member) is not { } leader || !Confirms(leader))
+        if (FindLeader(member) is not { } leader || !Confirms(leader))
         {
             throw Refusal(EtcdFailure.TimedOut, "no majority answers");
         }
 
         if (member != leader)
         {
-            Follow(member, leader, whole: true);
+            Follow(member, leader, isComplete: true);
             member.Data.Committed = leader.Data.Committed;
         }
 
@@ -237,32 +241,32 @@ internal sealed partial class SimulatedEtcd(Random random)
     /// <summary>Returns the IDs of the peers that a member reports as connected, or null if the member does not respond.</summary>
     public IReadOnlySet<ulong>? ConnectedTo(int index, bool reached) =>
         reached && At(index) is { IsStopped: false } member
-            ? member.Data.Members.Where(one => one.Id != member.Data.Id && IsConnected(member, one)).Select(one => one.Id).ToHashSet()
+            ? member.Data.Members.Where(peer => peer.Id != member.Data.Id && IsConnected(member, peer)).Select(peer => peer.Id).ToHashSet()
             : null;
 
-    public MembershipLive List(int index, bool reached) => ListOf(Read(index, reached));
+    public MembershipLive List(int index, bool reached) => GetMembership(Read(index, reached));
 
     /// <summary>Returns the member's local copy of the member list, which is available without quorum.</summary>
-    public MembershipLive OwnList(int index, bool reached) => ListOf(Answering(index, reached));
+    public MembershipLive OwnList(int index, bool reached) => GetMembership(RequireResponsive(index, reached));
 
-    private static MembershipLive ListOf(SimulatedMember member) =>
+    private static MembershipLive GetMembership(SimulatedMember member) =>
         new(member.Data.ClusterId, [.. member.Data.Members.Select(ImportSource.ToEntry)]);
 
     public MemberEntry AddLearner(int index, string url, bool reached)
     {
         var member = Read(index, reached);
         var members = member.Data.Members;
-        if (members.Any(one => one.PeerUrl == url))
+        if (members.Any(peer => peer.PeerUrl == url))
         {
             throw Refusal(EtcdFailure.Refused, "Peer URLs already exists");
         }
 
-        if (members.Any(one => one.IsLearner))
+        if (members.Any(peer => peer.IsLearner))
         {
             throw Refusal(EtcdFailure.Refused, "too many learner members in cluster");
         }
 
-        if (members.Any(one => !one.IsLearner && one.Id != member.Data.Id && !IsConnected(member, one)))
+        if (members.Any(peer => !peer.IsLearner && peer.Id != member.Data.Id && !IsConnected(member, peer)))
         {
             throw Refusal(EtcdFailure.UnhealthyCluster, "unhealthy cluster");
         }
@@ -283,8 +287,8 @@ internal sealed partial class SimulatedEtcd(Random random)
     {
         var member = Read(index, reached);
         var learner = Named(member, id);
-        var log = LeaderOf(member)!.Data.Last!;
-        if (ProcessOf(learner) is not { } running || running.Data.Last is not { } last || last.Index < log.Index * ReadyToVote)
+        var log = FindLeader(member)!.Data.Last!;
+        if (FindProcess(learner) is not { } running || running.Data.Last is not { } last || last.Index < log.Index * ReadyToVote)
         {
             throw Refusal(EtcdFailure.Refused, "can only promote a learner member which is in sync with leader");
         }
@@ -297,11 +301,11 @@ internal sealed partial class SimulatedEtcd(Random random)
         var member = Read(index, reached);
         var leaving = Named(member, id);
         var left = member.Data.Members.Remove(leaving);
-        var voters = left.Where(one => !one.IsLearner).ToArray();
+        var voters = left.Where(peer => !peer.IsLearner).ToArray();
         if (
             !leaving.IsLearner
             && IsConnected(member, leaving)
-            && !IsMajority(voters.Count(one => one.Id == member.Data.Id || IsConnected(member, one)), voters.Length)
+            && !IsMajority(voters.Count(peer => peer.Id == member.Data.Id || IsConnected(member, peer)), voters.Length)
         )
         {
             throw Refusal(EtcdFailure.UnhealthyCluster, "unhealthy cluster");
@@ -318,8 +322,8 @@ internal sealed partial class SimulatedEtcd(Random random)
 
     public void MoveLeader(int index, ulong to, bool reached)
     {
-        var leader = Answering(index, reached);
-        if (!leader.Leads || !Confirms(leader) || ProcessOf(Named(leader, to)) is not { } heir || !MoveLeader(leader, heir))
+        var leader = RequireResponsive(index, reached);
+        if (!leader.Leads || !Confirms(leader) || FindProcess(Named(leader, to)) is not { } heir || !MoveLeader(leader, heir))
         {
             throw Refusal(EtcdFailure.Refused, "not leader");
         }
@@ -332,7 +336,7 @@ internal sealed partial class SimulatedEtcd(Random random)
             return false;
         }
 
-        Follow(heir, leader, whole: true);
+        Follow(heir, leader, isComplete: true);
         leader.Leads = false;
         Campaign(heir);
         return true;
@@ -348,24 +352,24 @@ internal sealed partial class SimulatedEtcd(Random random)
     /// <summary>
     /// Returns whether a majority of the voters has all acknowledged writes, not counting the member <paramref name="without"/>.
     /// </summary>
-    /// <param name="dataOf">A function that returns the data on a member's volume, even if the member is not running.</param>
-    public bool IsWholeWithout(ulong without, Func<ConfiguredMember, MemberData?> dataOf)
+    /// <param name="findData">A function that returns the data on a member's volume, even if the member is not running.</param>
+    public bool IsIntactWithout(ulong without, Func<ConfiguredMember, MemberData?> findData)
     {
         var voters = Members.Where(member => !member.IsLearner).ToArray();
-        var whole = voters.Count(voter =>
+        var intactCount = voters.Count(voter =>
             voter.Id != without
             && !Damaged.Contains(voter.Id)
-            && dataOf(voter) is { } data
+            && findData(voter) is { } data
             && data.Id == voter.Id
             && Acknowledged?.IsIn(data.Last) is true
             // A member with an outdated member list would request votes from the wrong set of voters.
-            && VotersOf(data.Members).SequenceEqual(voters.Select(one => one.Id))
+            && ListVoters(data.Members).SequenceEqual(voters.Select(peer => peer.Id))
         );
-        return IsMajority(whole, voters.Length);
+        return IsMajority(intactCount, voters.Length);
     }
 
     /// <summary>Returns the leader that a member follows, or null if the member is not connected to a leader.</summary>
-    public SimulatedMember? LeaderOf(SimulatedMember member)
+    public SimulatedMember? FindLeader(SimulatedMember member)
     {
         if (member.IsStopped)
         {
@@ -374,17 +378,17 @@ internal sealed partial class SimulatedEtcd(Random random)
 
         return member.Leads
             ? member
-            : _running.Values.FirstOrDefault(one =>
-                one.Leads && one.Data.Id == member.LeaderId && one.Data.Term == member.Data.Term && Hear(one, member)
+            : _running.Values.FirstOrDefault(peer =>
+                peer.Leads && peer.Data.Id == member.LeaderId && peer.Data.Term == member.Data.Term && Hear(peer, member)
             );
     }
 
     /// <summary>The leader that has quorum and all acknowledged writes, or null if there is no such leader.</summary>
-    public SimulatedMember? Serving => _running.Values.FirstOrDefault(one => one.Leads && Continues(one.Data.Last) && Confirms(one));
+    public SimulatedMember? Serving => _running.Values.FirstOrDefault(peer => peer.Leads && Continues(peer.Data.Last) && Confirms(peer));
 
     public override string ToString() => string.Join(' ', _running.Values.OrderBy(member => member.Index));
 
-    private static IEnumerable<ulong> VotersOf(IEnumerable<ConfiguredMember> members) =>
+    private static IEnumerable<ulong> ListVoters(IEnumerable<ConfiguredMember> members) =>
         members.Where(member => !member.IsLearner).Select(member => member.Id);
 
     public static bool IsMajority(int some, int all) => all > 0 && some * 2 > all;
@@ -415,7 +419,9 @@ internal sealed partial class SimulatedEtcd(Random random)
     {
         var urls = initialCluster.Split(',').Select(member => member[(member.IndexOf('=', StringComparison.Ordinal) + 1)..]).ToHashSet();
         var peer = Shuffled()
-            .FirstOrDefault(one => one.Index != index && !one.IsStopped && urls.Contains(one.PeerUrl) && IsOpen(one.Index, index));
+            .FirstOrDefault(process =>
+                process.Index != index && !process.IsStopped && urls.Contains(process.PeerUrl) && IsOpen(process.Index, index)
+            );
         if (peer is null)
         {
             return (null, "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
@@ -436,24 +442,24 @@ internal sealed partial class SimulatedEtcd(Random random)
             );
     }
 
-    private SimulatedMember Answering(int index, bool reached) =>
+    private SimulatedMember RequireResponsive(int index, bool reached) =>
         reached && At(index) is { IsStopped: false } member ? member : throw Refusal(EtcdFailure.TimedOut, "no answer");
 
     private static ConfiguredMember Named(SimulatedMember member, ulong id) =>
-        member.Data.Members.FirstOrDefault(one => one.Id == id) ?? throw Refusal(EtcdFailure.NotFound, "member not found");
+        member.Data.Members.FirstOrDefault(peer => peer.Id == id) ?? throw Refusal(EtcdFailure.NotFound, "member not found");
 
     private static EtcdCallException Refusal(EtcdFailure failure, string words) =>
         new("simulated", "call", failure, $"etcdserver: {words}", new InvalidOperationException(words));
 
     private void Change(SimulatedMember through, ImmutableArray<ConfiguredMember> members)
     {
-        var leader = LeaderOf(through)!;
+        var leader = FindLeader(through)!;
         if (!Propose(leader, members))
         {
             throw Refusal(EtcdFailure.TimedOut, "request timed out");
         }
 
-        if (leader.Data.Members.All(one => one.Id != leader.Data.Id))
+        if (leader.Data.Members.All(peer => peer.Id != leader.Data.Id))
         {
             leader.Leads = false;
         }

@@ -80,14 +80,14 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
                 Damage(member, "is wiped", volume => volume.Data = null);
                 break;
             case 5:
-                foreach (var volume in Etcd.Running.Select(one => Kubernetes.VolumeOf(one.Index)).OfType<SimulatedVolume>())
+                foreach (var volume in Etcd.Running.Select(peer => Kubernetes.FindVolume(peer.Index)).OfType<SimulatedVolume>())
                 {
                     volume.Copy = volume.Data?.Copy();
                 }
 
                 run.Tell("all volumes are copied");
                 break;
-            case 6 or 7 when Kubernetes.VolumeOf(index)?.Copy is not null:
+            case 6 or 7 when Kubernetes.FindVolume(index)?.Copy is not null:
                 Damage(member, "gets its old volume back", volume => volume.Data = volume.Copy!.Copy());
                 break;
             case 8 when member.Data.Committed is not null && member.Self is not null:
@@ -113,16 +113,16 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
                 break;
             case 15:
                 run.Tell($"somebody deletes the pod of {index}");
-                Kubernetes.Delete(Kinds.Pod, run.Names.Pod(index));
+                Kubernetes.Delete(Kinds.Pod, run.Names.GetPodName(index));
                 break;
             case 16:
                 var orphans = run.Random.Next(3) == 0;
                 run.Tell($"somebody deletes the StatefulSet of {index}{(orphans ? ", and leaves its pod" : "")}");
-                Kubernetes.Delete(Kinds.StatefulSet, run.Names.Member(index), orphans ? Propagation.Orphan : Propagation.Background);
+                Kubernetes.Delete(Kinds.StatefulSet, run.Names.GetMemberName(index), orphans ? Propagation.Orphan : Propagation.Background);
                 break;
             case 17:
                 run.Tell($"somebody deletes the boot of {index}");
-                Kubernetes.DeleteConfigMap(run.Names.Boot(index));
+                Kubernetes.DeleteConfigMap(run.Names.GetBootName(index));
                 break;
             case 18:
                 run.Tell("the watches say nothing for a while");
@@ -155,20 +155,20 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
                 run.Commit(spec => spec with { Options = spec.Options with { HeartbeatInterval = 100 + run.Random.Next(3) } });
                 break;
             // Skip this fault while a pod is terminating. The operator cannot compensate for it while a member is switching versions.
-            case 28 when Kubernetes.Pods.All(pod => pod.Metadata.DeletionTimestamp is null) && Etcd.ChangeDowngradeByHand() is { } what:
-                run.Tell($"somebody {what} with etcdctl");
+            case 28 when Kubernetes.Pods.All(pod => pod.Metadata.DeletionTimestamp is null) && Etcd.ChangeDowngradeByHand() is { } action:
+                run.Tell($"somebody {action} with etcdctl");
                 break;
         }
     }
 
-    private void Last(int most, Action end) => _lasting.Add((1 + run.Random.Next(most), end));
+    private void Last(int maxDuration, Action end) => _lasting.Add((1 + run.Random.Next(maxDuration), end));
 
     /// <summary>Stops a member and erases or replaces its data. The simulated kubelet then restarts the member.</summary>
     private void Damage(SimulatedMember member, string how, Action<SimulatedVolume> change)
     {
         if (
-            Kubernetes.VolumeOf(member.Index) is not { } volume
-            || !Etcd.IsWholeWithout(member.Data.Id, one => run.IndexOfPeer(one.PeerUrl) is { } at ? Kubernetes.DataOf(at) : null)
+            Kubernetes.FindVolume(member.Index) is not { } volume
+            || !Etcd.IsIntactWithout(member.Data.Id, peer => run.IndexOfPeer(peer.PeerUrl) is { } at ? Kubernetes.FindData(at) : null)
         )
         {
             return;
@@ -182,7 +182,7 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
 
     private void Cut(int index)
     {
-        int[] others = [.. Etcd.Running.Select(one => one.Index).Where(other => other != index && run.Random.Next(3) > 0)];
+        int[] others = [.. Etcd.Running.Select(peer => peer.Index).Where(other => other != index && run.Random.Next(3) > 0)];
         run.Tell($"{index} is cut off from {string.Join(", ", others)}");
         foreach (var other in others)
         {

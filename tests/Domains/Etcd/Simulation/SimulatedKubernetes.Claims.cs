@@ -14,20 +14,20 @@ internal sealed partial class SimulatedKubernetes
     /// <param name="isForced">Whether the PVC disappears immediately, as it does if a user removes its finalizer.</param>
     public void DeleteClaim(int index, bool isForced)
     {
-        var claim = Store.Get(Claims, Namespace, _names.Claim(index))!.ToNode();
+        var claim = Store.Get(Claims, Namespace, _names.GetClaimName(index))!.ToNode();
         claim.Object("metadata")["finalizers"] = isForced ? new JsonArray() : new JsonArray(Protection);
         Store.Put(Claims, claim);
-        Delete(Claims, _names.Claim(index));
+        Delete(Claims, _names.GetClaimName(index));
         Endangered.Add(index);
     }
 
     /// <summary>Completes the deletion of the PVCs that no pod uses anymore.</summary>
     private void ReleaseClaims()
     {
-        foreach (var index in Endangered.Where(index => Store.Get(Kinds.Pod, Namespace, _names.Pod(index)) is null).ToList())
+        foreach (var index in Endangered.Where(index => Store.Get(Kinds.Pod, Namespace, _names.GetPodName(index)) is null).ToList())
         {
             Endangered.Remove(index);
-            if (Store.Get(Claims, Namespace, _names.Claim(index)) is { } claim)
+            if (Store.Get(Claims, Namespace, _names.GetClaimName(index)) is { } claim)
             {
                 _deletions.RemoveFinalizer(claim, Protection);
             }

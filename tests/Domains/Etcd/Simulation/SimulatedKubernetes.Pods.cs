@@ -14,7 +14,7 @@ internal sealed partial class SimulatedKubernetes
     public const string Missing = "nosuch";
 
     /// <summary>The etcd version of an image whose name contains no version.</summary>
-    private const string UnsaidVersion = "3.5.33";
+    private const string DefaultVersion = "3.5.33";
 
     /// <summary>
     /// Returns whether a missing image or Secret prevents the pod from starting, and writes the reason to the pod's status.
@@ -24,7 +24,7 @@ internal sealed partial class SimulatedKubernetes
         var images = (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).Select(container => container.Image);
         var reason =
             images.Any(image => image.Contains(Missing, StringComparison.Ordinal)) ? "ErrImagePull"
-            : SecretsOf(pod).Any(name => Secret(name) is null) ? "ContainerCreating"
+            : ListSecrets(pod).Any(name => Secret(name) is null) ? "ContainerCreating"
             : null;
         if (reason is not null && pod.Status?.ContainerStatuses is not { Count: > 0 })
         {
@@ -49,7 +49,7 @@ internal sealed partial class SimulatedKubernetes
         return reason is not null;
     }
 
-    private static IEnumerable<string> SecretsOf(V1Pod pod) =>
+    private static IEnumerable<string> ListSecrets(V1Pod pod) =>
         (pod.Spec.Volumes ?? []).SelectMany(volume =>
             volume.Projected?.Sources.Select(source => source.Secret?.Name).OfType<string>()
             ?? (volume.Secret?.SecretName is { } name ? [name] : [])
@@ -57,12 +57,12 @@ internal sealed partial class SimulatedKubernetes
 
     private V1Secret? Secret(string name) => Store.Get(Secrets, Namespace, name) is { } stored ? Read<V1Secret>(stored) : null;
 
-    private SimulatedTls TlsOf(V1Pod pod)
+    private SimulatedTls GetTls(V1Pod pod)
     {
         var clients = Argument(pod, EtcdPod.ListenClients) ?? "";
         return new(pod.Metadata.Annotations?.TryGetValue(EtcdNames.TrustAnnotation, out var trust) == true ? trust : null)
         {
-            Certificate = CertificateOf(pod, before: null),
+            Certificate = FindCertificate(pod, before: null),
             TakesPlainClients = clients.Contains("http:", StringComparison.Ordinal),
             TakesEncryptedClients = clients.Contains("https:", StringComparison.Ordinal),
             HasPeerCertificate = Argument(pod, "--peer-cert-file") is not null,
@@ -72,16 +72,16 @@ internal sealed partial class SimulatedKubernetes
     /// <param name="before">
     /// The previous certificate. If it is unchanged, the same instance is returned so that callers can compare by reference.
     /// </param>
-    private string? CertificateOf(V1Pod pod, string? before)
+    private string? FindCertificate(V1Pod pod, string? before)
     {
-        var now = SecretsOf(pod).Select(Secret).OfType<V1Secret>().Select(CertificateIn).FirstOrDefault();
+        var now = ListSecrets(pod).Select(Secret).OfType<V1Secret>().Select(CertificateIn).FirstOrDefault();
         return now == before ? before : now;
     }
 
     /// <summary>Returns the TLS settings of an application that mounts the Secret, or null if the Secret does not exist.</summary>
     public SimulatedTls? MountedBy(string secret) =>
         Secret(secret) is { } found
-            ? new(CertificateSecret.TextOf(found, CertificateSecret.TrustKey)) { Certificate = CertificateIn(found) }
+            ? new(CertificateSecret.ReadText(found, CertificateSecret.TrustKey)) { Certificate = CertificateIn(found) }
             : null;
 
     /// <summary>Creates a Secret with a user-provided CA, replacing any Secret of the same name.</summary>
@@ -99,14 +99,14 @@ internal sealed partial class SimulatedKubernetes
                     Kind = "Secret",
                     Metadata = new V1ObjectMeta { Name = secret, NamespaceProperty = Namespace },
                     Type = CertificateSecret.Type,
-                    Data = CertificateSecret.DataOf(pair, pair.Certificate),
+                    Data = CertificateSecret.CreateData(pair, pair.Certificate),
                 }
             ),
             new("kubectl")
         );
     }
 
-    private static string? CertificateIn(V1Secret secret) => CertificateSecret.TextOf(secret, CertificateSecret.CertificateKey);
+    private static string? CertificateIn(V1Secret secret) => CertificateSecret.ReadText(secret, CertificateSecret.CertificateKey);
 
     private static string? Argument(V1Pod pod, string flag) =>
         pod
@@ -114,7 +114,7 @@ internal sealed partial class SimulatedKubernetes
             .Args?.LastOrDefault(argument => argument.StartsWith($"{flag}=", StringComparison.Ordinal))
             ?[(flag.Length + 1)..];
 
-    private static string VersionOf(string image) => Release().Match(image) is { Success: true } release ? release.Value : UnsaidVersion;
+    private static string GetVersion(string image) => Release().Match(image) is { Success: true } release ? release.Value : DefaultVersion;
 
     [GeneratedRegex(@"3\.\d+\.\d+")]
     private static partial Regex Release();

@@ -31,18 +31,18 @@ internal sealed partial class SimulatedKubernetes
         }
         else if (!AreToolsHung && pod.Status?.Phase is not ("Succeeded" or "Failed") && !IsHeldUp(pod))
         {
-            var fault = (pod.Spec.InitContainers ?? [])
+            var error = (pod.Spec.InitContainers ?? [])
                 .Concat(pod.Spec.Containers)
                 .Select(program => RunProgram(pod, string.Join(' ', program.Command ?? [])))
                 .FirstOrDefault(words => words is not null);
-            Put(pod, new V1PodStatus { Phase = fault is null ? "Succeeded" : "Failed", Message = fault });
+            Put(pod, new V1PodStatus { Phase = error is null ? "Succeeded" : "Failed", Message = error });
         }
     }
 
     /// <summary>Runs one command and returns its error message, or null if the command succeeds.</summary>
     private string? RunProgram(V1Pod pod, string command)
     {
-        var snapshots = ClaimOf(pod, "snapshots") ?? pod.Metadata.Uid;
+        var snapshots = FindClaim(pod, "snapshots") ?? pod.Metadata.Uid;
         if (Save().Match(command) is { Success: true } save)
         {
             if (_etcd.Save() is not { } saved)
@@ -64,7 +64,7 @@ internal sealed partial class SimulatedKubernetes
             return $"open {restore.Groups["file"].Value}: no such file or directory";
         }
 
-        if (ClaimOf(pod, "data") is { } data)
+        if (FindClaim(pod, "data") is { } data)
         {
             var volume = _volumes.TryGetValue(data, out var known) ? known : _volumes[data] = new(pod.Spec.NodeName);
             volume.Data = SimulatedEtcd.Restore(snapshot, restore.Groups["url"].Value, restore.Groups["token"].Value);
@@ -74,8 +74,8 @@ internal sealed partial class SimulatedKubernetes
     }
 
     /// <summary>Returns the UID of the PVC that backs a pod's volume, or null if the volume has no PVC.</summary>
-    private string? ClaimOf(V1Pod pod, string volume) =>
-        pod.Spec.Volumes?.FirstOrDefault(one => one.Name == volume)?.PersistentVolumeClaim is { } claim
+    private string? FindClaim(V1Pod pod, string volume) =>
+        pod.Spec.Volumes?.FirstOrDefault(candidate => candidate.Name == volume)?.PersistentVolumeClaim is { } claim
             ? Store.Get(Claims, Namespace, claim.ClaimName)?.Uid
             : null;
 

@@ -98,14 +98,15 @@ internal sealed partial class SimulatedKubernetes
     /// <summary>
     /// Returns the data on a member's volume, even if the member is not running. Returns null if the volume is missing or empty.
     /// </summary>
-    public MemberData? DataOf(int index) => VolumeOf(index)?.Data;
+    public MemberData? FindData(int index) => FindVolume(index)?.Data;
 
     /// <summary>
     /// Returns a member's volume, or null if the member has no volume. Without a PVC, the volume belongs to the pod and is deleted with the
     /// pod.
     /// </summary>
-    public SimulatedVolume? VolumeOf(int index) =>
-        (Store.Get(Claims, Namespace, _names.Claim(index)) ?? Store.Get(Kinds.Pod, Namespace, _names.Pod(index))) is { } holder
+    public SimulatedVolume? FindVolume(int index) =>
+        (Store.Get(Claims, Namespace, _names.GetClaimName(index)) ?? Store.Get(Kinds.Pod, Namespace, _names.GetPodName(index)))
+            is { } holder
             ? _volumes.GetValueOrDefault(holder.Uid)
             : null;
 
@@ -143,9 +144,9 @@ internal sealed partial class SimulatedKubernetes
         var holders = Read<V1PersistentVolumeClaim>(Claims)
             .Select(claim => claim.Metadata.Uid)
             .Concat(Pods.Select(pod => pod.Metadata.Uid));
-        foreach (var gone in _volumes.Keys.Except(holders).ToList())
+        foreach (var deletedUid in _volumes.Keys.Except(holders).ToList())
         {
-            _volumes.Remove(gone);
+            _volumes.Remove(deletedUid);
         }
     }
 
@@ -159,8 +160,8 @@ internal sealed partial class SimulatedKubernetes
             if (_containers.TryGetValue(pod.Metadata.Uid, out var container))
             {
                 // The node controller marks a pod as not ready when its kubelet is unresponsive.
-                container.Said = null;
-                Put(pod, StatusOf(container, ready: false));
+                container.ReportedState = null;
+                Put(pod, CreateStatus(container, ready: false));
             }
         }
     }
@@ -217,7 +218,7 @@ internal sealed partial class SimulatedKubernetes
     /// <summary>Erases a member's volume and terminates the member's process.</summary>
     public void Wipe(int index)
     {
-        if (VolumeOf(index) is { Data: { } data } volume)
+        if (FindVolume(index) is { Data: { } data } volume)
         {
             _etcd.End(index);
             _etcd.Damaged.Add(data.Id);
@@ -229,7 +230,7 @@ internal sealed partial class SimulatedKubernetes
     public IEnumerable<V1Pod> Behind(string service) =>
         Store.Get(Services, Namespace, service) is { } stored
             ? Pods.Where(pod =>
-                Read<V1Service>(stored).Spec.Selector.All(wanted => pod.GetLabel(wanted.Key) == wanted.Value)
+                Read<V1Service>(stored).Spec.Selector.All(label => pod.GetLabel(label.Key) == label.Value)
                 && pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true
             )
             : [];
@@ -309,9 +310,9 @@ internal sealed partial class SimulatedKubernetes
             return;
         }
 
-        if (Store.Get(Kinds.Pod, Namespace, SetPod.Name(set, 0)) is { } there)
+        if (Store.Get(Kinds.Pod, Namespace, SetPod.Name(set, 0)) is { } existing)
         {
-            Adopt(set, Read<V1Pod>(there));
+            Adopt(set, Read<V1Pod>(existing));
             return;
         }
 
@@ -365,8 +366,11 @@ internal sealed partial class SimulatedKubernetes
 
     private void Schedule(V1Pod pod)
     {
-        var bound = IndexOf(pod) is { } index ? VolumeOf(index)?.Node : null;
-        var fitting = Read<V1Node>(Nodes).Where(one => NodeRules.Selects(pod, one)).Select(one => one.Metadata.Name).ToHashSet();
+        var bound = IndexOf(pod) is { } index ? FindVolume(index)?.Node : null;
+        var fitting = Read<V1Node>(Nodes)
+            .Where(candidate => NodeRules.Selects(pod, candidate))
+            .Select(candidate => candidate.Metadata.Name)
+            .ToHashSet();
         var node =
             bound
             ?? NodeNames
@@ -450,15 +454,15 @@ internal sealed partial class SimulatedKubernetes
         else if (process is not null && _random.Next(3) == 0)
         {
             // The kubelet refreshes mounted Secrets periodically.
-            process.Tls.Certificate = CertificateOf(pod, process.Tls.Certificate);
+            process.Tls.Certificate = FindCertificate(pod, process.Tls.Certificate);
         }
 
         var ready = container.Runs && _etcd.At(index) is { IsStopped: false, Self.IsLearner: false };
-        var said = string.Create(CultureInfo.InvariantCulture, $"{ready} {container.Runs} {container.Restarts} {container.Ended:O}");
-        if (container.Said != said)
+        var state = string.Create(CultureInfo.InvariantCulture, $"{ready} {container.Runs} {container.Restarts} {container.Ended:O}");
+        if (container.ReportedState != state)
         {
-            container.Said = said;
-            Put(pod, StatusOf(container, ready));
+            container.ReportedState = state;
+            Put(pod, CreateStatus(container, ready));
         }
     }
 
@@ -466,7 +470,7 @@ internal sealed partial class SimulatedKubernetes
     {
         container.LastStarted = container.Started;
         container.Started = Now;
-        if (Store.Get(ConfigMaps, Namespace, _names.Boot(index)) is not { } stored || VolumeOf(index, pod) is not { } volume)
+        if (Store.Get(ConfigMaps, Namespace, _names.GetBootName(index)) is not { } stored || FindVolume(index, pod) is not { } volume)
         {
             (container.Runs, container.Ended, container.Message) = (false, Now, "CreateContainerConfigError");
             return;
@@ -476,9 +480,9 @@ internal sealed partial class SimulatedKubernetes
         var (data, exited) = _etcd.Start(
             index,
             pod.Metadata.Uid,
-            VersionOf(pod.Spec.Containers[0].Image),
+            GetVersion(pod.Spec.Containers[0].Image),
             Argument(pod, "--initial-advertise-peer-urls") ?? "",
-            TlsOf(pod),
+            GetTls(pod),
             volume.Data,
             boot[EtcdBoot.StateKey],
             boot[EtcdBoot.InitialClusterKey],
@@ -493,10 +497,10 @@ internal sealed partial class SimulatedKubernetes
         }
     }
 
-    private SimulatedVolume? VolumeOf(int index, V1Pod pod)
+    private SimulatedVolume? FindVolume(int index, V1Pod pod)
     {
         var isOwn = pod.Spec.Volumes?.Any(volume => volume is { Name: "data", EmptyDir: not null }) == true;
-        var holder = isOwn ? pod.Metadata.Uid : Store.Get(Claims, Namespace, _names.Claim(index))?.Uid;
+        var holder = isOwn ? pod.Metadata.Uid : Store.Get(Claims, Namespace, _names.GetClaimName(index))?.Uid;
         if (holder is null)
         {
             return null;
@@ -508,7 +512,7 @@ internal sealed partial class SimulatedKubernetes
     /// <summary>A placeholder address. The simulation reaches members by name, so the value is irrelevant.</summary>
     private const string PodAddress = "192.0.2.1";
 
-    private static V1PodStatus StatusOf(Container container, bool ready)
+    private static V1PodStatus CreateStatus(Container container, bool ready)
     {
         var ended = container.Ended is { } at
             ? new V1ContainerStateTerminated
@@ -543,7 +547,7 @@ internal sealed partial class SimulatedKubernetes
     private DateTime Now => _time.GetUtcNow().UtcDateTime;
 
     /// <summary>Returns the index of the pod's member, or null for a pod that is not a member, such as a snapshot pod.</summary>
-    private int? IndexOf(V1Pod pod) => pod.GetLabel(ObjectLabels.Member) is { } member ? _names.IndexOfMember(member) : null;
+    private int? IndexOf(V1Pod pod) => pod.GetLabel(ObjectLabels.Member) is { } member ? _names.ParseMemberIndex(member) : null;
 
     private void Remove(V1Pod pod)
     {
@@ -578,6 +582,6 @@ internal sealed partial class SimulatedKubernetes
         public string Message { get; set; } = "";
 
         /// <summary>A summary of the container state that was last written to the pod's status. Null forces a status update.</summary>
-        public string? Said { get; set; }
+        public string? ReportedState { get; set; }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class SimulatedMember(int index, string podUid, string version, 
 
     public string Version { get; } = version;
 
-    public int Minor { get; } = SimulatedEtcd.MinorOf(version);
+    public int Minor { get; } = SimulatedEtcd.GetMinor(version);
 
     public ConfiguredMember? Self => Data.Members.FirstOrDefault(member => member.Id == Data.Id);
 

@@ -28,7 +28,7 @@ internal sealed class SimulatedOperator : IDisposable
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
 
     private readonly SimulatedView _view;
-    private readonly EtcdEndpoints _asked;
+    private readonly EtcdEndpoints _etcdEndpoints;
     private readonly EtcdObserver _observer;
     private readonly EtcdExecutor _executor;
     private readonly EtcdDriftDetection _detection;
@@ -52,7 +52,10 @@ internal sealed class SimulatedOperator : IDisposable
         _view = new(store, time, flaw.MaxAge);
         var view = _view.Kubernetes;
         var seen = new EtcdEndpoints(open, (url, _) => Task.FromResult(activePeers(url)));
-        _asked = new((url, _) => flaw.Ask(seen.ForCluster(Scene.Orders).At(url)), (url, _) => Task.FromResult(activePeers(url)));
+        _etcdEndpoints = new(
+            (url, _) => flaw.WrapEndpoint(seen.ForCluster(Scene.Orders).GetEndpoint(url)),
+            (url, _) => Task.FromResult(activePeers(url))
+        );
         _observer = new(
             view,
             new NodeStates(client),
@@ -62,36 +65,36 @@ internal sealed class SimulatedOperator : IDisposable
             new()
             {
                 Grace = Grace,
-                Settle = EtcdObserverOptions.ShortestSettle,
+                Settle = EtcdObserverOptions.MinSettle,
                 Writer = name,
             },
             time
         );
-        _executor = new(client, view, _asked, new() { Writer = name, Freshness = flaw.MaxAge }, time);
+        _executor = new(client, view, _etcdEndpoints, new() { Writer = name, Freshness = flaw.MaxAge }, time);
         _detection = new(view);
     }
 
     public IReadOnlyList<ILaggingKind> Watches => _view.Watches;
 
     /// <summary>Whether the last reconcile pass reported the Ready condition as true, which means that clients can write.</summary>
-    public bool SaysReady { get; private set; }
+    public bool ReportsReady { get; private set; }
 
     /// <summary>Runs one reconcile pass, which observes the cluster, makes a decision and runs at most one step.</summary>
     /// <returns>The observation, the decision and the step's outcome, or null if the cache was stale or an etcd call failed.</returns>
     public async Task<(EtcdLive Live, Decision<EtcdStep> Decision, StepOutcome? Outcome)?> PassAsync(EtcdDesired desired)
     {
-        var begun = _time.GetTimestamp();
+        var startedAt = _time.GetTimestamp();
         try
         {
             var seen = await _observer.ObserveAsync(desired.Cluster, desired.Owner, CancellationToken.None);
-            var live = _flaw.See(HistoryChoice.Apply(desired, seen));
+            var live = _flaw.See(HistoryChoice.MaskDiscarded(desired, seen));
             if (++_looks % LooksPerComparison == 0)
             {
                 live = live with { Drifts = _detection.DetectDrift(desired, live) };
             }
 
             var decision = _flaw.Decide(live, EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered, _flaw.Gate).Decision);
-            SaysReady =
+            ReportsReady =
                 EtcdReport.Create(desired, live, decision, null).Conditions.Single(condition => condition.Type == "Ready").Status == true;
             if (decision is not Decision<EtcdStep>.Act { Step: var step })
             {
@@ -99,8 +102,8 @@ internal sealed class SimulatedOperator : IDisposable
             }
 
             // Close the cached endpoints, so that the step connects in the same way as the preceding observation.
-            _asked.Dispose();
-            return (live, decision, await _executor.ExecuteAsync(desired, live, begun, step, CancellationToken.None));
+            _etcdEndpoints.Dispose();
+            return (live, decision, await _executor.ExecuteAsync(desired, live, startedAt, step, CancellationToken.None));
         }
         catch (Exception error) when (error is StaleViewException or EtcdCallException)
         {
@@ -111,7 +114,7 @@ internal sealed class SimulatedOperator : IDisposable
 
     public void Dispose()
     {
-        _asked.Dispose();
+        _etcdEndpoints.Dispose();
         _view.Dispose();
     }
 }

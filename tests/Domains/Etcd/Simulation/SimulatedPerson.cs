@@ -11,14 +11,14 @@ internal sealed class SimulatedPerson(Simulation run)
     /// <summary>
     /// Applies the operator's remediation if the cluster is blocked or a change was refused. Data loss is approved only for unusable data.
     /// </summary>
-    public void Answer()
+    public void Respond()
     {
         if (run.Last is not (Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused))
         {
             return;
         }
 
-        var by = (run.Last as Decision<EtcdStep>.Blocked)?.By ?? ((Decision<EtcdStep>.Refused)run.Last).By;
+        var by = (run.Last as Decision<EtcdStep>.Blocked)?.Cause ?? ((Decision<EtcdStep>.Refused)run.Last).Cause;
         if (by.Rule.StartsWith("version-", StringComparison.Ordinal))
         {
             ChangeVersion(by.Rule == "version-downgrade");
@@ -32,9 +32,9 @@ internal sealed class SimulatedPerson(Simulation run)
             return;
         }
 
-        foreach (var cure in by.Cures)
+        foreach (var repair in by.Fixes)
         {
-            switch (cure)
+            switch (repair)
             {
                 case BlockerFix.Approve { Digest: var digest, Members: { Length: > 0 } members }
                     when !digest.Split(", ").All(run.Approvals.Contains) && members.All(IsOfNoUse):
@@ -72,8 +72,8 @@ internal sealed class SimulatedPerson(Simulation run)
     /// Returns whether a member's data can safely be discarded, because it is missing, damaged, or not part of the current cluster.
     /// </summary>
     private bool IsOfNoUse(string member) =>
-        run.Names.IndexOfMember(member) is not { } index
-        || run.Kubernetes.DataOf(index) is not { } data
+        run.Names.ParseMemberIndex(member) is not { } index
+        || run.Kubernetes.FindData(index) is not { } data
         || run.Etcd.Members.All(member => member.Id != data.Id)
         || run.Etcd.Damaged.Contains(data.Id);
 }

@@ -71,14 +71,14 @@ internal sealed class SimulatedProcess : IDisposable
                 new()
                 {
                     Grace = SimulatedOperator.Grace,
-                    Settle = EtcdObserverOptions.ShortestSettle,
+                    Settle = EtcdObserverOptions.MinSettle,
                     Writer = name,
                 },
                 time
             ),
             new EtcdExecutor(client, view, _endpoints, new() { Writer = name, Image = image }, time)
         );
-        Control = Domain.Control(Scene.Orders, () => { });
+        Control = Domain.CreateControl(Scene.Orders, () => { });
         _running = Control.RunAsync(_stop.Token);
     }
 

@@ -24,16 +24,16 @@ internal sealed record SimulatedTls(string? Trust)
 /// <summary>Simulates certificate verification between members and clients.</summary>
 internal sealed class SimulatedTrust(TimeProvider time)
 {
-    private readonly Dictionary<Pair, (bool IsSigned, DateTime From, DateTime To)> _judged = [];
+    private readonly Dictionary<Pair, (bool IsSigned, DateTime From, DateTime To)> _validations = [];
 
     /// <summary>Returns whether the TLS settings of two members allow connections in both directions at their current peer URLs.</summary>
-    public bool AreConnected(SimulatedMember one, SimulatedMember other) =>
-        !(IsEncrypted(one) || IsEncrypted(other))
+    public bool AreConnected(SimulatedMember member, SimulatedMember other) =>
+        !(IsEncrypted(member) || IsEncrypted(other))
         || (
-            one.Tls.HasPeerCertificate
+            member.Tls.HasPeerCertificate
             && other.Tls.HasPeerCertificate
-            && Accepts(one.Tls.Trust, other.Tls.Certificate)
-            && Accepts(other.Tls.Trust, one.Tls.Certificate)
+            && Accepts(member.Tls.Trust, other.Tls.Certificate)
+            && Accepts(other.Tls.Trust, member.Tls.Certificate)
         );
 
     /// <param name="caller">The client's TLS settings, or null for a plaintext client.</param>
@@ -56,16 +56,16 @@ internal sealed class SimulatedTrust(TimeProvider time)
         }
 
         var pair = new Pair(trust, certificate);
-        if (!_judged.TryGetValue(pair, out var judged))
+        if (!_validations.TryGetValue(pair, out var validation))
         {
-            _judged[pair] = judged = Judge(trust, certificate);
+            _validations[pair] = validation = Validate(trust, certificate);
         }
 
         var now = time.GetUtcNow().UtcDateTime;
-        return judged.IsSigned && judged.From <= now && now < judged.To;
+        return validation.IsSigned && validation.From <= now && now < validation.To;
     }
 
-    private static (bool IsSigned, DateTime From, DateTime To) Judge(string trust, string certificate)
+    private static (bool IsSigned, DateTime From, DateTime To) Validate(string trust, string certificate)
     {
         using var leaf = X509Certificate2.CreateFromPem(certificate);
         using var chain = new X509Chain

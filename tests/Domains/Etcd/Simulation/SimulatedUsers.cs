@@ -5,61 +5,63 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>Manages the users and roles of a simulated cluster through one member.</summary>
-/// <param name="ask">A function that sends a change to the member. The call fails if the member is unresponsive.</param>
-internal sealed class SimulatedUsers(SimulatedEtcd etcd, Func<Func<AuthLive, AuthLive>, Task> ask) : IEtcdUsers
+/// <param name="request">A function that sends a change to the member. The call fails if the member is unresponsive.</param>
+internal sealed class SimulatedUsers(SimulatedEtcd etcd, Func<Func<AuthLive, AuthLive>, Task> request) : IEtcdUsers
 {
-    public async Task<AuthLive> ReadAsync(AuthLive? known, CancellationToken cancellationToken)
+    public async Task<AuthLive> ReadAsync(AuthLive? previous, CancellationToken cancellationToken)
     {
-        await ask(auth => auth);
+        await request(auth => auth);
         etcd.AuthStatusCalls++;
-        return known is not null && known.Revision == etcd.Auth.Revision ? known : WithoutPasswords();
+        return previous is not null && previous.Revision == etcd.Auth.Revision ? previous : WithoutPasswords();
     }
 
     public async Task<AuthLive> ReadWithoutStatusAsync(CancellationToken cancellationToken)
     {
-        await ask(auth => auth);
+        await request(auth => auth);
         return WithoutPasswords() with { Revision = 0 };
     }
 
     public async Task<bool> AcceptsPasswordAsync(string name, string password, CancellationToken cancellationToken)
     {
-        await ask(auth => auth);
+        await request(auth => auth);
         etcd.Logins++;
-        return etcd.PasswordOf(name) == password;
+        return etcd.FindPassword(name) == password;
     }
 
     public Task ApplyAsync(EtcdRole role, CancellationToken cancellationToken) =>
-        GrantAsync(auth => EtcdAuth.Create(auth.Users, [.. auth.Roles.Where(one => one.Name != role.Name), role]));
+        GrantAsync(auth => EtcdAuth.Create(auth.Users, [.. auth.Roles.Where(existing => existing.Name != role.Name), role]));
 
-    public Task ApplyAsync(EtcdUser user, CancellationToken cancellationToken) => PutAsync(user, etcd.PasswordOf(user.Name));
+    public Task ApplyAsync(EtcdUser user, CancellationToken cancellationToken) => PutAsync(user, etcd.FindPassword(user.Name));
 
     public Task SetPasswordAsync(string name, string? password, CancellationToken cancellationToken) =>
         PutAsync(password is not null && etcd.Auth.FindUser(name) is { Password: not null } rotated ? rotated : new(name, []), password);
 
     public Task RemoveUserAsync(string name, CancellationToken cancellationToken) =>
-        GrantAsync(auth => EtcdAuth.Create(auth.Users.Where(one => one.Name != name), auth.Roles));
+        GrantAsync(auth => EtcdAuth.Create(auth.Users.Where(existing => existing.Name != name), auth.Roles));
 
     public Task RemoveRoleAsync(string name, CancellationToken cancellationToken) =>
-        GrantAsync(auth => EtcdAuth.Create(auth.Users, auth.Roles.Where(one => one.Name != name)));
+        GrantAsync(auth => EtcdAuth.Create(auth.Users, auth.Roles.Where(existing => existing.Name != name)));
 
-    public Task EnableAsync(CancellationToken cancellationToken) => ask(auth => auth with { IsOn = true, Revision = auth.Revision + 1 });
+    public Task EnableAsync(CancellationToken cancellationToken) =>
+        request(auth => auth with { IsOn = true, Revision = auth.Revision + 1 });
 
-    public Task DisableAsync(CancellationToken cancellationToken) => ask(auth => auth with { IsOn = false, Revision = auth.Revision + 1 });
+    public Task DisableAsync(CancellationToken cancellationToken) =>
+        request(auth => auth with { IsOn = false, Revision = auth.Revision + 1 });
 
     private AuthLive WithoutPasswords()
     {
-        var users = etcd.Auth.Granted.Users.Select(user => user.Password is null ? user : user with { Password = EtcdPassword.Other });
+        var users = etcd.Auth.Granted.Users.Select(user => user.Password is null ? user : user with { Password = EtcdPassword.Unverified });
         return etcd.Auth with { Granted = EtcdAuth.Create(users, etcd.Auth.Granted.Roles) };
     }
 
     private Task PutAsync(EtcdUser user, string? password)
     {
         var stored = user with { Password = password is null ? null : new(password) };
-        return GrantAsync(auth => EtcdAuth.Create([.. auth.Users.Where(one => one.Name != user.Name), stored], auth.Roles));
+        return GrantAsync(auth => EtcdAuth.Create([.. auth.Users.Where(existing => existing.Name != user.Name), stored], auth.Roles));
     }
 
     private Task GrantAsync(Func<EtcdAuth, EtcdAuth> change) =>
-        ask(auth => auth with { Granted = change(auth.Granted), Revision = auth.Revision + 1 });
+        request(auth => auth with { Granted = change(auth.Granted), Revision = auth.Revision + 1 });
 }
 
 /// <summary><content>Exposes the passwords and authentication requests that tests check.</content></summary>
@@ -71,5 +73,5 @@ internal sealed partial class SimulatedEtcd
     public int Logins { get; set; }
 
     /// <summary>Returns a user's password. The simulation stores it in place of the Secret's name, so that snapshots include it.</summary>
-    public string? PasswordOf(string user) => Auth.FindUser(user)?.Password?.Secret;
+    public string? FindPassword(string user) => Auth.FindUser(user)?.Password?.Secret;
 }

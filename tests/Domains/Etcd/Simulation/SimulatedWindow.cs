@@ -32,7 +32,7 @@ internal sealed class SimulatedWindow : IAdmission
             return null;
         }
 
-        if (!IsOpen && !(step.HasBegun ?? _isChanging))
+        if (!IsOpen && !(step.HasStarted ?? _isChanging))
         {
             return new(Closed, "nothing that serves is restarted before the window", "It resumes automatically then");
         }
@@ -41,7 +41,7 @@ internal sealed class SimulatedWindow : IAdmission
         return null;
     }
 
-    public void Renew(ClusterKey cluster) { }
+    public void RenewSlot(ClusterKey cluster) { }
 
-    public void Release(ClusterKey cluster) => _isChanging = false;
+    public void ReleaseSlot(ClusterKey cluster) => _isChanging = false;
 }

@@ -11,15 +11,15 @@ internal abstract partial class SimulatedWorld
     {
         foreach (var index in Etcd.Members.Select(member => IndexOfPeer(member.PeerUrl)).OfType<int>())
         {
-            var node = Kubernetes.VolumeOf(index)?.Node;
-            var isSilent = Etcd.At(index) is { } member ? member.IsStopped : node is not null && !Kubernetes.Down.Contains(node);
-            if (!isSilent)
+            var node = Kubernetes.FindVolume(index)?.Node;
+            var isUnresponsive = Etcd.At(index) is { } member ? member.IsStopped : node is not null && !Kubernetes.Down.Contains(node);
+            if (!isUnresponsive)
             {
-                _silentSince.Remove(index);
+                _unresponsiveSince.Remove(index);
             }
             else
             {
-                _silentSince.TryAdd(index, Time.GetTimestamp());
+                _unresponsiveSince.TryAdd(index, Time.GetTimestamp());
             }
         }
     }
@@ -29,7 +29,7 @@ internal abstract partial class SimulatedWorld
     /// observations.
     /// </summary>
     private bool IsLost(int index) =>
-        _silentSince.TryGetValue(index, out var since) && Time.GetElapsedTime(since) >= SimulatedOperator.Grace / 2;
+        _unresponsiveSince.TryGetValue(index, out var since) && Time.GetElapsedTime(since) >= SimulatedOperator.Grace / 2;
 
     /// <summary>
     /// Runs before each operator call. The simulation may advance first, and then records whether the cluster has quorum.
@@ -41,11 +41,11 @@ internal abstract partial class SimulatedWorld
     }
 
     /// <summary>Reports a violation if the cluster had quorum before an operator call and lost quorum through the call.</summary>
-    public void After(string what)
+    public void After(string description)
     {
         if (_available && !Available())
         {
-            Break("the-operator-costs-no-majority", what);
+            Break("the-operator-costs-no-majority", description);
         }
     }
 
@@ -68,7 +68,7 @@ internal abstract partial class SimulatedWorld
 
         if (
             Restarted(request) is { } restarted
-            && Etcd.AskedAsLeader == restarted
+            && Etcd.QueriedAsLeader == restarted
             && Etcd.Serving is { } leader
             && leader.Index == restarted
             && Etcd.Members.Count(member => !member.IsLearner) > 1
@@ -96,7 +96,11 @@ internal abstract partial class SimulatedWorld
         )
         {
             var index = Number(claim.Groups[1]);
-            if (Kubernetes.DataOf(index) is { } data && Etcd.Members.Any(member => member.Id == data.Id) && !Etcd.Damaged.Contains(data.Id))
+            if (
+                Kubernetes.FindData(index) is { } data
+                && Etcd.Members.Any(member => member.Id == data.Id)
+                && !Etcd.Damaged.Contains(data.Id)
+            )
             {
                 Break("no-listed-member-loses-its-volume", $"claim of {index} is deleted");
             }
@@ -116,16 +120,16 @@ internal abstract partial class SimulatedWorld
     public void BeforeRemoval(ulong memberId)
     {
         if (
-            Kubernetes.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped } given
-            && given.MemberId == memberId
-            && Etcd.Members.Any(member => member.Id == given.MemberId && !member.IsLearner)
-            && !Etcd.Damaged.Contains(given.MemberId)
-            && Kubernetes.VolumeOf(given.Index) is { Data: not null }
-            && (given.Reason == RemovalReason.Wiped || !IsLost(given.Index))
-            && !(given.GivenUp && Etcd.MayGoBack())
+            Kubernetes.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped } removal
+            && removal.MemberId == memberId
+            && Etcd.Members.Any(member => member.Id == removal.MemberId && !member.IsLearner)
+            && !Etcd.Damaged.Contains(removal.MemberId)
+            && Kubernetes.FindVolume(removal.Index) is { Data: not null }
+            && (removal.Reason == RemovalReason.Wiped || !IsLost(removal.Index))
+            && !(removal.GivenUp && Etcd.MayGoBack())
         )
         {
-            Break("none-that-has-its-data-and-cannot-answer-is-replaced", $"{given}");
+            Break("none-that-has-its-data-and-cannot-answer-is-replaced", $"{removal}");
         }
     }
 
@@ -140,7 +144,7 @@ internal abstract partial class SimulatedWorld
         return SimulatedEtcd.IsMajority(up, voters.Length);
     }
 
-    protected void Judge()
+    protected void CheckProperties()
     {
         if (Etcd.Forgotten is { } forgotten)
         {

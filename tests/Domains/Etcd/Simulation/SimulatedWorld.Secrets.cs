@@ -14,7 +14,7 @@ internal abstract partial class SimulatedWorld
     public DateTimeOffset Now => Time.GetUtcNow();
 
     /// <summary>The recent events, for use in failure messages.</summary>
-    public string Told => string.Join('\n', _told);
+    public string Transcript => string.Join('\n', _messages);
 
     /// <summary>Advances the clock without simulating any rounds.</summary>
     public void Skip(TimeSpan time) => Time.Advance(time);
@@ -28,7 +28,7 @@ internal abstract partial class SimulatedWorld
     public void PutSecret(string name, params (string Key, string Text)[] data)
     {
         var writes = new Writes(Kubernetes.Store, Time);
-        var content = new JsonObject(data.Select(one => KeyValuePair.Create(one.Key, (JsonNode?)Base64(one.Text))));
+        var content = new JsonObject(data.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)Base64(entry.Text))));
         if (Secret(name) is not null)
         {
             writes.Patch(

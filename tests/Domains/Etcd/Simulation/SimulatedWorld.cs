@@ -16,15 +16,15 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// </remarks>
 internal abstract partial class SimulatedWorld : IDisposable
 {
-    private const int Remembered = 80;
+    private const int MaxMessages = 80;
 
     /// <summary>The maximum number of callbacks to run in one batch. Only an endless loop reaches this limit.</summary>
-    protected const int MostCalls = 2_000;
+    protected const int MaxCalls = 2_000;
     protected static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
 
-    private readonly Queue<string> _told = new();
-    private readonly Dictionary<int, long> _silentSince = [];
-    private string? _said;
+    private readonly Queue<string> _messages = new();
+    private readonly Dictionary<int, long> _unresponsiveSince = [];
+    private string? _lastMessage;
     private bool _moving;
     private bool _available;
 
@@ -63,34 +63,34 @@ internal abstract partial class SimulatedWorld : IDisposable
 
     public virtual void Dispose() => SynchronizationContext.SetSynchronizationContext(null);
 
-    public void Tell(string what)
+    public void Tell(string description)
     {
-        if (what == _said)
+        if (description == _lastMessage)
         {
             return;
         }
 
-        _said = what;
-        _told.Enqueue($"{Time.GetUtcNow():HH:mm:ss} {what}");
-        if (_told.Count > Remembered)
+        _lastMessage = description;
+        _messages.Enqueue($"{Time.GetUtcNow():HH:mm:ss} {description}");
+        if (_messages.Count > MaxMessages)
         {
-            _told.Dequeue();
+            _messages.Dequeue();
         }
     }
 
     public void Break(string property, string how) =>
-        Broken ??= $"{property}: {how}\n  members {string.Join(' ', Etcd.Members)}\n  {Etcd}\n  {string.Join("\n  ", _told)}";
+        Broken ??= $"{property}: {how}\n  members {string.Join(' ', Etcd.Members)}\n  {Etcd}\n  {string.Join("\n  ", _messages)}";
 
-    public int? IndexOfPeer(string peerUrl) => Names.IndexOfPeerUrl(peerUrl);
+    public int? IndexOfPeer(string peerUrl) => Names.ParsePeerIndex(peerUrl);
 
     /// <summary>Returns the index of the member that a URL addresses, regardless of the port. Returns null for other URLs.</summary>
     protected int? IndexOf(string url) =>
-        ImportSource.IndexOf(url) ?? Names.IndexOfPeerUrl($"{url[..url.LastIndexOf(':')]}:{EtcdNames.PeerPort}");
+        ImportSource.IndexOf(url) ?? Names.ParsePeerIndex($"{url[..url.LastIndexOf(':')]}:{EtcdNames.PeerPort}");
 
     protected static int Number(Group digits) => int.Parse(digits.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture);
 
     /// <summary>Receives a notification for each change that the operator makes in Kubernetes or etcd.</summary>
-    public virtual void NoteChange(string what) { }
+    public virtual void NoteChange(string description) { }
 
     /// <summary>Whether the manifest requests the deletion of the cluster and its volumes.</summary>
     protected virtual bool IsGivenUp => false;
@@ -112,7 +112,7 @@ internal abstract partial class SimulatedWorld : IDisposable
             Etcd.Write(served[Random.Next(served.Length)]);
         }
 
-        Thread.RunDue(MostCalls);
+        Thread.RunDue(MaxCalls);
         _moving = false;
     }
 

@@ -32,7 +32,7 @@ internal sealed partial class Simulation
         _planned = _desired;
         try
         {
-            EtcdForecast.Unfold(_desired, live);
+            EtcdForecast.ComputePlan(_desired, live);
         }
         catch (InvalidOperationException error)
         {
@@ -40,9 +40,9 @@ internal sealed partial class Simulation
         }
     }
 
-    public void JudgePlans()
+    public void CheckPlans()
     {
-        if (EtcdPlans.Judge(_passes ?? []).Broken is [var broken, ..])
+        if (EtcdPlans.Evaluate(_passes ?? []).Broken is [var broken, ..])
         {
             Break("a-plan-is-kept", broken);
         }

@@ -57,7 +57,9 @@ internal sealed partial class Simulation : SimulatedWorld
     {
         var spec = change(_desired.Spec);
         var commit = string.Create(CultureInfo.InvariantCulture, $"commit-{++_lives}");
-        _desired = (_desired with { Source = _desired.Source with { Commit = commit, BlobId = commit, Spec = spec } }).After(_desired);
+        _desired = (_desired with { Source = _desired.Source with { Commit = commit, BlobId = commit, Spec = spec } }).WithHistory(
+            _desired
+        );
         Tell($"a commit wants {spec.Size}, etcd {spec.Version}, heartbeat {spec.Options.HeartbeatInterval}");
     }
 
@@ -79,7 +81,7 @@ internal sealed partial class Simulation : SimulatedWorld
         NoteSilence();
         Observe();
         Await(PassAsync());
-        Judge();
+        CheckProperties();
     }
 
     private static EtcdDesired Desired(int size, EtcdVersion version, EtcdTls? tls) =>
@@ -158,7 +160,7 @@ internal sealed partial class Simulation : SimulatedWorld
             return;
         }
 
-        if (refused && Etcd.RefusesWrites && _operator.SaysReady)
+        if (refused && Etcd.RefusesWrites && _operator.ReportsReady)
         {
             Break("ready-means-that-clients-can-write", "an alarm keeps them from it");
         }
@@ -178,12 +180,12 @@ internal sealed partial class Simulation : SimulatedWorld
     private static string Words(Decision<EtcdStep> decision) =>
         decision switch
         {
-            Decision<EtcdStep>.Blocked { By: var by } => $"blocked by {by.Rule}: {by.Reason}",
-            Decision<EtcdStep>.Refused { By: var by } => $"refused by {by.Rule}: {by.Reason}",
+            Decision<EtcdStep>.Blocked { Cause: var by } => $"blocked by {by.Rule}: {by.Reason}",
+            Decision<EtcdStep>.Refused { Cause: var by } => $"refused by {by.Rule}: {by.Reason}",
             Decision<EtcdStep>.Progress { Expected: var expected } => $"waits for {expected}",
             _ => "converged",
         };
 
-    private static string Words(EtcdStep step) => step is EtcdStep.WriteRecord write ? $"record: {write.Why}" : step.ToString();
+    private static string Words(EtcdStep step) => step is EtcdStep.WriteRecord write ? $"record: {write.Reason}" : step.ToString();
 }
 #pragma warning restore CA5394

@@ -13,7 +13,7 @@ internal sealed record SimulationEnd(string? Broken, int Writes, int Steps, int 
 /// </summary>
 internal static class SimulationRun
 {
-    private const int Founding = 300;
+    private const int BootstrapLimit = 300;
 
     /// <param name="from">
     /// The initial version for a run with frequent upgrades and downgrades, or null for a run with rare version changes.
@@ -21,7 +21,7 @@ internal static class SimulationRun
     public static SimulationEnd Of(int seed, int disturbed, int settling, Flaw? flaw = null, EtcdVersion? from = null)
     {
         using var run = new Simulation(seed, size: 1 + (2 * (seed % 3)), flaw, from, seed % 2 == 0 ? new EtcdTls() : null);
-        for (var round = 0; round < Founding && run.Broken is null && !run.IsAsDesired; round++)
+        for (var round = 0; round < BootstrapLimit && run.Broken is null && !run.IsAsDesired; round++)
         {
             run.Advance();
         }
@@ -32,7 +32,7 @@ internal static class SimulationRun
         {
             faults.Advance();
             run.Advance();
-            person.Answer();
+            person.Respond();
         }
 
         faults.End();
@@ -46,7 +46,7 @@ internal static class SimulationRun
             Settle(run, person, settling);
         }
 
-        run.JudgePlans();
+        run.CheckPlans();
         return new(run.Broken, run.Etcd.Writes, run.Steps, run.Etcd.Downgrades);
     }
 
@@ -68,7 +68,7 @@ internal static class SimulationRun
         for (var round = 0; round < rounds && run.Broken is null && quiet < 3; round++)
         {
             run.Advance();
-            person.Answer();
+            person.Respond();
             quiet = run.IsAsDesired ? quiet + 1 : 0;
         }
 

@@ -14,12 +14,12 @@ internal sealed class SingleThread : SynchronizationContext
     public override SynchronizationContext CreateCopy() => this;
 
     /// <summary>Runs the queued callbacks.</summary>
-    /// <param name="most">
+    /// <param name="maxCount">
     /// The maximum number of callbacks to run, which guards against endless loops. The remaining callbacks are kept in the queue.
     /// </param>
-    public void RunDue(int most = int.MaxValue)
+    public void RunDue(int maxCount = int.MaxValue)
     {
-        for (var call = 0; call < most && _due.TryDequeue(out var due); call++)
+        for (var call = 0; call < maxCount && _due.TryDequeue(out var due); call++)
         {
             due.Callback(due.State);
         }

@@ -43,7 +43,7 @@ public sealed class WindowDayTests
             var day = Create(new Random(seed));
             if (day.Live() is { } broken)
             {
-                failures.TryAdd(RandomDays.KindOf(broken), $"TEST_SEED={seed}\n{day}\n\n{broken}");
+                failures.TryAdd(RandomDays.GetKind(broken), $"TEST_SEED={seed}\n{day}\n\n{broken}");
             }
         }
 
@@ -54,7 +54,7 @@ public sealed class WindowDayTests
     private static DayScript Create(Random random)
     {
         var cluster = Clusters[random.Next(Clusters.Length)];
-        var fields = DayScript.FieldsOf($"{{version: 3.5.30, {cluster}}}");
+        var fields = DayScript.ParseFields($"{{version: 3.5.30, {cluster}}}");
         var size = int.Parse(fields["size"]!.ToString(), CultureInfo.InvariantCulture);
         var isEphemeral = cluster.Contains("ephemeral", StringComparison.Ordinal);
         List<string> lines = [$"commit {fields.ToJsonString()}", "rest"];
@@ -75,10 +75,10 @@ public sealed class WindowDayTests
         {
             var member = string.Create(CultureInfo.InvariantCulture, $"{random.Next(size)}");
             var node = SimulatedKubernetes.NodeNames[random.Next(3)];
-            var fault = random.Next(mayLoseData ? 7 : 6);
-            mayLoseData &= fault != 6;
+            var injectedFault = random.Next(mayLoseData ? 7 : 6);
+            mayLoseData &= injectedFault != 6;
             lines.AddRange(
-                fault switch
+                injectedFault switch
                 {
                     0 => ["nodes slow", $"delete pod orders-{member}-0", Pause(random, 70), "nodes ready"],
                     1 => ["nodes slow", $"delete statefulset orders-{member}", Pause(random, 70), "nodes ready"],
@@ -98,7 +98,7 @@ public sealed class WindowDayTests
 
         string Commit(params string[] changes)
         {
-            foreach (var (name, value) in changes.SelectMany(change => DayScript.FieldsOf($"{{{change}}}")))
+            foreach (var (name, value) in changes.SelectMany(change => DayScript.ParseFields($"{{{change}}}")))
             {
                 fields[name] = value?.DeepClone();
             }
@@ -107,6 +107,6 @@ public sealed class WindowDayTests
         }
     }
 
-    private static string Pause(Random random, int most) => string.Create(CultureInfo.InvariantCulture, $"pass {random.Next(1, most)}");
+    private static string Pause(Random random, int max) => string.Create(CultureInfo.InvariantCulture, $"pass {random.Next(1, max)}");
 #pragma warning restore CA5394
 }

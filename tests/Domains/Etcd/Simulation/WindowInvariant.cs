@@ -27,15 +27,15 @@ internal sealed class WindowInvariant(SimulatedWorld world)
     /// <summary>The settings that each member may change while the window is closed.</summary>
     private readonly HashSet<(int Member, string Setting)> _excused = [];
 
-    private bool _isChangeUnderWay;
+    private bool _isChangeInProgress;
     private bool _hadNoSpace;
 
     /// <summary>Notes a new commit. A change that has begun does not extend to the settings of a later commit.</summary>
     public void NoteCommit()
     {
-        if (_isChangeUnderWay)
+        if (_isChangeInProgress)
         {
-            _inUse.UnionWith(Members().SelectMany(member => SettingsOf(member.Pod)));
+            _inUse.UnionWith(Members().SelectMany(member => ListSettings(member.Pod)));
         }
 
         // The commit may be the fix for a member that is restarting or joining, so that member starts with the new settings.
@@ -44,7 +44,7 @@ internal sealed class WindowInvariant(SimulatedWorld world)
             Excuse(world.Kubernetes.Record.Intent.Index, [.. PodSettings, .. Flags, "clients"]);
         }
 
-        _isChangeUnderWay = false;
+        _isChangeInProgress = false;
     }
 
     /// <summary>Checks the pods once per simulated second.</summary>
@@ -56,7 +56,7 @@ internal sealed class WindowInvariant(SimulatedWorld world)
             _inUse.Clear();
             _excused.Clear();
             _hadNoSpace = false;
-            _isChangeUnderWay = record is { HasBegun: true } or { Intent: not null } or { ClusterId: null };
+            _isChangeInProgress = record is { HasStarted: true } or { Intent: not null } or { ClusterId: null };
         }
 
         // A scale-up does not wait for the window, and its members start with the new settings. A member can finish joining within the
@@ -74,9 +74,9 @@ internal sealed class WindowInvariant(SimulatedWorld world)
         foreach (var (index, pod) in Members())
         {
             NoteExcuses(index, record);
-            foreach (var (setting, value) in _settings.GetValue(pod, SettingsOf))
+            foreach (var (setting, value) in _settings.GetValue(pod, ListSettings))
             {
-                if (isOpen || _isChangeUnderWay)
+                if (isOpen || _isChangeInProgress)
                 {
                     _inUse.Add((setting, value));
                 }
@@ -89,7 +89,7 @@ internal sealed class WindowInvariant(SimulatedWorld world)
     }
 
     /// <summary>Returns the database quota in bytes with which a member's pod was created.</summary>
-    public static long QuotaOf(V1Pod? pod) =>
+    public static long GetQuota(V1Pod? pod) =>
         pod is not null && Flag(pod, Quota) is { Length: > 0 } quota ? long.Parse(quota, CultureInfo.InvariantCulture) : long.MaxValue;
 
     private void NoteExcuses(int index, EtcdRecord? record)
@@ -114,11 +114,11 @@ internal sealed class WindowInvariant(SimulatedWorld world)
 
     private IEnumerable<(int Index, V1Pod Pod)> Members() =>
         from pod in world.Kubernetes.Pods
-        let index = pod.GetLabel(ObjectLabels.Member) is { } member ? world.Names.IndexOfMember(member) : null
+        let index = pod.GetLabel(ObjectLabels.Member) is { } member ? world.Names.ParseMemberIndex(member) : null
         where index is not null
         select (index.Value, pod);
 
-    private static (string Setting, string Value)[] SettingsOf(V1Pod pod)
+    private static (string Setting, string Value)[] ListSettings(V1Pod pod)
     {
         var etcd = pod.Spec.Containers[0];
         var tag = etcd.Image.LastIndexOf(':');
@@ -126,8 +126,8 @@ internal sealed class WindowInvariant(SimulatedWorld world)
         [
             (Version, etcd.Image[tag..]),
             ("image", etcd.Image[..tag]),
-            ("resources", string.Join(',', etcd.Resources?.Requests?.Select(one => $"{one.Key}={one.Value}") ?? [])),
-            ("nodeSelector", string.Join(',', pod.Spec.NodeSelector?.Select(one => $"{one.Key}={one.Value}") ?? [])),
+            ("resources", string.Join(',', etcd.Resources?.Requests?.Select(entry => $"{entry.Key}={entry.Value}") ?? [])),
+            ("nodeSelector", string.Join(',', pod.Spec.NodeSelector?.Select(entry => $"{entry.Key}={entry.Value}") ?? [])),
             ("team", pod.GetLabel("team") ?? ""),
             ("clients", Flag(pod, "--listen-client-urls")),
             .. Flags.Select(flag => (flag, Flag(pod, flag))),
@@ -135,5 +135,5 @@ internal sealed class WindowInvariant(SimulatedWorld world)
     }
 
     private static string Flag(V1Pod pod, string flag) =>
-        pod.Spec.Containers[0].Args?.LastOrDefault(one => one.StartsWith($"{flag}=", StringComparison.Ordinal))?[(flag.Length + 1)..] ?? "";
+        pod.Spec.Containers[0].Args?.LastOrDefault(arg => arg.StartsWith($"{flag}=", StringComparison.Ordinal))?[(flag.Length + 1)..] ?? "";
 }

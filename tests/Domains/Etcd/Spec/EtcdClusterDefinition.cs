@@ -39,20 +39,20 @@ internal static class EtcdClusterDefinition
 
     private static void WriteField(StringBuilder text, FieldDefinition field, string indent)
     {
-        var about = field.Details.About ?? throw new InvalidOperationException($"{field.Name} has no line \"about\" in fields.txt");
+        var about = field.Details.Description ?? throw new InvalidOperationException($"{field.Name} has no line \"about\" in fields.txt");
         var description = $"description: \"{about.Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
         switch (field.Type)
         {
-            case FieldType.Structure { Name: var type } when !FieldTable.Kubernetes.Has(type):
+            case FieldType.Structure { Name: var type } when !FieldTable.Kubernetes.HasType(type):
                 text.Append($"{indent}{field.Name}:\n{indent}  type: object\n{indent}  {description}\n");
                 WriteStructure(text, type, $"{indent}  ");
                 break;
-            case FieldType.ListOf { Item: FieldType.Structure { Name: var type } } when !FieldTable.Kubernetes.Has(type):
+            case FieldType.ListType { Item: FieldType.Structure { Name: var type } } when !FieldTable.Kubernetes.HasType(type):
                 text.Append($"{indent}{field.Name}:\n{indent}  type: array\n{indent}  {description}\n");
                 text.Append($"{indent}  items:\n{indent}    type: object\n");
                 WriteStructure(text, type, $"{indent}    ");
                 break;
-            case FieldType.ListOf { Item: FieldType.Structure item } when field.Details.Schema is null:
+            case FieldType.ListType { Item: FieldType.Structure item } when field.Details.Schema is null:
                 text.Append($"{indent}{field.Name}: {{type: array, {description}, items: {{{Describe(item)}}}}}\n");
                 break;
             default:
@@ -68,8 +68,8 @@ internal static class EtcdClusterDefinition
             FieldType.Structure { Name: var name } when EtcdFieldTable.Table.GetFields(name) is [{ Name: "name" }] =>
                 "type: object, properties: {name: {type: string}}",
             FieldType.Structure => "type: object, x-kubernetes-preserve-unknown-fields: true",
-            FieldType.MapOf map => $"type: object, additionalProperties: {{{Describe(map.Value)}}}",
-            FieldType.ListOf list => $"type: array, items: {{{Describe(list.Item)}}}",
+            FieldType.MapType map => $"type: object, additionalProperties: {{{Describe(map.Value)}}}",
+            FieldType.ListType list => $"type: array, items: {{{Describe(list.Item)}}}",
             FieldType.Text { Allowed: { IsEmpty: false } allowed } => $"type: string, enum: [{string.Join(", ", allowed)}]",
             FieldType.Simple { Type: SimpleType.Integer } => "type: integer",
             FieldType.Simple { Type: SimpleType.Boolean } => "type: boolean",
@@ -77,7 +77,7 @@ internal static class EtcdClusterDefinition
         };
 
     private static string Bounds(FieldDefinition field) =>
-        field is { Type: FieldType.Simple { Type: SimpleType.Integer }, Details.Range: var (least, most) }
-            ? $", minimum: {least}, maximum: {most}"
+        field is { Type: FieldType.Simple { Type: SimpleType.Integer }, Details.Range: var (min, max) }
+            ? $", minimum: {min}, maximum: {max}"
             : "";
 }

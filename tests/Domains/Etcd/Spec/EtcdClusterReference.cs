@@ -135,7 +135,7 @@ internal static partial class EtcdClusterReference
 
             """
         );
-        foreach (var rule in DocumentRules.All.Concat(EtcdRules.All).OrderBy(rule => rule.Id, StringComparer.Ordinal))
+        foreach (var rule in DocumentRules.All.Concat(EtcdValidationRules.All).OrderBy(rule => rule.Id, StringComparer.Ordinal))
         {
             text.Append($"| `{rule.Id}` | {rule.Meaning} |\n");
         }
@@ -254,7 +254,7 @@ internal static partial class EtcdClusterReference
 
     private static string Outcome(JsonNode changed, string @base)
     {
-        var plan = EtcdForecast.Unfold(
+        var plan = EtcdForecast.ComputePlan(
             Desired(changed),
             Scene.Until(
                 Desired(Yaml(@base)),
@@ -291,7 +291,7 @@ internal static partial class EtcdClusterReference
         var desired = Scene.Desired(3);
         return desired with
         {
-            Source = desired.Source with { BlobId = spec.ToJsonString(), Spec = Documents.SpecOf(document.ToJsonString()) },
+            Source = desired.Source with { BlobId = spec.ToJsonString(), Spec = Documents.ParseSpec(document.ToJsonString()) },
         };
     }
 

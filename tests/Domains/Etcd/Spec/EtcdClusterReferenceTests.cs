@@ -42,20 +42,26 @@ public sealed class EtcdClusterReferenceTests
     [Fact]
     public void Every_field_has_the_metadata_that_validation_messages_need()
     {
-        var types = EtcdFieldTable.Table.Names.Where(name => !FieldTable.Kubernetes.Has(name));
+        var types = EtcdFieldTable.Table.Names.Where(name => !FieldTable.Kubernetes.HasType(name));
         Assert.All(
             types.SelectMany(type => EtcdFieldTable.Table.GetFields(type)).Where(field => !field.Details.IsKubernetes),
             field =>
             {
                 var details = field.Details;
-                Assert.True(details.RuleId is null || EtcdRules.All.Any(rule => rule.Id == details.RuleId), "its rule is unknown");
+                Assert.True(
+                    details.RuleId is null || EtcdValidationRules.All.Any(rule => rule.Id == details.RuleId),
+                    "its rule is unknown"
+                );
                 Assert.True(
                     field.Advice.Length > 0 || field.Type is FieldType.Simple { Type: SimpleType.Boolean or SimpleType.Bytes },
                     "it has no advice"
                 );
-                Assert.True(details.Fault is not null || field.Type is not FieldType.Formatted { Format.Explain: null }, "it has no fault");
+                Assert.True(
+                    details.ErrorText is not null || field.Type is not FieldType.Formatted { Format.Explain: null },
+                    "it has no fault"
+                );
                 Assert.Equal(field.Type is FieldType.Simple { Type: SimpleType.Integer or SimpleType.Duration }, details.Range is not null);
-                Assert.Equal(field.Type is FieldType.ListOf, details.MostItems != int.MaxValue);
+                Assert.Equal(field.Type is FieldType.ListType, details.MaxItems != int.MaxValue);
             }
         );
     }

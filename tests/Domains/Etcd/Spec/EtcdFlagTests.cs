@@ -55,17 +55,17 @@ public sealed partial class EtcdFlagTests
     [InlineData("3.6.14", "feature-gates: 'LeaseCheckpointPersist=true,LeaseCheckpoint=true'", null)]
     [InlineData("3.6.14", "feature-gates: 'AllAlpha=true,LeaseCheckpointPersist=true'", null)]
     [InlineData("3.5.33", "enable-v2: true, v2-deprecation: write-only", "combined with v2-deprecation: write-only")]
-    public void Flag_or_value_unsupported_by_the_release_is_an_error(string release, string flags, string? said)
+    public void Flag_or_value_unsupported_by_the_release_is_an_error(string release, string flags, string? message)
     {
         var errors = Errors(release, flags);
 
-        if (said is null)
+        if (message is null)
         {
             Assert.Empty(errors);
         }
         else
         {
-            Assert.Contains(said, Assert.Single(errors), StringComparison.Ordinal);
+            Assert.Contains(message, Assert.Single(errors), StringComparison.Ordinal);
         }
     }
 
@@ -90,14 +90,19 @@ public sealed partial class EtcdFlagTests
     public void Suggested_replacement_flags_pass_validation(string release)
     {
         var advised = 0;
-        foreach (var flag in EtcdFlags.Names.Where(flag => EtcdOwnedFlags.Instead(flag) is null))
+        foreach (var flag in EtcdFlags.Names.Where(flag => EtcdOwnedFlags.FindAdvice(flag) is null))
         {
             foreach (
                 var advice in Errors(release, $"{flag}: {Value(flag)}").Select(error => Advice().Match(error)).Where(match => match.Success)
             )
             {
-                var given = advice.Groups["flags"].Value;
-                Assert.Empty(Errors(release, given.Contains(':', StringComparison.Ordinal) ? given : $"{given}: {Value(flag)}"));
+                var suggestedFlags = advice.Groups["flags"].Value;
+                Assert.Empty(
+                    Errors(
+                        release,
+                        suggestedFlags.Contains(':', StringComparison.Ordinal) ? suggestedFlags : $"{suggestedFlags}: {Value(flag)}"
+                    )
+                );
                 advised++;
             }
         }
@@ -106,7 +111,7 @@ public sealed partial class EtcdFlagTests
     }
 
     private static string Value(string flag) =>
-        EtcdFlags.TypeOf(flag) switch
+        EtcdFlags.FindType(flag) switch
         {
             "boolean" => "false",
             "count" or "integer" => "1",

@@ -43,10 +43,10 @@ public sealed class EtcdSpecFieldsTests
     )]
     public void Spec_round_trips_through_manifest_fields(string document)
     {
-        var spec = Documents.SpecOf(document);
+        var spec = Documents.ParseSpec(document);
 
         // JSON is valid YAML, so the manifest reader can parse this text.
-        var back = Documents.SpecOf(
+        var back = Documents.ParseSpec(
             $$"""{"apiVersion": "gitops-operator.dev/v1alpha1", "kind": "EtcdCluster", "metadata": {"name": "back"}, "spec": """
                 + $$"""{{EtcdSpecFields.Write(spec)}} }"""
         );

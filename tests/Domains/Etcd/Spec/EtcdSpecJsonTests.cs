@@ -13,7 +13,7 @@ public sealed class EtcdSpecJsonTests
     [InlineData(Tuned)]
     public void Spec_round_trips_through_JSON(string document)
     {
-        var spec = Documents.SpecOf(document);
+        var spec = Documents.ParseSpec(document);
         var json = JsonSerializer.Serialize(spec, StoredJson.Compact);
 
         var back = JsonSerializer.Deserialize<EtcdSpec>(json)!;
@@ -34,7 +34,7 @@ public sealed class EtcdSpecJsonTests
     [Fact]
     public void Serialized_spec_contains_every_field()
     {
-        var json = JsonSerializer.Serialize(Documents.SpecOf(Documents.Valid), StoredJson.Compact);
+        var json = JsonSerializer.Serialize(Documents.ParseSpec(Documents.Valid), StoredJson.Compact);
         Assert.Equal(
             """
             {"Size":3,"Version":"3.5.33","ImageRepository":"registry.example:5000/etcd",
@@ -62,7 +62,10 @@ public sealed class EtcdSpecJsonTests
     public void Specs_with_a_different_field_are_not_equal(string from, string to)
     {
         Assert.Contains(from, Documents.Valid, StringComparison.Ordinal);
-        Assert.NotEqual(Documents.SpecOf(Documents.Valid), Documents.SpecOf(Documents.Valid.Replace(from, to, StringComparison.Ordinal)));
+        Assert.NotEqual(
+            Documents.ParseSpec(Documents.Valid),
+            Documents.ParseSpec(Documents.Valid.Replace(from, to, StringComparison.Ordinal))
+        );
     }
 
     [Fact]
@@ -72,7 +75,7 @@ public sealed class EtcdSpecJsonTests
             .Valid.Replace("size: 8Gi", "size: 8192Mi", StringComparison.Ordinal)
             .Replace("cpu: 500m", "cpu: 0.5", StringComparison.Ordinal)
             .Replace("version: 3.5.33", "version: \"v3.5.33\"", StringComparison.Ordinal);
-        Assert.Equal(Documents.SpecOf(Documents.Valid), Documents.SpecOf(same));
+        Assert.Equal(Documents.ParseSpec(Documents.Valid), Documents.ParseSpec(same));
     }
 
     /// <summary>The JSON comes from a release that did not support options or pod settings.</summary>
@@ -83,7 +86,7 @@ public sealed class EtcdSpecJsonTests
             {"Size":1,"Version":"3.4.23","ImageRepository":"gcr.io/etcd-development/etcd","Storage":{"$type":"ephemeral"},
             "Resources":{"Requests":{},"Limits":{}},"Suspend":true,"Mode":null}
             """;
-        Assert.Equal(Documents.SpecOf(Ephemeral), JsonSerializer.Deserialize<EtcdSpec>(Earlier));
+        Assert.Equal(Documents.ParseSpec(Ephemeral), JsonSerializer.Deserialize<EtcdSpec>(Earlier));
     }
 
     private const string Tuned = """

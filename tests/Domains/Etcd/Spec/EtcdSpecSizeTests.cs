@@ -12,15 +12,15 @@ public sealed class EtcdSpecSizeTests
     public void Largest_allowed_spec_fits_in_every_part_of_the_record()
     {
         // Quotation marks and non-ASCII characters use the most space after JSON escaping.
-        var longest = new AcceptedSpec("commit", "path", 1, "blob", Documents.SpecOf(WithAnnotation(27_000)));
+        var largestSpec = new AcceptedSpec("commit", "path", 1, "blob", Documents.ParseSpec(WithAnnotation(27_000)));
         var record = new EtcdRecord
         {
             OwnerId = "default",
             Incarnation = "incarnation",
             NextIndex = 3,
-            Accepted = longest,
-            Held = new(longest.Spec, new("base", true, 1, false, 0, 0, 0, 1)),
-            Successor = new("next", 2, "approval", longest) { Survivor = 0 },
+            Accepted = largestSpec,
+            Held = new(largestSpec.Spec, new("base", true, 1, false, 0, 0, 0, 1)),
+            Successor = new("next", 2, "approval", largestSpec) { Survivor = 0 },
         };
 
         Assert.InRange(EtcdRecordJson.Write(record).Length, 500_000, 1_000_000);

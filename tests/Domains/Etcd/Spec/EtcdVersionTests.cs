@@ -42,9 +42,9 @@ public sealed class EtcdVersionTests
     [InlineData("3.4.23 3.5.16 3.6.14", "3.4.23 3.5.16")]
     [InlineData("3.5.16 3.6.14", "3.6.14")]
     [InlineData("3.4.23 3.5.16 3.5.30", "3.4.23 3.5.16 3.5.30")]
-    public void Tests_use_the_longest_upgrade_path_among_the_releases(string there, string run)
+    public void Tests_use_the_longest_upgrade_path_among_the_releases(string available, string run)
     {
-        Assert.Equal(run, string.Join(' ', EtcdRoles.FindUpgradePath(there.Split(' '))));
+        Assert.Equal(run, string.Join(' ', EtcdRoles.FindUpgradePath(available.Split(' '))));
         Assert.All(
             EtcdRoles.Floors,
             floor => Assert.Equal($"{floor.Value}", $"{EtcdReleases.Known.Single(release => release.Minor == floor.Key).Floor}")

@@ -33,7 +33,7 @@ public sealed class FormerRecordTests
         var schedule = JsonSerializer.Deserialize<EtcdSchedule>("\"0 3 * * * Nowhere/Land\"")!;
 
         Assert.Equal("Nowhere/Land", schedule.TimeZone);
-        Assert.Equal(DateTimeOffset.UnixEpoch.AddHours(3), schedule.Next(DateTimeOffset.UnixEpoch));
+        Assert.Equal(DateTimeOffset.UnixEpoch.AddHours(3), schedule.GetNextOccurrence(DateTimeOffset.UnixEpoch));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class FormerRecordTests
         var tls = isDomain ? $"clusterDomain: \"{written}\"" : $"subjectAltNames: [\"{written}\"]";
         var text = Documents.Minimal("orders").Replace("clusterDomain: cluster.local", tls, StringComparison.Ordinal);
 
-        var read = Documents.SpecOf(text).Tls!;
+        var read = Documents.ParseSpec(text).Tls!;
 
         Assert.Equal(means, isDomain ? read.ClusterDomain : read.SubjectAltNames);
         Assert.Equal(read, JsonSerializer.Deserialize<EtcdTls>($$"""{"{{field}}": "{{written}}"}"""));
@@ -85,7 +85,7 @@ public sealed class FormerRecordTests
         Assert.Equal(
             DateTimeOffset.Parse(next, System.Globalization.CultureInfo.InvariantCulture),
             Documents
-                .SpecOf(Documents.Minimal("orders") + $"  maintenance: {{schedule: \"{schedule}\"}}\n")
-                .Maintenance!.Next(new(2026, 12, 23, 12, 0, 0, TimeSpan.Zero))
+                .ParseSpec(Documents.Minimal("orders") + $"  maintenance: {{schedule: \"{schedule}\"}}\n")
+                .Maintenance!.GetNextOccurrence(new(2026, 12, 23, 12, 0, 0, TimeSpan.Zero))
         );
 }

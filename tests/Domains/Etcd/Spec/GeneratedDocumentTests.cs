@@ -72,7 +72,7 @@ public sealed partial class GeneratedDocumentTests
 
                 var desired = Desired(document);
                 var reordered = Desired(Generator.Accept(Reversed(root).AsObject())!);
-                if (EtcdRendering.DesiredHash(desired, 0) != EtcdRendering.DesiredHash(reordered, 0))
+                if (EtcdRendering.HashMemberSettings(desired, 0) != EtcdRendering.HashMemberSettings(reordered, 0))
                 {
                     return "members would be restarted";
                 }
@@ -96,13 +96,13 @@ public sealed partial class GeneratedDocumentTests
             count,
             document =>
             {
-                var wanted = EtcdRendering.MemberCertificate(Desired(document), EtcdRecordJson.MaxIndex);
-                using var made = X509Certificate2.CreateFromPem(
-                    CertificateAuthority.Issue(Authority, wanted, TimeSpan.FromDays(1), DateTimeOffset.UnixEpoch).Certificate
+                var request = EtcdRendering.CreateMemberRequest(Desired(document), EtcdRecordJson.MaxIndex);
+                using var certificate = X509Certificate2.CreateFromPem(
+                    CertificateAuthority.Issue(Authority, request, TimeSpan.FromDays(1), DateTimeOffset.UnixEpoch).Certificate
                 );
-                return StoredCertificate.NamesOf(made) == wanted.AllNames
+                return StoredCertificate.GetAlternativeNames(certificate) == request.AllNames
                     ? null
-                    : $"{wanted.AllNames}\nbecomes\n{StoredCertificate.NamesOf(made)}";
+                    : $"{request.AllNames}\nbecomes\n{StoredCertificate.GetAlternativeNames(certificate)}";
             }
         );
 
@@ -117,7 +117,7 @@ public sealed partial class GeneratedDocumentTests
             {
                 var target = Desired(document);
                 var desired = new EtcdDesired(target.Cluster, target.Owner, target.Repository, target.Source, "incarnation-1");
-                _ = EtcdForecast.Unfold(desired, Scene.Nothing with { Cluster = desired.Cluster, Certificates = new() });
+                _ = EtcdForecast.ComputePlan(desired, Scene.Nothing with { Cluster = desired.Cluster, Certificates = new() });
                 return null;
             }
         );
@@ -131,11 +131,11 @@ public sealed partial class GeneratedDocumentTests
             count,
             document =>
                 Objects(Desired(document))
-                    .SelectMany(one =>
-                        Labels(one).Where(label => !LabelValue().IsMatch(label.Value)).Select(label => $"{one.Kind}: {label}")
+                    .SelectMany(item =>
+                        Labels(item).Where(label => !LabelValue().IsMatch(label.Value)).Select(label => $"{item.Kind}: {label}")
                     )
                     .Concat(
-                        Objects(Desired(document)).Where(one => !DnsLabel().IsMatch(one.Metadata.Name)).Select(one => one.Metadata.Name)
+                        Objects(Desired(document)).Where(item => !DnsLabel().IsMatch(item.Metadata.Name)).Select(item => item.Metadata.Name)
                     )
                     .FirstOrDefault()
         );
@@ -154,25 +154,28 @@ public sealed partial class GeneratedDocumentTests
             {
                 var desired = Desired(document);
                 return Objects(desired)
-                    .Select(one => one.Metadata.Name)
+                    .Select(item => item.Metadata.Name)
                     .Prepend(desired.Cluster.Name)
-                    .Where(name => new EtcdClusterKind().MetadataStyle.IsName(name))
+                    .Where(name => new EtcdClusterKind().MetadataStyle.IsValidName(name))
                     .Select(name => desired with { Cluster = desired.Cluster with { Name = name } })
-                    .SelectMany(cluster => Objects(cluster).Select(one => (Name: Full(one), cluster.Cluster)))
-                    .Where(one => owners.TryAdd(one.Name, one.Cluster.ToString()) is false && owners[one.Name] != one.Cluster.ToString())
-                    .Select(one => $"{one.Name} is of {owners[one.Name]} and of {one.Cluster}")
+                    .SelectMany(cluster => Objects(cluster).Select(item => (Name: Full(item), cluster.Cluster)))
+                    .Where(item =>
+                        owners.TryAdd(item.Name, item.Cluster.ToString()) is false && owners[item.Name] != item.Cluster.ToString()
+                    )
+                    .Select(item => $"{item.Name} is of {owners[item.Name]} and of {item.Cluster}")
                     .FirstOrDefault();
             }
         );
     }
 
-    private static JsonNode? Meaning(IKubernetesObject<V1ObjectMeta> one) =>
-        JsonNode.Parse(SpecHash().Replace(KubernetesJson.Serialize(one), ""));
+    private static JsonNode? Meaning(IKubernetesObject<V1ObjectMeta> item) =>
+        JsonNode.Parse(SpecHash().Replace(KubernetesJson.Serialize(item), ""));
 
-    private static string Full(IKubernetesObject<V1ObjectMeta> one) => $"{one.Kind} {one.Metadata.NamespaceProperty}/{one.Metadata.Name}";
+    private static string Full(IKubernetesObject<V1ObjectMeta> item) =>
+        $"{item.Kind} {item.Metadata.NamespaceProperty}/{item.Metadata.Name}";
 
-    private static IEnumerable<KeyValuePair<string, string>> Labels(IKubernetesObject<V1ObjectMeta> one) =>
-        one is V1StatefulSet set ? one.Metadata.Labels.Concat(set.Spec.Template.Metadata.Labels) : one.Metadata.Labels;
+    private static IEnumerable<KeyValuePair<string, string>> Labels(IKubernetesObject<V1ObjectMeta> item) =>
+        item is V1StatefulSet set ? item.Metadata.Labels.Concat(set.Spec.Template.Metadata.Labels) : item.Metadata.Labels;
 
     private static string? Difference(
         IEnumerable<IKubernetesObject<V1ObjectMeta>> some,
@@ -186,14 +189,14 @@ public sealed partial class GeneratedDocumentTests
 
     private static ImmutableArray<IKubernetesObject<V1ObjectMeta>> Objects(EtcdTarget desired) =>
         [
-            EtcdRendering.PeerService(desired),
-            EtcdRendering.ClientService(desired),
-            EtcdRendering.DisruptionBudget(desired, 2),
-            EtcdRendering.NetworkPolicy(desired),
-            EtcdRendering.NewClusterBoot(desired, 0, "incarnation"),
-            EtcdRendering.StatefulSet(desired, 0, voter: true),
-            EtcdRendering.StatefulSet(desired, 12, voter: false),
-            .. EtcdRendering.SnapshotClaim(desired) is { } claim ? [claim] : Array.Empty<IKubernetesObject<V1ObjectMeta>>(),
+            EtcdRendering.RenderPeerService(desired),
+            EtcdRendering.RenderClientService(desired),
+            EtcdRendering.RenderDisruptionBudget(desired, 2),
+            EtcdRendering.RenderNetworkPolicy(desired),
+            EtcdRendering.RenderNewClusterBoot(desired, 0, "incarnation"),
+            EtcdRendering.RenderStatefulSet(desired, 0, voter: true),
+            EtcdRendering.RenderStatefulSet(desired, 12, voter: false),
+            .. EtcdRendering.RenderSnapshotClaim(desired) is { } claim ? [claim] : Array.Empty<IKubernetesObject<V1ObjectMeta>>(),
         ];
 
     private static AcceptedSpec Restored(AcceptedSpec accepted)
@@ -205,10 +208,10 @@ public sealed partial class GeneratedDocumentTests
             NextIndex = 3,
             Accepted = accepted,
         };
-        var (back, fault) = EtcdRecordJson.Read(
+        var (back, error) = EtcdRecordJson.Read(
             new V1ConfigMap { Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Write(record) } }
         );
-        return back?.Accepted ?? throw new InvalidOperationException(fault);
+        return back?.Accepted ?? throw new InvalidOperationException(error);
     }
 
     private static EtcdTarget Desired(AcceptedDocument document)

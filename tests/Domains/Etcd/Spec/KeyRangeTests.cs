@@ -13,10 +13,10 @@ public sealed class KeyRangeTests
     [InlineData("/ä", @"/\xc3\xa4", @"/\xc3\xa5")]
     public void Prefix_range_ends_at_the_next_prefix(string prefix, string key, string end)
     {
-        var range = KeyRange.Below(prefix);
+        var range = KeyRange.FromPrefix(prefix);
 
         Assert.Equal((key, end, prefix), (range.Key, range.End, range.Prefix));
-        Assert.Equal(range, KeyRange.FromBytes(KeyRange.Bytes(key), KeyRange.Bytes(end)));
+        Assert.Equal(range, KeyRange.FromBytes(KeyRange.ToBytes(key), KeyRange.ToBytes(end)));
     }
 
     [Fact]
@@ -31,6 +31,6 @@ public sealed class KeyRangeTests
     public void Single_key_and_arbitrary_range_are_not_prefixes()
     {
         Assert.Equal((null, "/a"), (KeyRange.FromKey("/a").Prefix, KeyRange.FromKey("/a").Display));
-        Assert.Equal((null, "a to c"), (KeyRange.Between("a", "c").Prefix, KeyRange.Between("a", "c").Display));
+        Assert.Equal((null, "a to c"), (KeyRange.FromBounds("a", "c").Prefix, KeyRange.FromBounds("a", "c").Display));
     }
 }

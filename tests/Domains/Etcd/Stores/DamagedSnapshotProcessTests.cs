@@ -21,7 +21,7 @@ public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDis
     [InlineData(Binaries.Old, 200, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(Binaries.Newest, 5)]
     [InlineData(Binaries.Newest, 200, Traits = [Tier.Trait, Tier.Long])]
-    public async Task Restore_fails_for_a_flipped_bit_or_truncation_at_any_position(string role, int places)
+    public async Task Restore_fails_for_a_flipped_bit_or_truncation_at_any_position(string role, int positions)
     {
         var version = Binaries.Etcd(role);
         var snapshot = Path.Combine(_folder, "snapshot.db");
@@ -34,16 +34,16 @@ public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDis
         Assert.Equal(0, await RestoreAsync(version, snapshot));
         var sound = await File.ReadAllBytesAsync(snapshot, Token);
         var random = new Random(1);
-        for (var place = 0; place < places; place++)
+        for (var position = 0; position < positions; position++)
         {
             var at = random.Next(sound.Length);
             var damaged = sound.ToArray();
             damaged[at] ^= (byte)(1 << random.Next(8));
-            await File.WriteAllBytesAsync(snapshot, place % 5 == 4 ? sound[..at] : damaged, Token);
+            await File.WriteAllBytesAsync(snapshot, position % 5 == 4 ? sound[..at] : damaged, Token);
             Assert.True(await RestoreAsync(version, snapshot) != 0, $"byte {at} of {sound.Length} is not missed");
         }
 
-        output.WriteLine($"etcd {version}: noticed in each of {places} places of {sound.Length} bytes");
+        output.WriteLine($"etcd {version}: noticed in each of {positions} places of {sound.Length} bytes");
     }
 
     /// <summary>Restores a snapshot with the same command as the snapshot pod, and returns the exit code.</summary>

@@ -181,7 +181,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     [InlineData("refused")]
     [InlineData("cut while it sends")]
     [InlineData("cut while it reads")]
-    public async Task Transient_request_failure_is_retried(string fault)
+    public async Task Transient_request_failure_is_retried(string failure)
     {
         var disturbed = new HashSet<string>();
         var content = RandomNumberGenerator.GetBytes(40_000_000);
@@ -200,8 +200,8 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         async Task<bool> FailOnceAsync(HttpContext context)
         {
             var request = context.Request;
-            var answer = context.Response;
-            var isMeant = fault switch
+            var response = context.Response;
+            var isMeant = failure switch
             {
                 "cut while it sends" => request.Method == "PUT",
                 "cut while it reads" => request.Method == "GET" && !request.Query.ContainsKey("list-type"),
@@ -212,18 +212,18 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
                 return false;
             }
 
-            switch (fault)
+            switch (failure)
             {
                 case "refused":
-                    answer.StatusCode = StatusCodes.Status503ServiceUnavailable;
+                    response.StatusCode = StatusCodes.Status503ServiceUnavailable;
                     return true;
                 case "cut while it sends":
                     await request.Body.ReadAtLeastAsync(new byte[1000], 1000, throwOnEndOfStream: false, Token);
                     break;
                 default:
-                    answer.ContentLength = content.Length;
-                    await answer.Body.WriteAsync(content.AsMemory(0, 1_000_000), Token);
-                    await answer.Body.FlushAsync(Token);
+                    response.ContentLength = content.Length;
+                    await response.Body.WriteAsync(content.AsMemory(0, 1_000_000), Token);
+                    await response.Body.FlushAsync(Token);
                     break;
             }
 

@@ -43,26 +43,26 @@ public sealed class SnapshotVersionProcessTests : IDisposable
             async () =>
             {
                 await SaveAsync(channel);
-                Assert.Equal(version.MinorRelease, CheckSnapshotCommand.VersionOf(_file)?.MinorRelease);
+                Assert.Equal(version.MinorRelease, CheckSnapshotCommand.ReadVersion(_file)?.MinorRelease);
             },
             () => etcd.Log,
             Token
         );
 
-        CheckSnapshotCommand.Check(_file, version);
+        CheckSnapshotCommand.EnsureCompatible(_file, version);
         var older = version with { Minor = version.Minor - 1 };
-        var refused = Assert.Throws<CommandException>(() => CheckSnapshotCommand.Check(_file, older));
+        var refused = Assert.Throws<CommandException>(() => CheckSnapshotCommand.EnsureCompatible(_file, older));
         Assert.Contains($"from etcd {version.MinorRelease} with spec.version {older}", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Empty_or_invalid_snapshot_file_has_no_version()
     {
-        Assert.Null(CheckSnapshotCommand.VersionOf(_file));
+        Assert.Null(CheckSnapshotCommand.ReadVersion(_file));
         await File.WriteAllBytesAsync(_file, new byte[100_000], Token);
-        Assert.Null(CheckSnapshotCommand.VersionOf(_file));
+        Assert.Null(CheckSnapshotCommand.ReadVersion(_file));
         using var file = File.OpenRead(_file);
-        Assert.Throws<InvalidDataException>(() => new BoltFile(file).Find("cluster"u8, "clusterVersion"u8));
+        Assert.Throws<InvalidDataException>(() => new BoltFile(file).FindValue("cluster"u8, "clusterVersion"u8));
     }
 
     private async Task SaveAsync(GrpcChannel channel)

@@ -36,7 +36,7 @@ public sealed class AuthStatusTests
                         Pod = member.Pod! with { Image = $"etcd:v{image}" },
                         Endpoint = reported is null
                             ? new EndpointLive.Unreachable(BeyondGrace: false)
-                            : new EndpointLive.Reachable(MemberHealth.Status(member)! with { Version = reported }),
+                            : new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = reported }),
                     }
             );
 
@@ -49,7 +49,7 @@ public sealed class AuthStatusTests
     [InlineData(5, true)]
     public void AuthStatus_waits_for_a_member_that_is_leaving_3_4_even_if_the_record_has_authentication(int minor, bool isSafe)
     {
-        var live = Scene.Running(3, version: "3.5.33").With(2, member => member.Silent());
+        var live = Scene.Running(3, version: "3.5.33").With(2, member => member.AsUnresponsive());
         var record = live.Record! with { HasAuth = true, Intent = new EtcdIntent.Update(2, new(3, minor, 23)) };
 
         Assert.Equal(isSafe, AuthStatusSupport.IsSafe(live with { Record = record }));
@@ -74,7 +74,7 @@ public sealed class AuthStatusTests
     {
         var live = Scene
             .Running(3, version: "3.5.33")
-            .With(2, m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.Status(m)! with { Version = lastVersion }) });
+            .With(2, m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { Version = lastVersion }) });
         var reads = new List<string>();
         using var endpoints = new EtcdEndpoints(
             (_, _) => ReadRecorder.Create<IEtcdEndpoint>(reads),
@@ -83,7 +83,7 @@ public sealed class AuthStatusTests
 
         await new MemberQueries(endpoints, new(Scene.Orders)).GetAuthAsync(
             hasRecord ? live : live with { Record = null },
-            known: null,
+            previous: null,
             TestContext.Current.CancellationToken
         );
 
@@ -110,7 +110,7 @@ public sealed class AuthStatusTests
         AdvanceUntilUpgraded(day, members: 3);
         day.Rest(300);
 
-        Assert.True(day is { HasConverged: true, Broken: null, Etcd.Auth.IsOn: true }, day.Broken ?? day.Told);
+        Assert.True(day is { HasConverged: true, Broken: null, Etcd.Auth.IsOn: true }, day.Broken ?? day.Transcript);
     }
 
     [Fact]
@@ -120,12 +120,12 @@ public sealed class AuthStatusTests
         using var day = new SimulatedDay(seed: 1);
         Commit(day, $"version: 3.5.33, {Auth}");
         day.Rest(300);
-        day.Happen("a node fails", () => day.Kubernetes.NodeDown(day.Kubernetes.VolumeOf(2)!.Node));
+        day.Happen("a node fails", () => day.Kubernetes.NodeDown(day.Kubernetes.FindVolume(2)!.Node));
         day.Advance();
 
         LoseRecord(day);
         day.Rest(100);
-        var digest = day.Report!.Blocker!.Cures.OfType<BlockerFix.Approve>().Single().Digest;
+        var digest = day.Report!.Blocker!.Fixes.OfType<BlockerFix.Approve>().Single().Digest;
         var approval = $"annotations: {{{ClusterDocument.ApprovalAnnotation}: '{digest}'}}";
         Commit(day, $"version: 3.5.33, {Auth}", approval);
         for (var second = 0; second < 100 && day.Kubernetes.Record is null; second++)
@@ -133,7 +133,7 @@ public sealed class AuthStatusTests
             day.Advance();
         }
 
-        Assert.True(day.Kubernetes.Record is { HasAuth: true }, day.Broken ?? day.Told);
+        Assert.True(day.Kubernetes.Record is { HasAuth: true }, day.Broken ?? day.Transcript);
     }
 
     private static void AdvanceUntilUpgraded(SimulatedDay day, int members)
@@ -141,7 +141,7 @@ public sealed class AuthStatusTests
         for (var second = 0; day.Etcd.Running.Count(member => member.Minor == 5) < members; second++)
         {
             Assert.Equal(0, day.Etcd.AuthStatusCalls);
-            Assert.True(second < 300, day.Told);
+            Assert.True(second < 300, day.Transcript);
             day.Advance();
         }
     }
@@ -164,7 +164,7 @@ public sealed class AuthStatusTests
             spec: {size: 3, storage: {size: 1Gi}, tls: {}, {{fields}} }
             """
         );
-        Assert.Null(day.Fault);
+        Assert.Null(day.ValidationError);
     }
 
     /// <summary>A fake member that records the methods with which its users are read.</summary>

@@ -18,7 +18,7 @@ public sealed class GatewayProcessTests
 {
     private const string Password = "first pässword";
 
-    private static readonly EtcdRole Role = new("patroni", [new(PermissionType.ReadWrite, KeyRange.Below("/service/"))]);
+    private static readonly EtcdRole Role = new("patroni", [new(PermissionType.ReadWrite, KeyRange.FromPrefix("/service/"))]);
     private static readonly EtcdUser Patroni = new("patroni", [Role.Name]);
 
     private readonly KeyPair _authority = CertificateAuthority.Create("orders", TimeProvider.System.GetUtcNow());
@@ -60,13 +60,13 @@ public sealed class GatewayProcessTests
         Assert.Contains("CommonName", rejection, StringComparison.Ordinal);
 
         // A rotation keeps the user's roles, so the new password works without another grant.
-        var longest = new string('x', 72);
-        await users.SetPasswordAsync(Patroni.Name, longest, Token);
+        var maxPassword = new string('x', 72);
+        await users.SetPasswordAsync(Patroni.Name, maxPassword, Token);
         Assert.False(await users.AcceptsPasswordAsync(Patroni.Name, Password, Token));
         await PostAsync(client, "kv/put", entry, token, HttpStatusCode.Unauthorized);
-        await PostAsync(client, "kv/put", entry, await LogInAsync(client, longest), HttpStatusCode.OK);
+        await PostAsync(client, "kv/put", entry, await LogInAsync(client, maxPassword), HttpStatusCode.OK);
         await SetPasswordAsync(users, password: null);
-        Assert.DoesNotContain(longest, etcd.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain(maxPassword, etcd.Log, StringComparison.Ordinal);
     }
 
     /// <summary>Sets the password as the ApplyUser step does, and checks the state that the observer reads afterward.</summary>
@@ -75,8 +75,11 @@ public sealed class GatewayProcessTests
         await users.SetPasswordAsync(Patroni.Name, password, Token);
         await users.ApplyAsync(Patroni, Token);
 
-        var state = await users.ReadAsync(known: null, Token);
-        Assert.Equal(EtcdAuth.Create([Patroni with { Password = password is null ? null : EtcdPassword.Other }], [Role]), state.Granted);
+        var state = await users.ReadAsync(previous: null, Token);
+        Assert.Equal(
+            EtcdAuth.Create([Patroni with { Password = password is null ? null : EtcdPassword.Unverified }], [Role]),
+            state.Granted
+        );
         Assert.Equal(state with { Revision = 0 }, await users.ReadWithoutStatusAsync(Token));
         Assert.Equal(password == Password, await users.AcceptsPasswordAsync(Patroni.Name, Password, Token));
     }
@@ -115,14 +118,14 @@ public sealed class GatewayProcessTests
 
     private HttpClient Connect(EtcdProcess etcd, CertificateHolder holder)
     {
-        var tls = new EtcdIdentity(Issue(holder), _authority.Certificate).Options(_ => { });
+        var tls = new EtcdIdentity(Issue(holder), _authority.Certificate).CreateTlsOptions(_ => { });
         return new(new SocketsHttpHandler { SslOptions = tls, UseProxy = false }) { BaseAddress = new(etcd.ClientUrl) };
     }
 
     private KeyPair Issue(CertificateHolder holder) =>
         CertificateAuthority.Issue(
             _authority,
-            holder.Wanted(Scene.Desired(1).ToTarget()),
+            holder.CreateRequest(Scene.Desired(1).ToTarget()),
             TimeSpan.FromDays(1),
             TimeProvider.System.GetUtcNow()
         );

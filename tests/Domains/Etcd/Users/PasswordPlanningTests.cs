@@ -54,7 +54,7 @@ public sealed class PasswordPlanningTests
     [Fact]
     public void Plan_that_enables_authentication_warns_gateway_clients()
     {
-        var plan = EtcdForecast.Unfold(Desired(Client), Open);
+        var plan = EtcdForecast.ComputePlan(Desired(Client), Open);
 
         var enable = Assert.Single(plan.Steps, step => step.Kind == nameof(EtcdStep.SwitchAuthentication));
         Assert.Matches("HTTP gateway.*password", enable.ClientImpact);
@@ -66,7 +66,7 @@ public sealed class PasswordPlanningTests
         var before = AtRest(Desired(Client, WithCertificate), Open);
         var added = WithPassword with { Name = "apisix" };
 
-        var steps = StepsOf(Desired(Client, WithCertificate, added), before);
+        var steps = ListSteps(Desired(Client, WithCertificate, added), before);
 
         Assert.Equal([new EtcdStep.IssueCertificate(new CertificateHolder.User("apisix", true)), new EtcdStep.ApplyUser(added)], steps);
     }
@@ -76,18 +76,21 @@ public sealed class PasswordPlanningTests
     [InlineData(true, "")]
     [InlineData(false, "patroni")]
     public void Certificate_has_a_common_name_only_if_its_user_has_no_password(bool hasPassword, string commonName) =>
-        Assert.Equal(commonName, new CertificateHolder.User("patroni", IsAnonymous: hasPassword).Wanted(Desired().ToTarget()).CommonName);
+        Assert.Equal(
+            commonName,
+            new CertificateHolder.User("patroni", IsAnonymous: hasPassword).CreateRequest(Desired().ToTarget()).CommonName
+        );
 
     [Fact]
     public void Password_that_differs_from_the_Secret_is_set_again()
     {
         var rotated = Secured with
         {
-            Auth = Secured.Auth! with { Granted = EtcdAuth.Create([Client, WithPassword with { Password = EtcdPassword.Other }], []) },
+            Auth = Secured.Auth! with { Granted = EtcdAuth.Create([Client, WithPassword with { Password = EtcdPassword.Unverified }], []) },
         };
 
-        Assert.Equal([new EtcdStep.ApplyUser(WithPassword)], StepsOf(Desired(Client, WithPassword), rotated));
-        Assert.Equal(RiskClass.Outage, Assert.Single(EtcdForecast.Unfold(Desired(Client, WithPassword), rotated).Steps).Risk);
+        Assert.Equal([new EtcdStep.ApplyUser(WithPassword)], ListSteps(Desired(Client, WithPassword), rotated));
+        Assert.Equal(RiskClass.Outage, Assert.Single(EtcdForecast.ComputePlan(Desired(Client, WithPassword), rotated).Steps).Risk);
     }
 
     [Fact]
@@ -95,11 +98,11 @@ public sealed class PasswordPlanningTests
     {
         Assert.Equal(
             [new EtcdStep.ApplyUser(WithPassword), new EtcdStep.IssueCertificate(new CertificateHolder.User("patroni", true))],
-            StepsOf(Desired(Client, WithPassword), AtRest(Desired(Client, WithCertificate), Open))
+            ListSteps(Desired(Client, WithPassword), AtRest(Desired(Client, WithCertificate), Open))
         );
         Assert.Equal(
             [new EtcdStep.IssueCertificate(new CertificateHolder.User("patroni")), new EtcdStep.ApplyUser(WithCertificate)],
-            StepsOf(Desired(Client, WithCertificate), Secured)
+            ListSteps(Desired(Client, WithCertificate), Secured)
         );
     }
 
@@ -109,7 +112,7 @@ public sealed class PasswordPlanningTests
         var desired = Desired(Client, WithPassword);
         var live = WithoutSecret(AtRest(Desired(Client, WithCertificate), Open));
 
-        Assert.Empty(StepsOf(desired, live));
+        Assert.Empty(ListSteps(desired, live));
         AssertBlocked(desired, AtRest(desired, live));
     }
 
@@ -155,7 +158,7 @@ public sealed class PasswordPlanningTests
         var old = AtRest(DesiredAt("3.5.32"), Nothing) with { Auth = AuthLive.Untouched };
         var rolling = Scene.Until(Desired(Client), old, now => now.Members.Any(IsUpgraded), EtcdHashes.Rendered);
         Assert.Equal(Client, Assert.Single(rolling.Auth!.Granted.Users));
-        Assert.Empty(EtcdStateDrift.Authentication(Desired(Client).ToTarget(), rolling));
+        Assert.Empty(EtcdStateDrift.CompareAuthentication(Desired(Client).ToTarget(), rolling));
         var desired = Desired(Client, WithPassword);
 
         // The model resets a member's revision when the member restarts.
@@ -164,16 +167,16 @@ public sealed class PasswordPlanningTests
         Assert.False(live.Auth!.IsOn);
         AssertBlocked(desired, live);
 
-        static bool IsUpgraded(MemberLive member) => MemberHealth.VersionOf(member) is { Patch: 33 };
+        static bool IsUpgraded(MemberLive member) => MemberHealth.GetVersion(member) is { Patch: 33 };
     }
 
     [Fact]
     public void Plan_states_that_it_has_not_read_a_new_Secret()
     {
-        var plan = EtcdForecast.Unfold(Desired(Client, WithPassword with { Password = new("moved") }), Secured);
+        var plan = EtcdForecast.ComputePlan(Desired(Client, WithPassword with { Password = new("moved") }), Secured);
 
         Assert.Contains(plan.Assumptions, assumption => assumption.Contains("password Secret", StringComparison.Ordinal));
-        var step = Assert.Single(plan.Steps, one => one.Kind == nameof(EtcdStep.ApplyUser));
+        var step = Assert.Single(plan.Steps, candidate => candidate.Kind == nameof(EtcdStep.ApplyUser));
         Assert.StartsWith("if the password changes", step.ClientImpact, StringComparison.Ordinal);
     }
 
@@ -183,15 +186,15 @@ public sealed class PasswordPlanningTests
         var desired = Desired(Client, WithPassword);
         var live = AtRest(Desired(Client), Open);
 
-        Assert.Single(EtcdStateDrift.Authentication(desired.ToTarget(), live));
-        Assert.Empty(EtcdStateDrift.Authentication(desired.ToTarget(), WithoutSecret(live)));
+        Assert.Single(EtcdStateDrift.CompareAuthentication(desired.ToTarget(), live));
+        Assert.Empty(EtcdStateDrift.CompareAuthentication(desired.ToTarget(), WithoutSecret(live)));
     }
 
     [Fact]
     public void Failed_login_is_not_blamed_on_the_Secret()
     {
-        var fault = new PasswordFault(WithPassword.Password!, "the login failed", IsLoginError: true);
-        var live = Secured with { Auth = Secured.Auth! with { PasswordFaults = [fault] } };
+        var error = new PasswordError(WithPassword.Password!, "the login failed", IsLoginError: true);
+        var live = Secured with { Auth = Secured.Auth! with { PasswordFaults = [error] } };
 
         AssertBlocked(Desired(Client, WithPassword), live);
         Assert.StartsWith("cannot verify", Decide(Desired(Client, WithPassword), live).Blocker!.Reason, StringComparison.Ordinal);
@@ -237,7 +240,7 @@ public sealed class PasswordPlanningTests
     private static EtcdLive WithRevision(EtcdLive live, int index, long revision) =>
         live.With(
             index,
-            member => member with { Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { Revision = revision }) }
+            member => member with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Revision = revision }) }
         );
 
     private static EtcdLive WithoutSecret(EtcdLive live) =>
@@ -247,7 +250,7 @@ public sealed class PasswordPlanningTests
         };
 
     /// <summary>Returns the steps that lead to the desired state, except for writes to the cluster record.</summary>
-    private static List<EtcdStep> StepsOf(EtcdDesired desired, EtcdLive live)
+    private static List<EtcdStep> ListSteps(EtcdDesired desired, EtcdLive live)
     {
         var steps = new List<EtcdStep>();
         Scene.Until(
@@ -267,7 +270,7 @@ public sealed class PasswordPlanningTests
         return steps;
     }
 
-    private static Decision<EtcdStep> Decide(EtcdDesired desired, EtcdLive live) => EtcdPlanner.Next(desired, live);
+    private static Decision<EtcdStep> Decide(EtcdDesired desired, EtcdLive live) => EtcdPlanner.DecideNextStep(desired, live);
 
     private static EtcdLive AtRest(EtcdDesired desired, EtcdLive live) => Scene.Until(desired, live, _ => false, EtcdHashes.Rendered);
 

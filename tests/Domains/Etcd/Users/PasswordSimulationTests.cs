@@ -20,7 +20,7 @@ public sealed class PasswordSimulationTests
         using var day = new SimulatedDay(seed: 1);
         Store(day, "hunter-1");
         Commit(day, Password);
-        Assert.Equal(("hunter-1", "OU=patroni"), (day.Etcd.PasswordOf(User), ReadSubject(day)));
+        Assert.Equal(("hunter-1", "OU=patroni"), (day.Etcd.FindPassword(User), ReadSubject(day)));
 
         var revision = day.Etcd.Auth.Revision;
         day.Restart();
@@ -31,21 +31,21 @@ public sealed class PasswordSimulationTests
         Store(day, "hunter-2");
         day.Restart();
         Wait(day);
-        Assert.Equal("hunter-2", day.Etcd.PasswordOf(User));
+        Assert.Equal("hunter-2", day.Etcd.FindPassword(User));
 
         day.Happen("the Secret is deleted", () => day.DeleteSecret(Secret));
         Wait(day, "password-unusable");
-        Assert.Equal("hunter-2", day.Etcd.PasswordOf(User));
+        Assert.Equal("hunter-2", day.Etcd.FindPassword(User));
 
         Store(day, "hunter-3");
         Wait(day);
-        Assert.Equal("hunter-3", day.Etcd.PasswordOf(User));
+        Assert.Equal("hunter-3", day.Etcd.FindPassword(User));
 
         Commit(day, "");
-        Assert.Equal((null, "CN=patroni"), (day.Etcd.PasswordOf(User), ReadSubject(day)));
+        Assert.Equal((null, "CN=patroni"), (day.Etcd.FindPassword(User), ReadSubject(day)));
 
         Commit(day, Password);
-        Assert.Equal(("hunter-3", "OU=patroni"), (day.Etcd.PasswordOf(User), ReadSubject(day)));
+        Assert.Equal(("hunter-3", "OU=patroni"), (day.Etcd.FindPassword(User), ReadSubject(day)));
     }
 
     [Theory]
@@ -67,12 +67,12 @@ public sealed class PasswordSimulationTests
         Commit(day, password, Restore, $"annotations: {{{ClusterDocument.ApprovalAnnotation}: '{day.Report!.Blocker!.Approval}'}}");
 
         Assert.NotEqual(original, day.Kubernetes.Record!.ClusterId);
-        Assert.Equal(expected, day.Etcd.PasswordOf(User));
+        Assert.Equal(expected, day.Etcd.FindPassword(User));
     }
 
     private static string ReadSubject(SimulatedDay day)
     {
-        var pem = Encoding.UTF8.GetString(day.Secret(day.Names.UserCertificate(User))!.Data["tls.crt"]);
+        var pem = Encoding.UTF8.GetString(day.Secret(day.Names.GetUserSecretName(User))!.Data["tls.crt"]);
         using var certificate = X509Certificate2.CreateFromPem(pem);
         return certificate.Subject;
     }
@@ -96,7 +96,7 @@ public sealed class PasswordSimulationTests
             spec: {size: 1, storage: {size: 1Gi}, tls: {}, {{fields}}, auth: {users: [{name: patroni, roles: [root], {{password}} }]} }
             """
         );
-        Assert.Null(day.Fault);
+        Assert.Null(day.ValidationError);
         Wait(day, blocker);
     }
 
@@ -107,11 +107,11 @@ public sealed class PasswordSimulationTests
             day.Advance();
         }
 
-        Assert.True(day.Broken is null && day.Report!.Blocker?.Rule == blocker, day.Broken ?? day.Told);
+        Assert.True(day.Broken is null && day.Report!.Blocker?.Rule == blocker, day.Broken ?? day.Transcript);
         Assert.Equal(blocker is null, day.HasConverged);
 
         // The facts of a plan contain the manifest, the record and the observation. Recordings store the same facts.
         day.NotePlan();
-        Assert.DoesNotContain("hunter", JsonSerializer.Serialize(day.LastPlan!.Value.Facts) + day.Told, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter", JsonSerializer.Serialize(day.LastPlan!.Value.Facts) + day.Transcript, StringComparison.Ordinal);
     }
 }

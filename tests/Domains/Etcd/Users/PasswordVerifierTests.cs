@@ -45,13 +45,13 @@ public sealed class PasswordVerifierTests
         Assert.Equal((Patroni.Password, 1), (await VerifyAsync("first"), _etcd.Logins));
         Assert.Equal((Patroni.Password, 1), (await VerifyAsync("first"), _etcd.Logins));
 
-        Assert.Equal((EtcdPassword.Other, 2), (await VerifyAsync("second"), _etcd.Logins));
+        Assert.Equal((EtcdPassword.Unverified, 2), (await VerifyAsync("second"), _etcd.Logins));
 
         await Users.SetPasswordAsync(Patroni.Name, "second", Token);
         Assert.Equal((Patroni.Password, 3), (await VerifyAsync("second"), _etcd.Logins));
 
         await Users.SetPasswordAsync(Patroni.Name, "set manually", Token);
-        Assert.Equal((EtcdPassword.Other, 4), (await VerifyAsync("second"), _etcd.Logins));
+        Assert.Equal((EtcdPassword.Unverified, 4), (await VerifyAsync("second"), _etcd.Logins));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class PasswordVerifierTests
         Assert.Equal((Patroni.Password, 0), (await VerifyAsync("second"), _etcd.Logins));
 
         await Users.EnableAsync(Token);
-        Assert.Equal(EtcdPassword.Other, await VerifyAsync("second"));
+        Assert.Equal(EtcdPassword.Unverified, await VerifyAsync("second"));
     }
 
     [Theory]
@@ -73,13 +73,13 @@ public sealed class PasswordVerifierTests
 
         var state = await ObserveAsync((new() { Data = new Dictionary<string, byte[]> { [key] = value } }, null));
 
-        Assert.Contains(reason, state.FindPasswordFault(Patroni)?.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, state.FindPasswordError(Patroni)?.Reason, StringComparison.Ordinal);
         Assert.Equal(Patroni, state.FindUser(Patroni.Name));
     }
 
     [Fact]
     public async Task Denied_read_is_not_reported_as_a_missing_Secret() =>
-        Assert.Equal("access is denied", (await ObserveAsync((null, "access is denied"))).FindPasswordFault(Patroni)?.Reason);
+        Assert.Equal("access is denied", (await ObserveAsync((null, "access is denied"))).FindPasswordError(Patroni)?.Reason);
 
     [Theory]
     [InlineData(EtcdFailure.Fault, false)]
@@ -92,13 +92,13 @@ public sealed class PasswordVerifierTests
         var state = await ObserveAsync((CreateSecret("second"), null));
 
         Assert.Equal(Patroni, state.FindUser(Patroni.Name));
-        Assert.Equal(new PasswordFault(Patroni.Password!, "the login failed (no token)", true), state.FindPasswordFault(Patroni));
+        Assert.Equal(new PasswordError(Patroni.Password!, "the login failed (no token)", true), state.FindPasswordError(Patroni));
 
         _loginFailure = null;
-        Assert.Equal(isPaused ? Patroni.Password : EtcdPassword.Other, await VerifyAsync("second"));
+        Assert.Equal(isPaused ? Patroni.Password : EtcdPassword.Unverified, await VerifyAsync("second"));
 
         _now += TimeSpan.FromMinutes(2);
-        Assert.Equal(EtcdPassword.Other, await VerifyAsync("second"));
+        Assert.Equal(EtcdPassword.Unverified, await VerifyAsync("second"));
     }
 
     private static V1Secret CreateSecret(string password) =>
@@ -107,7 +107,7 @@ public sealed class PasswordVerifierTests
     private async Task<EtcdPassword?> VerifyAsync(string password) =>
         (await ObserveAsync((CreateSecret(password), null))).FindUser(Patroni.Name)!.Password;
 
-    private async Task<AuthLive> ObserveAsync((V1Secret? Secret, string? Fault) read)
+    private async Task<AuthLive> ObserveAsync((V1Secret? Secret, string? Error) read)
     {
         _known = await Users.ReadAsync(_known, Token);
         var users = _loginFailure is { } failure

@@ -27,7 +27,7 @@ internal sealed class ClusterScenario : IDisposable
         ["growing"] = cluster => cluster.Reach("{}").Begin(new("{size: 3}"), seconds: 3),
         ["repairing"] = cluster => cluster.Reach("{size: 3}").Inject(kubernetes => kubernetes.Wipe(1), seconds: 8),
         ["degraded"] = cluster =>
-            cluster.Reach("{size: 3}").Inject(kubernetes => kubernetes.NodeDown(kubernetes.VolumeOf(1)!.Node), seconds: 40),
+            cluster.Reach("{size: 3}").Inject(kubernetes => kubernetes.NodeDown(kubernetes.FindVolume(1)!.Node), seconds: 40),
         ["hibernated"] = cluster => cluster.Reach("{}").Reach("{hibernate: true}").Pass(seconds: 40),
         ["restored"] = cluster => cluster.Reach("{}").Reach("{restore: {file: snapshot-1.db}}").Reach("{restore: null}"),
         ["imported"] = cluster => cluster.StartImportSource().Reach($"{{importFrom: {{endpoint: '{ImportSource.ClientUrl}'}}}}"),
@@ -94,7 +94,7 @@ internal sealed class ClusterScenario : IDisposable
 
     public void Commit(FieldChange change)
     {
-        ManifestFields.Merge(_manifest["spec"]!.AsObject(), DayScript.FieldsOf(change.Fields));
+        ManifestFields.Merge(_manifest["spec"]!.AsObject(), DayScript.ParseFields(change.Fields));
         if (change.Deletes)
         {
             Annotations[ClusterDocument.TombstoneAnnotation] = Day.Report?.Uid ?? "none";
@@ -118,14 +118,14 @@ internal sealed class ClusterScenario : IDisposable
     private ClusterScenario Reach(string fields)
     {
         Run(new(fields));
-        Assert.True(Day.HasConverged, Day.Broken ?? Day.Told);
+        Assert.True(Day.HasConverged, Day.Broken ?? Day.Transcript);
         return this;
     }
 
     private void Push()
     {
         Day.Commit(_manifest.ToYaml());
-        Assert.Null(Day.Fault);
+        Assert.Null(Day.ValidationError);
         if (Day.Broken is null && Day.LastPlan is var (facts, plan) && WriteLoad.FindDifference(facts, plan) is { } difference)
         {
             Day.Break("write-load-does-not-change-a-plan", difference);
@@ -145,7 +145,7 @@ internal sealed class ClusterScenario : IDisposable
             AfterEachSecond?.Invoke();
         }
 
-        Day.JudgeOutcome();
+        Day.CheckOutcome();
 
         // A converged cluster may still be taking its first backup, which later changes restore.
         bool IsFinished() =>
@@ -158,9 +158,9 @@ internal sealed class ClusterScenario : IDisposable
         return Pass(seconds);
     }
 
-    private void Inject(Action<SimulatedKubernetes> fault, int seconds)
+    private void Inject(Action<SimulatedKubernetes> injectedFault, int seconds)
     {
-        Day.Happen("a fault is injected", () => fault(Day.Kubernetes));
+        Day.Happen("a fault is injected", () => injectedFault(Day.Kubernetes));
         Pass(seconds);
     }
 

@@ -107,7 +107,7 @@ public sealed class DriftMatrixTests
         /// <summary>The operator cannot restore its CA, and its record is not derived from Git. Other tests cover their loss.</summary>
         public string[] Edit(string operation, int members)
         {
-            string[] scope = ["", .. Enumerable.Range(0, members).Select(Day.Names.Member)];
+            string[] scope = ["", .. Enumerable.Range(0, members).Select(Day.Names.GetMemberName)];
             string[] excluded = [$"ConfigMap/{Day.Names.Record}", $"Secret/{Day.Names.Authority}"];
             var items = ListOwned()
                 .Where(item => scope.Contains($"{item["metadata"]!["labels"]![ObjectLabels.Member]}"))
@@ -133,7 +133,10 @@ public sealed class DriftMatrixTests
         public void RecreatePods(int members)
         {
             _cluster.Pass(seconds: 1);
-            Run("pods are deleted", Enumerable.Range(0, members).Select(index => _objects.DeleteAsync($"Pod/{Day.Names.Pod(index)}")));
+            Run(
+                "pods are deleted",
+                Enumerable.Range(0, members).Select(index => _objects.DeleteAsync($"Pod/{Day.Names.GetPodName(index)}"))
+            );
             _cluster.Pass(seconds: 12);
         }
 
@@ -142,7 +145,7 @@ public sealed class DriftMatrixTests
             _cluster.Pass(seconds: 8);
             Assert.NotEmpty(targets);
             var missed = targets.Except(_reported).Except(mayBeUnchecked ? _unchecked : []).ToArray();
-            Assert.True(missed.Length == 0, $"not reported: {string.Join(", ", missed)}\n{Day.Told}");
+            Assert.True(missed.Length == 0, $"not reported: {string.Join(", ", missed)}\n{Day.Transcript}");
         }
 
         public void AssertRecovers(bool mayBeBlocked)
@@ -159,7 +162,7 @@ public sealed class DriftMatrixTests
             Assert.True(Day.Broken is null, Day.Broken);
             Assert.True(
                 IsRecovered() || (mayBeBlocked && Day.Report!.Blocker is not null),
-                $"{string.Join('\n', Day.Report!.Drifts)}\n{Day.Told}"
+                $"{string.Join('\n', Day.Report!.Drifts)}\n{Day.Transcript}"
             );
             AssertUndone(_edits);
         }
@@ -183,7 +186,7 @@ public sealed class DriftMatrixTests
         {
             var running = ListOwned().FindAll(item => item["metadata"]!["deletionTimestamp"] is null);
             var remaining = edits.Where(edit => running.Exists(edit.IsPresentIn)).Select(edit => $"{edit.Target} {edit.Path}").ToArray();
-            Assert.True(remaining.Length == 0, $"corrected, but still present: {string.Join(", ", remaining)}\n{Day.Told}");
+            Assert.True(remaining.Length == 0, $"corrected, but still present: {string.Join(", ", remaining)}\n{Day.Transcript}");
         }
 
         // The simulated API server completes each request synchronously.

@@ -19,12 +19,12 @@ public sealed class DriftReportTests
         var day = cluster.Day;
         day.IsPredictable = false;
         cluster.Run(new("{suspend: true}"));
-        var scaled = Enumerable.Range(0, scaledCount).Select(day.Names.Member).ToArray();
+        var scaled = Enumerable.Range(0, scaledCount).Select(day.Names.GetMemberName).ToArray();
         foreach (var member in scaled)
         {
             day.Happen(
                 $"{member} is scaled to zero",
-                () => day.Edit(Kinds.StatefulSet, member, DayScript.FieldsOf("{spec: {replicas: 0}}"))
+                () => day.Edit(Kinds.StatefulSet, member, DayScript.ParseFields("{spec: {replicas: 0}}"))
             );
             cluster.Pass(seconds: 40);
         }
@@ -36,11 +36,11 @@ public sealed class DriftReportTests
         cluster.Commit(new("{suspend: false}"));
         day.NotePlan();
         var plan = day.LastPlan!.Value.Plan;
-        cluster.AfterEachSecond = () => Assert.True(day.Report.Blocker?.Rule != "quorum-lost", day.Told);
+        cluster.AfterEachSecond = () => Assert.True(day.Report.Blocker?.Rule != "quorum-lost", day.Transcript);
         cluster.Pass(seconds: 120);
 
-        Assert.True(day.HasConverged && day.Broken is null, day.Broken ?? day.Told);
-        Assert.True(day.Report.Members.Select(member => member.Name).SequenceEqual(["orders-0", "orders-1", "orders-2"]), day.Told);
+        Assert.True(day.HasConverged && day.Broken is null, day.Broken ?? day.Transcript);
+        Assert.True(day.Report.Members.Select(member => member.Name).SequenceEqual(["orders-0", "orders-1", "orders-2"]), day.Transcript);
         Assert.Equal(0, day.Report.CountDrift());
         Assert.True(plan.Verdict == PlanVerdict.Changes, PlanText.Write(plan));
     }
@@ -54,7 +54,7 @@ public sealed class DriftReportTests
         cluster.Run(new("{suspend: true}"));
         foreach (var index in (int[])[0, 1])
         {
-            day.Edit(Kinds.StatefulSet, day.Names.Member(index), DayScript.FieldsOf("{spec: {replicas: 0}}"));
+            day.Edit(Kinds.StatefulSet, day.Names.GetMemberName(index), DayScript.ParseFields("{spec: {replicas: 0}}"));
             day.Kubernetes.DeleteClaim(index, isForced: false);
         }
 
@@ -62,7 +62,7 @@ public sealed class DriftReportTests
         cluster.Pass(seconds: 40);
 
         Assert.Equal(2, day.Report!.Drifts.Count(entry => entry is { IsOpen: true, Fact.Path: "spec.replicas" }));
-        Assert.Null(day.Kubernetes.VolumeOf(0));
+        Assert.Null(day.Kubernetes.FindVolume(0));
     }
 
     [Theory]
@@ -81,7 +81,7 @@ public sealed class DriftReportTests
 
         cluster.Run(new(change));
 
-        Assert.True(cluster.Day.HasConverged, cluster.Day.Told);
+        Assert.True(cluster.Day.HasConverged, cluster.Day.Transcript);
         Assert.Equal(0, cluster.Day.Report!.CountDrift());
     }
 
@@ -99,16 +99,16 @@ public sealed class DriftReportTests
         using var client = new SimulatedApi(day.Kubernetes.Store, day.Time, _ => { }, _ => { }).Connect();
         var objects = new RawObjects(client, SimulatedKubernetes.Namespace);
         cluster.Run(new("{}"));
-        var patch = new V1Patch(DayScript.FieldsOf($"{{spec: {addition}}}").ToJsonString(), V1Patch.PatchType.StrategicMergePatch);
+        var patch = new V1Patch(DayScript.ParseFields($"{{spec: {addition}}}").ToJsonString(), V1Patch.PatchType.StrategicMergePatch);
         day.Happen("a setting is added", () => Assert.True(objects.PatchAsync("StatefulSet/orders-0", patch).IsCompletedSuccessfully));
 
         cluster.Pass(seconds: 2).Run(new(change));
 
-        Assert.True(day.Report is { Blocker.Rule: "destructive-setting", Outage: null }, day.Told);
+        Assert.True(day.Report is { Blocker.Rule: "destructive-setting", Outage: null }, day.Transcript);
         var entry = Assert.Single(day.Report.Drifts, entry => entry.IsOpen);
         day.Happen("it is removed", () => Assert.True(objects.FollowAdviceAsync(entry.Fact.Target, entry.Action).IsCompletedSuccessfully));
         cluster.Pass(seconds: 60);
-        Assert.True(day.HasConverged && day.Broken is null, day.Broken ?? day.Told);
+        Assert.True(day.HasConverged && day.Broken is null, day.Broken ?? day.Transcript);
     }
 
     [Theory]
@@ -139,7 +139,7 @@ public sealed class DriftReportTests
             day.Edit(
                 Kinds.StatefulSet,
                 "orders-0",
-                DayScript.FieldsOf($"spec: {{template: {{spec: {{terminationGracePeriodSeconds: {seconds}}}}}}}")
+                DayScript.ParseFields($"spec: {{template: {{spec: {{terminationGracePeriodSeconds: {seconds}}}}}}}")
             );
     }
 

@@ -15,7 +15,7 @@ public sealed class PlanContentTests
     {
         var live = WriteLoad.Apply(Scene.Running(3), offset: -1);
 
-        var plans = LossForecast.Unfold(Scene.Desired(3), live, places: null, Scene.Hashes);
+        var plans = LossForecast.ForecastLosses(Scene.Desired(3), live, locations: null, Scene.Hashes);
 
         Assert.All(plans, plan => Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Stop?.Rule)));
     }
@@ -25,7 +25,7 @@ public sealed class PlanContentTests
     {
         var live = WriteLoad.Apply(Scene.Running(3), offset: -100_000);
 
-        var plan = EtcdForecast.Unfold(Scene.Desired(3, version: "3.5.30"), live, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(Scene.Desired(3, version: "3.5.30"), live, Scene.Hashes);
 
         Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Stop?.Reason));
     }
@@ -36,7 +36,7 @@ public sealed class PlanContentTests
         var running = Scene.Running(3);
         var live = running with { Record = WriteLoad.Apply(running, offset: 0).Record, Settled = false };
 
-        var plan = EtcdForecast.Unfold(Scene.Desired(5), live, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(Scene.Desired(5), live, Scene.Hashes);
 
         Assert.Equal(EtcdBlockers.OlderHistory, plan.Stop?.Kind);
     }
@@ -52,11 +52,11 @@ public sealed class PlanContentTests
         var restarted = Scene.Until(
             desired,
             Scene.Running(size),
-            live => live.Members.Any(member => MemberHealth.VersionOf(member) == desired.Spec.Version)
+            live => live.Members.Any(member => MemberHealth.GetVersion(member) == desired.Spec.Version)
         );
-        var electing = EtcdModel.Blind(EtcdModel.Lead(restarted, leaderId: 0)) with { Settled = isSettled };
+        var electing = EtcdModel.WithoutMembership(EtcdModel.WithLeaderId(restarted, leaderId: 0)) with { Settled = isSettled };
 
-        Assert.Equal(stop, EtcdForecast.Unfold(desired, electing, Scene.Hashes).Stop?.Rule);
+        Assert.Equal(stop, EtcdForecast.ComputePlan(desired, electing, Scene.Hashes).Stop?.Rule);
     }
 
     /// <summary>The cluster record describes no restart after a wake-up or an eviction.</summary>
@@ -65,19 +65,19 @@ public sealed class PlanContentTests
     [InlineData(true, "quorum-lost")]
     public void Plan_during_an_election_without_a_recorded_restart_completes(bool isSettled, string? stop)
     {
-        var electing = EtcdModel.Blind(EtcdModel.Lead(Scene.Running(3), leaderId: 0)) with { Settled = isSettled };
+        var electing = EtcdModel.WithoutMembership(EtcdModel.WithLeaderId(Scene.Running(3), leaderId: 0)) with { Settled = isSettled };
 
-        Assert.Equal(stop, EtcdForecast.Unfold(Scene.Desired(3, version: "3.5.30"), electing, Scene.Hashes).Stop?.Rule);
+        Assert.Equal(stop, EtcdForecast.ComputePlan(Scene.Desired(3, version: "3.5.30"), electing, Scene.Hashes).Stop?.Rule);
     }
 
     [Fact]
     public void Plan_for_a_restore_replaces_the_members_and_names_the_snapshot()
     {
         var live = Scene.Running(3);
-        var asked = Scene.Desired(3).Changed(spec => spec with { Restore = new(null, "snapshot-1.db") });
-        var digest = EtcdForecast.Unfold(asked, live, Scene.Hashes).Stop!.Approval!;
+        var requested = Scene.Desired(3).Changed(spec => spec with { Restore = new(null, "snapshot-1.db") });
+        var digest = EtcdForecast.ComputePlan(requested, live, Scene.Hashes).Stop!.Approval!;
 
-        var plan = EtcdForecast.Unfold(asked with { Approvals = [digest], NewIncarnation = "incarnation-2" }, live, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(requested with { Approvals = [digest], NewIncarnation = "incarnation-2" }, live, Scene.Hashes);
 
         Assert.Equal((PlanVerdict.Changes, new PlanSummary(0, 0, 3, 0)), (plan.Verdict, plan.Summary));
         Assert.Equal("all data will be replaced with snapshot-1.db on PVC orders-snapshots", Assert.Single(plan.Change));
@@ -86,12 +86,12 @@ public sealed class PlanContentTests
     [Fact]
     public void Plan_for_deleting_a_restored_cluster_deletes_the_volumes_of_the_earlier_cluster()
     {
-        var asked = Scene.Desired(1).Changed(spec => spec with { Restore = new(null, "snapshot-1.db") });
-        var digest = EtcdForecast.Unfold(asked, Scene.Running(1), Scene.Hashes).Stop!.Approval!;
-        var restored = Scene.AtRest(asked with { Approvals = [digest], NewIncarnation = "incarnation-2" }, Scene.Running(1));
-        var deleted = asked.Changed(spec => spec with { DeleteVolumes = true }) with { Tombstone = "incarnation-2" };
+        var requested = Scene.Desired(1).Changed(spec => spec with { Restore = new(null, "snapshot-1.db") });
+        var digest = EtcdForecast.ComputePlan(requested, Scene.Running(1), Scene.Hashes).Stop!.Approval!;
+        var restored = Scene.AtRest(requested with { Approvals = [digest], NewIncarnation = "incarnation-2" }, Scene.Running(1));
+        var deleted = requested.Changed(spec => spec with { DeleteVolumes = true }) with { Tombstone = "incarnation-2" };
 
-        var plan = EtcdForecast.Unfold(deleted, restored, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(deleted, restored, Scene.Hashes);
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Equal(["orders-1", "orders-0"], plan.Steps.Where(step => step.Kind == "DeleteClaim").Select(step => step.Subject));
@@ -110,12 +110,12 @@ public sealed class PlanContentTests
             SnapshotClaim = new("claim-snapshots", Terminating: false),
             Record = running.Record! with
             {
-                Snapshot = new("snapshot-2.db", version) { For = "by-hand-20260102-120000" },
-                Earlier = new([new KeptSnapshot("snapshot-1.db", version) { For = purpose }]),
+                Snapshot = new("snapshot-2.db", version) { Purpose = "by-hand-20260102-120000" },
+                Earlier = new([new KeptSnapshot("snapshot-1.db", version) { Purpose = purpose }]),
             },
         };
 
-        var plan = EtcdForecast.Unfold(Scene.Desired(3, version: "3.5.30"), live, Scene.Hashes);
+        var plan = EtcdForecast.ComputePlan(Scene.Desired(3, version: "3.5.30"), live, Scene.Hashes);
 
         Assert.Equal(warns ? 1 : 0, plan.Warnings.Length);
         Assert.All(plan.Warnings, warning => Assert.Contains($"snapshot-1.db ({purpose})", warning, StringComparison.Ordinal));

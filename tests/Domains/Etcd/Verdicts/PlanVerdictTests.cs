@@ -116,7 +116,7 @@ public sealed class PlanVerdictTests
             Converge();
         }
 
-        run.JudgePlans();
+        run.CheckPlans();
         Assert.True(run.Broken is null, run.Broken);
 
         void Converge()
@@ -136,9 +136,9 @@ public sealed class PlanVerdictTests
 
     private static string CheckFaults(EtcdDesired desired, EtcdLive live)
     {
-        var hashes = EtcdHashes.Rendered.Remembering();
+        var hashes = EtcdHashes.Rendered.WithCache();
         var faults = new FaultChecks(new FakeTimeProvider())
-            .Check(desired, live, EtcdForecast.Unfold(desired, live, hashes), hashes)
+            .Check(desired, live, EtcdForecast.ComputePlan(desired, live, hashes), hashes)
             .Faults!;
         return string.Join('\n', faults.Details.Prepend(faults.Verdict));
     }
@@ -150,7 +150,7 @@ public sealed class PlanVerdictTests
         EtcdFieldTable
             .Table.GetFields(type)
             .SelectMany(field =>
-                (field.Type is FieldType.ListOf list ? list.Item : field.Type) is FieldType.Structure inner
+                (field.Type is FieldType.ListType list ? list.Item : field.Type) is FieldType.Structure inner
                 && inner.Name.StartsWith("Etcd", StringComparison.Ordinal)
                     ? ListFields(inner.Name, $"{prefix}{field.Name}.")
                     : [$"{prefix}{field.Name}"]

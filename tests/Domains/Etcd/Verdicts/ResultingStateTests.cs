@@ -119,7 +119,7 @@ public sealed class ResultingStateTests : IDisposable
         Run("{resources: {requests: {cpu: 200m}}}");
 
         Assert.Contains("not checked", Assert.Single(Plan.Warnings), StringComparison.Ordinal);
-        Assert.True(Day.HasConverged, Day.Told);
+        Assert.True(Day.HasConverged, Day.Transcript);
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class ResultingStateTests : IDisposable
 
         _cluster.Pass(seconds: 14 * 60);
         Assert.Equal(ClusterPhase.Progressing, Day.Report!.Phase);
-        Assert.Contains("Insufficient cpu", Day.Report.Doing, StringComparison.Ordinal);
+        Assert.Contains("Insufficient cpu", Day.Report.Activity, StringComparison.Ordinal);
 
         _cluster.Pass(seconds: 2 * 60);
         Assert.Equal("member-without-node", Day.Report.Blocker?.Rule);
@@ -168,11 +168,11 @@ public sealed class ResultingStateTests : IDisposable
         var healthy = Day.Report!;
         _cluster.AfterEachSecond = null;
 
-        Day.Happen("the node fails", () => Day.Kubernetes.NodeDown(Day.Kubernetes.VolumeOf(0)!.Node));
+        Day.Happen("the node fails", () => Day.Kubernetes.NodeDown(Day.Kubernetes.FindVolume(0)!.Node));
         _cluster.Pass(seconds: 5);
 
         Assert.Equal(("Unavailable", ClusterPhase.Progressing), (Day.Report!.PhaseText, Day.Report.Phase));
-        Assert.True(ReportOrder.ByTrouble.Compare(Day.Report, healthy with { Phase = ClusterPhase.Blocked }) < 0);
+        Assert.True(ReportOrder.BySeverity.Compare(Day.Report, healthy with { Phase = ClusterPhase.Blocked }) < 0);
     }
 
     [Fact]
@@ -192,13 +192,13 @@ public sealed class ResultingStateTests : IDisposable
         Day.Happen("the last outdated member is lost", () => Day.Kubernetes.Wipe(Assert.Single(ListWithCpu("100m"))));
         _cluster.Pass(seconds: 150);
 
-        Assert.True(ListWithCpu("200m").Count == 3, Day.Told);
+        Assert.True(ListWithCpu("200m").Count == 3, Day.Transcript);
 
         List<int> ListWithCpu(string cpu) =>
             [
                 .. from pod in Day.Kubernetes.Pods
                 where $"{pod.Spec.Containers[0].Resources.Requests["cpu"]}" == cpu
-                select Day.Names.IndexOfMember(pod.GetLabel(ObjectLabels.Member))!.Value,
+                select Day.Names.ParseMemberIndex(pod.GetLabel(ObjectLabels.Member))!.Value,
             ];
     }
 

@@ -15,13 +15,13 @@ internal static class WriteLoad
     /// <param name="offset">The difference between each follower's Raft index and the leader's Raft index.</param>
     public static EtcdLive Apply(EtcdLive live, int offset)
     {
-        var longest = live.Voters.Max(voter => MemberHealth.Status(voter)?.RaftIndex) ?? 0;
+        var maxIndex = live.Voters.Max(voter => MemberHealth.GetStatus(voter)?.RaftIndex) ?? 0;
         return live with
         {
-            Record = live.Record is { Reached: { } reached } record
+            Record = live.Record is { LastLogPosition: { } reached } record
                 ? record with
                 {
-                    Reached = reached with { Index = reached.Index + EarlierWrites },
+                    LastLogPosition = reached with { Index = reached.Index + EarlierWrites },
                 }
                 : live.Record,
             Members = [.. live.Members.Select(member => member with { Endpoint = Shift(member.Endpoint) })],
@@ -40,7 +40,7 @@ internal static class WriteLoad
                 return endpoint;
             }
 
-            var own = (long)(status.IsLearner ? status.RaftIndex : Math.Max(longest, status.RaftIndex));
+            var own = (long)(status.IsLearner ? status.RaftIndex : Math.Max(maxIndex, status.RaftIndex));
             var index = (ulong)(own + EarlierWrites + (status.LeaderId == status.MemberId ? 0 : offset));
             return new EndpointLive.Reachable(status with { RaftIndex = index, AppliedIndex = index });
         }
@@ -49,7 +49,7 @@ internal static class WriteLoad
     /// <summary>Describes how write load changes the verdict or the major steps of a plan. Returns null if the plan is the same.</summary>
     public static string? FindDifference(EtcdFacts facts, PlanForecast plan)
     {
-        var loaded = Describe(EtcdForecast.Unfold(facts.Desired, Apply(facts.Live, offset: -2)));
+        var loaded = Describe(EtcdForecast.ComputePlan(facts.Desired, Apply(facts.Live, offset: -2)));
         return loaded == Describe(plan) ? null : $"{Describe(plan)} becomes {loaded}";
     }
 

@@ -23,11 +23,11 @@ public sealed class BadNeighbourTests
     [InlineData("relabelings: [{sourceLabels: [a], action: labeldrop, regex: b}]", "labeldrop")]
     [InlineData("scrapeTimeout: 5m", "timeout")]
     [InlineData("proxyFromEnvironment: true, proxyUrl: \"http://proxy\"", "proxyUrl")]
-    public async Task Invalid_monitor_is_skipped_and_reported_without_affecting_others(string fault, string why)
+    public async Task Invalid_monitor_is_skipped_and_reported_without_affecting_others(string invalidField, string reason)
     {
         foreach (var version in (string[])["v3.5.3", "v2.53.3", Newer])
         {
-            var rendered = await RenderAsync(version, Monitor("bad", fault) + Monitor("good", "interval: 30s"));
+            var rendered = await RenderAsync(version, Monitor("bad", invalidField) + Monitor("good", "interval: 30s"));
 
             var text = rendered.Files!.Shards[0].Text;
             Assert.Contains("job_name: serviceMonitor/monitoring/good/0", text, StringComparison.Ordinal);
@@ -36,7 +36,7 @@ public sealed class BadNeighbourTests
                 rendered.Notes,
                 note =>
                     note.StartsWith("clusters/objects.yaml:1: ServiceMonitor monitoring/bad is skipped: ", StringComparison.Ordinal)
-                    && note.Contains(why, StringComparison.Ordinal)
+                    && note.Contains(reason, StringComparison.Ordinal)
             );
         }
     }
@@ -50,10 +50,10 @@ public sealed class BadNeighbourTests
     {
         var neighbour = Monitor("good", "interval: 30s");
         var before = await RenderAsync("v3.5.3", Monitor("bad", "interval: 20s") + neighbour);
-        var after = await RenderAsync("v3.5.3", Monitor("bad", slip) + neighbour, atWork: before.Files);
+        var after = await RenderAsync("v3.5.3", Monitor("bad", slip) + neighbour, active: before.Files);
 
         Assert.Equal(before.Files, after.Files);
-        Assert.Equal([(true, true), (true, false)], after.Selection.Select(item => (item.IsIn, item.Fault is not null)));
+        Assert.Equal([(true, true), (true, false)], after.Selection.Select(item => (item.IsIncluded, item.Error is not null)));
         Assert.Contains(after.Notes, note => note.Contains("monitoring/bad keeps its last known good version", StringComparison.Ordinal));
 
         // The last known good version is validated again, because a different Prometheus release may reject it.
@@ -62,8 +62,8 @@ public sealed class BadNeighbourTests
         {
             Shards = [shard with { Text = shard.Text.Replace("interval: 20s", "interval: soon", StringComparison.Ordinal) }],
         };
-        var next = await RenderAsync("v3.5.3", Monitor("bad", slip) + neighbour, atWork: old);
-        Assert.Equal([false, true], next.Selection.Select(item => item.IsIn));
+        var next = await RenderAsync("v3.5.3", Monitor("bad", slip) + neighbour, active: old);
+        Assert.Equal([false, true], next.Selection.Select(item => item.IsIncluded));
     }
 
     [Fact]
@@ -74,11 +74,11 @@ public sealed class BadNeighbourTests
         var after = await RenderAsync(
             "v3.5.3",
             Rule("monitoring", "pay", $"vector(1){new string(' ', 1_025_000)}+ 1"),
-            atWork: before.Files
+            active: before.Files
         );
 
         Assert.Equal(before.Files, after.Files);
-        Assert.Contains("ConfigMap size limit", Assert.Single(after.Selection).Fault, StringComparison.Ordinal);
+        Assert.Contains("ConfigMap size limit", Assert.Single(after.Selection).Error, StringComparison.Ordinal);
     }
 
     /// <summary>The kernel kills promtool if the container runs out of memory. In that case, promtool has not validated the file.</summary>
@@ -93,9 +93,9 @@ public sealed class BadNeighbourTests
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         using var promtool = new PromtoolCheck(folder);
 
-        var fault = await promtool.RulesAsync(PrometheusVersion.Parse("3.5.3"), "groups: []", [], token);
+        var error = await promtool.CheckRulesAsync(PrometheusVersion.Parse("3.5.3"), "groups: []", [], token);
 
-        Assert.IsType<ToolResult.NotChecked>(fault);
+        Assert.IsType<ToolResult.NotChecked>(error);
         Directory.Delete(folder, recursive: true);
     }
 
@@ -148,7 +148,7 @@ public sealed class BadNeighbourTests
 
         // The same function is a validation error if promtool is as new as the Prometheus release.
         var known = await RenderAsync("v3.5.3", Rule("monitoring", "new", "brand_new(up)"));
-        Assert.False(Assert.Single(known.Selection).IsIn);
+        Assert.False(Assert.Single(known.Selection).IsIncluded);
     }
 
     [Theory]
@@ -158,7 +158,7 @@ public sealed class BadNeighbourTests
     {
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deviation", "mad_over_time(up[5m])"), features);
 
-        Assert.Equal(isIn, Assert.Single(rendered.Selection).IsIn);
+        Assert.Equal(isIn, Assert.Single(rendered.Selection).IsIncluded);
     }
 
     [Fact]
@@ -177,10 +177,10 @@ public sealed class BadNeighbourTests
     {
         var good = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "vector(1)"));
         var slip = Rule("monitoring", "pay", "vector(1") + Rule("monitoring", "new", "vector(2");
-        var after = await RenderAsync("v3.5.3", slip, atWork: good.Files);
+        var after = await RenderAsync("v3.5.3", slip, active: good.Files);
 
         Assert.Equal(good.Files, after.Files);
-        Assert.Equal([(false, true), (true, true)], after.Selection.Select(item => (item.IsIn, item.Fault is not null)));
+        Assert.Equal([(false, true), (true, true)], after.Selection.Select(item => (item.IsIncluded, item.Error is not null)));
         Assert.Contains(
             after.Notes,
             note =>
@@ -192,8 +192,8 @@ public sealed class BadNeighbourTests
 
         // The last known good version is validated again, because a different Prometheus release may reject it.
         var old = await RenderAsync("v2.53.3", Rule("monitoring", "pay", "holt_winters(up[5m], 0.5, 0.5)"));
-        var next = await RenderAsync("v3.5.3", slip, atWork: old.Files);
-        Assert.All(next.Selection, item => Assert.False(item.IsIn));
+        var next = await RenderAsync("v3.5.3", slip, active: old.Files);
+        Assert.All(next.Selection, item => Assert.False(item.IsIncluded));
     }
 
     /// <summary>Otherwise, a tenant could keep reading the series of other namespaces by making a rule invalid.</summary>
@@ -213,13 +213,13 @@ public sealed class BadNeighbourTests
     public async Task Unparsable_rule_stays_active_after_an_operator_restart()
     {
         var good = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "vector(1)"));
-        var after = await RenderAsync("v3.5.3", "", atWork: good.Files, broken: [new("prometheusrule", "monitoring", "pay")]);
+        var after = await RenderAsync("v3.5.3", "", active: good.Files, broken: [new("prometheusrule", "monitoring", "pay")]);
 
         Assert.Equal(good.Files, after.Files);
-        Assert.NotNull(Assert.Single(after.Selection).Fault);
+        Assert.NotNull(Assert.Single(after.Selection).Error);
 
         // In contrast, a rule that was deleted from Git is removed.
-        Assert.Empty((await RenderAsync("v3.5.3", "", atWork: good.Files)).Selection);
+        Assert.Empty((await RenderAsync("v3.5.3", "", active: good.Files)).Selection);
     }
 
     /// <summary>promtool needs minutes to parse 200,000 nested parentheses.</summary>
@@ -229,8 +229,8 @@ public sealed class BadNeighbourTests
         var deep = $"{new string('(', 200_000)}1{new string(')', 200_000)}";
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deep", deep) + Rule("monitoring", "pay", "vector(1)"));
 
-        Assert.Equal([false, true], rendered.Selection.Select(item => item.IsIn));
-        Assert.Matches("needs more than .* of (memory|CPU time)", rendered.Selection[0].Fault);
+        Assert.Equal([false, true], rendered.Selection.Select(item => item.IsIncluded));
+        Assert.Matches("needs more than .* of (memory|CPU time)", rendered.Selection[0].Error);
     }
 
     /// <summary>Certificates are stored in the configuration Secret, and a Secret is limited to 1 MiB.</summary>
@@ -248,7 +248,7 @@ public sealed class BadNeighbourTests
         var monitors = WithAuthority("big") + WithAuthority("old") + WithAuthority("small") + Monitor("plain", "interval: 30s");
         var rendered = await RenderAsync(version, monitors, referenced: authorities);
 
-        Assert.Equal([false, true, true, true], rendered.Selection.Select(item => item.IsIn));
+        Assert.Equal([false, true, true, true], rendered.Selection.Select(item => item.IsIncluded));
         Assert.Equal(2, rendered.Files!.Shards[0].Assets.Count);
         Assert.Contains(
             "clusters/objects.yaml:1: ServiceMonitor monitoring/big is skipped: adding this resource would push the configuration "
@@ -260,18 +260,18 @@ public sealed class BadNeighbourTests
         authorities["old"] = 600 << 10;
         var before = await RenderAsync(version, WithAuthority("old"), referenced: authorities);
         authorities["big"] = 500 << 10;
-        var after = await RenderAsync(version, monitors, atWork: before.Files, referenced: authorities);
-        Assert.Equal([false, true, true, true], after.Selection.Select(item => item.IsIn));
+        var after = await RenderAsync(version, monitors, active: before.Files, referenced: authorities);
+        Assert.Equal([false, true, true, true], after.Selection.Select(item => item.IsIncluded));
 
         // A monitor whose certificate has grown too large keeps its last known good version.
         authorities["old"] = 990 << 10;
         var grown = await RenderAsync(
             version,
             WithAuthority("old") + WithAuthority("small"),
-            atWork: before.Files,
+            active: before.Files,
             referenced: authorities
         );
-        Assert.Equal([true, true], grown.Selection.Select(item => item.IsIn));
+        Assert.Equal([true, true], grown.Selection.Select(item => item.IsIncluded));
         Assert.Equal(2, grown.Files!.Shards[0].Assets.Count);
         Assert.Contains(
             grown.Notes,
@@ -323,7 +323,7 @@ public sealed class BadNeighbourTests
         string version,
         string objects,
         string spec = "replicas: 1",
-        PrometheusFiles? atWork = null,
+        PrometheusFiles? active = null,
         IReferencedObjects? referenced = null,
         params ImmutableArray<ClusterKey> broken
     )
@@ -354,7 +354,7 @@ public sealed class BadNeighbourTests
                 BrokenObjects = broken,
             },
             1,
-            new() { Cluster = desired.Cluster, Confirmed = atWork },
+            new() { Cluster = desired.Cluster, Confirmed = active },
             TestContext.Current.CancellationToken
         );
     }

@@ -42,7 +42,7 @@ public sealed class ConfigurationDiffTests
                 StringComparison.Ordinal
             );
 
-        var diffs = ConfigurationDiff.Between(Files("1", Before), Files("2", after));
+        var diffs = ConfigurationDiff.ComputeDiffs(Files("1", Before), Files("2", after));
 
         Assert.Equal(["job kept", "job new", "job gone"], diffs.Select(diff => diff.Title));
         Assert.Contains("-scrape_interval: 30s", diffs[0].Lines);
@@ -62,7 +62,7 @@ public sealed class ConfigurationDiffTests
             .Replace("/write", "/push", StringComparison.Ordinal)
             .Replace("metrics_path: /metrics", "metrics_path: /other", StringComparison.Ordinal);
 
-        var plan = string.Join('\n', ConfigurationDiff.Between(Files("1", Before), Files("2", after)).SelectMany(diff => diff.Lines));
+        var plan = string.Join('\n', ConfigurationDiff.ComputeDiffs(Files("1", Before), Files("2", after)).SelectMany(diff => diff.Lines));
 
         Assert.Contains("+- url: https://(secret)@far/push", plan, StringComparison.Ordinal);
         Assert.Contains("+metrics_path: /other", plan, StringComparison.Ordinal);
@@ -78,12 +78,12 @@ public sealed class ConfigurationDiffTests
     public void Diff_is_empty_if_only_a_secret_changes_or_the_configuration_is_unparsable()
     {
         Assert.Empty(
-            ConfigurationDiff.Between(
+            ConfigurationDiff.ComputeDiffs(
                 Files("1", Before),
                 Files("2", Before.Replace("old-password", "new-password", StringComparison.Ordinal))
             )
         );
-        Assert.Empty(ConfigurationDiff.Between(Files("1", "a: [password: x"), Files("2", Before)));
+        Assert.Empty(ConfigurationDiff.ComputeDiffs(Files("1", "a: [password: x"), Files("2", Before)));
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class ConfigurationDiffTests
             ],
         };
 
-        var diffs = ConfigurationDiff.Between(was, becomes);
+        var diffs = ConfigurationDiff.ComputeDiffs(was, becomes);
 
         Assert.Equal(
             ["rules monitoring-api.yaml", "rules monitoring-new.yaml", "rules monitoring-old.yaml"],
@@ -128,9 +128,16 @@ public sealed class ConfigurationDiffTests
     {
         Assert.Equal(
             "cannot unmarshal !!str `(secret)` of (secret) into, see https://(secret)@far",
-            ConfigurationSecrets.MaskIn("cannot unmarshal !!str `old-password` of token-of-gone into, see https://somebody:x@far", Before)
+            ConfigurationSecrets.MaskMessage(
+                "cannot unmarshal !!str `old-password` of token-of-gone into, see https://somebody:x@far",
+                Before
+            )
         );
-        Assert.DoesNotContain("old-password", ConfigurationSecrets.MaskIn("old-password", "a: [password: x"), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "old-password",
+            ConfigurationSecrets.MaskMessage("old-password", "a: [password: x"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -162,5 +169,6 @@ public sealed class ConfigurationDiffTests
     private static MarkedRules Marked(params (string Name, string Text)[] files) =>
         new("digest", files.ToImmutableSortedDictionary(file => file.Name, file => file.Text, StringComparer.Ordinal));
 
-    private static PrometheusFiles Files(string digest, string shown) => new([new(digest, "not looked at")], []) { Shown = shown };
+    private static PrometheusFiles Files(string digest, string redacted) =>
+        new([new(digest, "not looked at")], []) { RedactedText = redacted };
 }

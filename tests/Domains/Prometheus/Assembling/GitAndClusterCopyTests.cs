@@ -45,8 +45,8 @@ public sealed class GitAndClusterCopyTests
         var removedFromGit = await RenderAsync(Read(""), inCluster, both.Files);
 
         Assert.Equal(gitOnly.Files, both.Files);
-        Assert.Equal("shop.yaml:1", Assert.Single(both.Selection).Place);
-        Assert.Equal(SelectableObjects.Place, Assert.Single(removedFromGit.Selection).Place);
+        Assert.Equal("shop.yaml:1", Assert.Single(both.Selection).Location);
+        Assert.Equal(SelectableObjects.LocationText, Assert.Single(removedFromGit.Selection).Location);
         Assert.NotEqual(gitOnly.Files, removedFromGit.Files);
     }
 
@@ -59,7 +59,7 @@ public sealed class GitAndClusterCopyTests
         var active = (await RenderAsync(before, inCluster)).Files;
         var broken = Read(Errors[error](Manifest(kind, "git")));
 
-        foreach (var document in (PrometheusDocument[])[(PrometheusDocument)broken.After(before), broken])
+        foreach (var document in (PrometheusDocument[])[(PrometheusDocument)broken.WithLastKnownGood(before), broken])
         {
             var rendered = await RenderAsync(document, inCluster, active);
             Assert.Equal(active, rendered.Files);
@@ -105,7 +105,7 @@ public sealed class GitAndClusterCopyTests
     private static async Task<RenderedFiles> RenderAsync(PrometheusDocument document, string inCluster, PrometheusFiles? active = null)
     {
         var read = new DocumentReader(MonitoringKind.InCluster).Read([File("object.yaml", inCluster)]);
-        var cluster = new Cluster(WatchesObjects: true, SelectableObjects.None with { Objects = read.Parts, Findings = read.Findings });
+        var cluster = new Cluster(WatchesObjects: true, SelectableObjects.None with { Objects = read.Resources, Findings = read.Findings });
         using var promtool = new PromtoolCheck("/there/is/none");
         var live = new PrometheusLive { Cluster = document.Key, Confirmed = active };
         var rendered = await new PrometheusAssembly(promtool, null, cluster).RenderAsync(
@@ -118,5 +118,5 @@ public sealed class GitAndClusterCopyTests
         return rendered;
     }
 
-    private sealed record Cluster(bool WatchesObjects, SelectableObjects Now) : ISelectableObjects;
+    private sealed record Cluster(bool WatchesObjects, SelectableObjects Current) : ISelectableObjects;
 }

@@ -58,14 +58,14 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
             good + string.Concat(tried.Select((fields, index) => Monitor("bad", $"m{index}", fields)))
         );
 
-        Assert.Equal(Good, JobsOf(alone, "good").Count);
-        Assert.Equal(JobsOf(alone, "good"), JobsOf(beside, "good"));
-        var leftOut = beside.Selection.Where(item => !item.IsIn).ToArray();
-        Assert.All(leftOut, item => Assert.StartsWith("ServiceMonitor bad/", item.Name, StringComparison.Ordinal));
-        Assert.All(leftOut, item => Assert.NotEmpty(item.Fault!));
-        Assert.Equal(monitors, refused + leftOut.Length + JobsOf(beside, "bad").Count);
-        Assert.NotEmpty(leftOut);
-        output.WriteLine($"seed {seed}: of {monitors} hostile monitors {refused} are refused in git, {leftOut.Length} left out");
+        Assert.Equal(Good, ListJobs(alone, "good").Count);
+        Assert.Equal(ListJobs(alone, "good"), ListJobs(beside, "good"));
+        var skipped = beside.Selection.Where(item => !item.IsIncluded).ToArray();
+        Assert.All(skipped, item => Assert.StartsWith("ServiceMonitor bad/", item.Name, StringComparison.Ordinal));
+        Assert.All(skipped, item => Assert.NotEmpty(item.Error!));
+        Assert.Equal(monitors, refused + skipped.Length + ListJobs(beside, "bad").Count);
+        Assert.NotEmpty(skipped);
+        output.WriteLine($"seed {seed}: of {monitors} hostile monitors {refused} are refused in git, {skipped.Length} left out");
     }
 
     private static async Task<(RenderedFiles Files, int Refused)> RenderAsync(PromtoolCheck promtool, string monitors)
@@ -92,23 +92,25 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
     }
 
     /// <summary>Returns the YAML of each scrape job in a namespace, keyed by job name.</summary>
-    private static SortedDictionary<string, string> JobsOf(RenderedFiles rendered, string space)
+    private static SortedDictionary<string, string> ListJobs(RenderedFiles rendered, string namespaceName)
     {
-        var whole = (ConfigMapping)ConfigReader.Read(rendered.Files!.Shown!)!;
+        var configuration = (ConfigMapping)ConfigReader.Read(rendered.Files!.RedactedText!)!;
         return new(
-            ((ConfigSequence)whole["scrape_configs"]!)
+            ((ConfigSequence)configuration["scrape_configs"]!)
                 .OfType<ConfigMapping>()
-                .Where(job => ((ConfigScalar)job["job_name"]!).Text.StartsWith($"serviceMonitor/{space}/", StringComparison.Ordinal))
+                .Where(job =>
+                    ((ConfigScalar)job["job_name"]!).Text.StartsWith($"serviceMonitor/{namespaceName}/", StringComparison.Ordinal)
+                )
                 .ToDictionary(job => ((ConfigScalar)job["job_name"]!).Text, ConfigWriter.Write),
             StringComparer.Ordinal
         );
     }
 
-    private static string Monitor(string space, string name, string endpoint) =>
+    private static string Monitor(string namespaceName, string name, string endpoint) =>
         $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: ServiceMonitor
-            metadata: {name: {{name}}, namespace: {{space}}}
+            metadata: {name: {{name}}, namespace: {{namespaceName}}}
             spec:
               selector:
                 matchLabels: {app: {{name}}}

@@ -50,13 +50,13 @@ public sealed class InvalidClusterResourceTests
         Assert.Equal(loaded, (await RenderAsync(rendered.Files, Manifest(kind, isValid: false))).Files);
         Assert.Equal(loaded, (await RenderAsync(loaded with { Sources = null }, Manifest(kind, isValid: false))).Files);
         Assert.Equal(loaded, (await RenderAsync(loaded with { Sources = loaded.Sources!.Clear() }, Manifest(kind, isValid: false))).Files);
-        var item = Assert.Single(rendered.Selection, one => one.IsIn);
-        Assert.Equal(($"{kind} shop/web", SelectableObjects.Place, true), (item.Name, item.Place, item.IsIn));
-        Assert.True(Assert.Single(rendered.LeftOut).KeepsLastKnownGood);
+        var item = Assert.Single(rendered.Selection, resource => resource.IsIncluded);
+        Assert.Equal(($"{kind} shop/web", SelectableObjects.LocationText, true), (item.Name, item.Location, item.IsIncluded));
+        Assert.True(Assert.Single(rendered.SkippedResources).KeepsLastKnownGood);
 
         var live = await PrometheusScene.RunningAsync(Desired) with { Rendered = rendered };
-        Assert.True(ServerConditions.Degraded(new PrometheusComparison(Desired, live, PrometheusScene.Hashes)).Status);
-        var binding = Assert.Single(WorkloadBindings.Next(null, Desired.Cluster, item, 2, DateTimeOffset.UnixEpoch)!);
+        Assert.True(ServerConditions.CreateDegraded(new PrometheusComparison(Desired, live, PrometheusScene.Hashes)).Status);
+        var binding = Assert.Single(WorkloadBindings.ComputeUpdate(null, Desired.Cluster, item, 2, DateTimeOffset.UnixEpoch)!);
         Assert.Equal("False", (string?)binding!["conditions"]![0]!["status"]);
     }
 
@@ -69,7 +69,7 @@ public sealed class InvalidClusterResourceTests
         var rendered = await RenderAsync(empty, Manifest(kind, isValid: false));
 
         Assert.Equal(empty, rendered.Files);
-        Assert.False(Assert.Single(rendered.LeftOut).KeepsLastKnownGood);
+        Assert.False(Assert.Single(rendered.SkippedResources).KeepsLastKnownGood);
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class InvalidClusterResourceTests
         var relabeled = await RenderAsync(kept, Manifest(kind, isValid: false) with { Team = "b" });
 
         Assert.Equal(empty, relabeled.Files);
-        Assert.Empty(relabeled.LeftOut);
+        Assert.Empty(relabeled.SkippedResources);
         Assert.Equal(empty, (await RenderAsync(kept)).Files);
     }
 
@@ -117,7 +117,7 @@ public sealed class InvalidClusterResourceTests
         var read = new DocumentReader(MonitoringKind.InCluster).Read([new("objects.yaml", "", text)]);
         var objects = SelectableObjects.None with
         {
-            Objects = read.Parts,
+            Objects = read.Resources,
             Findings = read.Findings,
             LabelsOfInvalid = resources.ToImmutableDictionary(resource => resource.Key, resource => resource.Labels),
         };
@@ -143,5 +143,5 @@ public sealed class InvalidClusterResourceTests
         private MonitoringKind Type => MonitoringKind.InCluster.Single(kind => kind.Name == Kind);
     }
 
-    private sealed record Cluster(bool WatchesObjects, SelectableObjects Now) : ISelectableObjects;
+    private sealed record Cluster(bool WatchesObjects, SelectableObjects Current) : ISelectableObjects;
 }

@@ -56,7 +56,7 @@ public sealed class PrometheusAssemblyTests
         var shard = rendered.Files!.Shards[0];
         Assert.Contains("password: hunter2 and more", shard.Text, StringComparison.Ordinal);
         Assert.Contains("key_file: /etc/prometheus/certs/0_monitoring_client_tls.key", shard.Text, StringComparison.Ordinal);
-        var data = PrometheusRendering.Configuration(desired, rendered.Files, 0).Data;
+        var data = PrometheusRendering.RenderConfiguration(desired, rendered.Files, 0).Data;
         Assert.Equal(
             ["0_monitoring_client_tls.crt", "0_monitoring_client_tls.key", "1_monitoring_authority_ca.crt", "prometheus.yaml"],
             data.Keys.Order(StringComparer.Ordinal)
@@ -65,17 +65,17 @@ public sealed class PrometheusAssemblyTests
         Assert.Empty(rendered.Notes.Where(note => !note.Contains("promtool", StringComparison.Ordinal)));
 
         // The configuration that users see contains no Secret values, regardless of the field that references them.
-        Assert.Contains("- job_name: serviceMonitor/monitoring/guarded/0", rendered.Files.Shown, StringComparison.Ordinal);
-        Assert.DoesNotContain("reader", rendered.Files.Shown, StringComparison.Ordinal);
-        Assert.DoesNotContain("hunter2", rendered.Files.Shown, StringComparison.Ordinal);
+        Assert.Contains("- job_name: serviceMonitor/monitoring/guarded/0", rendered.Files.RedactedText, StringComparison.Ordinal);
+        Assert.DoesNotContain("reader", rendered.Files.RedactedText, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", rendered.Files.RedactedText, StringComparison.Ordinal);
 
         // The confirmed Secret stores the complete files for a rollback, together with the digests that the replicas reported.
-        var shown = ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty.Add("prometheus-main-0", new("files", "words"));
-        var secret = new V1Secret { Data = ConfirmedFiles.Data(rendered.Files, null, shown) };
+        var reported = ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty.Add("prometheus-main-0", new("files", "words"));
+        var secret = new V1Secret { Data = ConfirmedFiles.CreateSecretData(rendered.Files, null, reported) };
         var kept = ConfirmedFiles.Read(secret, _ => null);
-        Assert.Equal(shown, ConfirmedFiles.Shown(secret));
+        Assert.Equal(reported, ConfirmedFiles.ReadReportedDigests(secret));
         Assert.Equal(shard.Assets, kept!.Shards[0].Assets);
-        Assert.Equal(rendered.Files.Shown, kept.Shown);
+        Assert.Equal(rendered.Files.RedactedText, kept.RedactedText);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class PrometheusAssemblyTests
         );
         Assert.All(
             (string[])["client-secret", "access-key", "aws-secret"],
-            secret => Assert.DoesNotContain(secret, files.Shown, StringComparison.Ordinal)
+            secret => Assert.DoesNotContain(secret, files.RedactedText, StringComparison.Ordinal)
         );
     }
 
@@ -144,7 +144,7 @@ public sealed class PrometheusAssemblyTests
 
         Assert.DoesNotContain("monitoring/guarded", rendered.Files!.Shards[0].Text, StringComparison.Ordinal);
         Assert.Contains("job_name: serviceMonitor/monitoring/open/0", rendered.Files.Shards[0].Text, StringComparison.Ordinal);
-        var left = Assert.Single(rendered.Selection, item => !item.IsIn);
+        var left = Assert.Single(rendered.Selection, item => !item.IsIncluded);
         Assert.Equal(("ServiceMonitor monitoring/guarded", reason), (left.Name, left.Reason));
         Assert.Contains($"clusters/monitors.yaml:1: ServiceMonitor monitoring/guarded is skipped: {reason}", rendered.Notes);
     }
@@ -162,15 +162,15 @@ public sealed class PrometheusAssemblyTests
         using var promtool = new PromtoolCheck("/there/is/none");
         var assembly = new PrometheusAssembly(promtool, objects, time: time);
         var desired = Desired(Monitors);
-        var atWork = (await RenderAsync(null)).Files!;
+        var active = (await RenderAsync(null)).Files!;
 
         objects.Now = All.With(secret, null);
         for (var minute = 0; minute <= 5; minute++)
         {
-            var rendered = await RenderAsync(atWork);
-            Assert.Equal(atWork, rendered.Files);
-            Assert.DoesNotContain("hunter2", rendered.Files!.Shown, StringComparison.Ordinal);
-            Assert.Equal(atWork.Sources, rendered.Files.Sources);
+            var rendered = await RenderAsync(active);
+            Assert.Equal(active, rendered.Files);
+            Assert.DoesNotContain("hunter2", rendered.Files!.RedactedText, StringComparison.Ordinal);
+            Assert.Equal(active.Sources, rendered.Files.Sources);
             Assert.Contains(
                 "clusters/monitors.yaml:1: ServiceMonitor monitoring/guarded keeps its last known good version: "
                     + "Secret monitoring/credentials, key user is missing; Secret monitoring/credentials, key password is missing. "
@@ -180,13 +180,13 @@ public sealed class PrometheusAssemblyTests
             time.Advance(TimeSpan.FromMinutes(1));
         }
 
-        Assert.DoesNotContain("monitoring/guarded", (await RenderAsync(atWork)).Files!.Shards[0].Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("monitoring/guarded", (await RenderAsync(active)).Files!.Shards[0].Text, StringComparison.Ordinal);
 
         // The grace period restarts if the Secret is restored and then deleted again.
         objects.Now = All;
-        Assert.Equal(atWork, (await RenderAsync(atWork)).Files);
+        Assert.Equal(active, (await RenderAsync(active)).Files);
         objects.Now = All.With(secret, null);
-        Assert.Equal(atWork, (await RenderAsync(atWork)).Files);
+        Assert.Equal(active, (await RenderAsync(active)).Files);
 
         Task<RenderedFiles> RenderAsync(PrometheusFiles? confirmed) =>
             assembly.RenderAsync(
@@ -256,7 +256,7 @@ public sealed class PrometheusAssemblyTests
             );
 
             Assert.Equal(before.Files, rendered.Files);
-            Assert.All(rendered.Selection, item => Assert.True(item.IsIn));
+            Assert.All(rendered.Selection, item => Assert.True(item.IsIncluded));
         }
     }
 
@@ -269,7 +269,7 @@ public sealed class PrometheusAssemblyTests
         Assert.Equal(
             "cannot read Secret monitoring/client: the operator needs permission to get secrets in namespace monitoring. "
                 + "ClusterRole gitops-operator-prometheus grants this permission",
-            Assert.Single(rendered.Selection, item => !item.IsIn).Reason
+            Assert.Single(rendered.Selection, item => !item.IsIncluded).Reason
         );
     }
 
@@ -289,12 +289,12 @@ public sealed class PrometheusAssemblyTests
     public async Task Additional_scrape_configs_come_from_a_Secret_that_may_be_optional()
     {
         var key = new ReferencedObject(IsSecret: true, "monitoring", "more");
-        var there = await RenderAsync(
+        var existing = await RenderAsync(
             Desired(Monitors, "additionalScrapeConfigs: {name: more, key: jobs}"),
             All.With(key, new() { ["jobs"] = "- job_name: by hand\n  static_configs: [{targets: [a:1]}]\n" })
         );
-        Assert.Contains("- job_name: by hand", there.Files!.Shards[0].Text, StringComparison.Ordinal);
-        Assert.DoesNotContain("by hand", there.Files.Shown, StringComparison.Ordinal);
+        Assert.Contains("- job_name: by hand", existing.Files!.Shards[0].Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("by hand", existing.Files.RedactedText, StringComparison.Ordinal);
 
         var missing = await RenderAsync(Desired(Monitors, "additionalScrapeConfigs: {name: more, key: jobs}"), All);
         Assert.Equal("additionalScrapeConfigs: Secret monitoring/more, key jobs is missing", missing.Refusal);

@@ -51,14 +51,14 @@ public sealed class SelectionCandidatesTests
         Assert.DoesNotContain("of-cluster", rendered.Files.Shards[0].Text, StringComparison.Ordinal);
         Assert.Equal(
             [
-                $"- ServiceMonitor apps/broken (in the cluster): not selected: {Assert.Single(rendered.LeftOut).Error}",
+                $"- ServiceMonitor apps/broken (in the cluster): not selected: {Assert.Single(rendered.SkippedResources).Error}",
                 "+ ServiceMonitor apps/chart (in the cluster): selected: serviceMonitorSelector is empty, so it selects all resources",
                 "+ ServiceMonitor monitoring/both (clusters/monitors.yaml:1): selected: serviceMonitorSelector is empty, "
                     + "so it selects all resources",
                 "- ServiceMonitor other/elsewhere (in the cluster): not selected: the labels on namespace other do not match "
                     + "serviceMonitorNamespaceSelector (team=shop)",
             ],
-            SelectionExplanation.Lines(rendered).Where(line => line[0] != '!')
+            SelectionExplanation.FormatLines(rendered).Where(line => line[0] != '!')
         );
 
         // Findings of unselected resources are omitted. An invalid resource is reported if it matches the selectors.
@@ -154,12 +154,12 @@ public sealed class SelectionCandidatesTests
         return new(
             watches,
             new(
-                watches ? [.. read.Parts.Cast<MonitoringDocument>()] : [],
+                watches ? [.. read.Resources.Cast<MonitoringDocument>()] : [],
                 watches ? read.Findings : [],
                 (ofShop.Length == 0 ? ["monitoring", "apps"] : ofShop).ToImmutableDictionary(name => name, _ => shop)
             )
         );
     }
 
-    private sealed record Objects(bool WatchesObjects, SelectableObjects Now) : ISelectableObjects;
+    private sealed record Objects(bool WatchesObjects, SelectableObjects Current) : ISelectableObjects;
 }

@@ -57,32 +57,32 @@ public sealed class UnreadFileTests
     [MemberData(nameof(Cases))]
     public async Task Resource_in_a_damaged_file_stays_active_before_and_after_an_operator_restart(string kind, string damage)
     {
-        var files = Parts.Keys.ToDictionary(one => $"{one}.yaml", one => Encoding.UTF8.GetBytes(Part(one, "shop")));
+        var files = Parts.Keys.ToDictionary(key => $"{key}.yaml", key => Encoding.UTF8.GetBytes(Part(key, "shop")));
         files["neighbour.yaml"] = Encoding.UTF8.GetBytes(Part(kind, "neighbour"));
         var before = Read(files);
-        var atWork = await RenderAsync(before, null);
+        var active = await RenderAsync(before, null);
 
         // Another team removes an unrelated manifest in the same commit.
         files.Remove("neighbour.yaml");
-        var expected = await RenderAsync(Read(files), atWork);
+        var expected = await RenderAsync(Read(files), active);
         files[$"{kind}.yaml"] = Damages[damage](Part(kind, "shop"));
         var damaged = Read(files);
 
-        Assert.Equal(expected, await RenderAsync((PrometheusDocument)damaged.After(before), atWork));
-        Assert.Equal(expected, await RenderAsync(damaged, atWork));
+        Assert.Equal(expected, await RenderAsync((PrometheusDocument)damaged.WithLastKnownGood(before), active));
+        Assert.Equal(expected, await RenderAsync(damaged, active));
 
-        foreach (var life in (PrometheusDocument[])[(PrometheusDocument)damaged.After(before), damaged])
+        foreach (var life in (PrometheusDocument[])[(PrometheusDocument)damaged.WithLastKnownGood(before), damaged])
         {
             // The resource must be reported as outdated, so that users do not assume that the commit was fully applied.
-            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut);
-            var kept = Assert.Single(told, item => item is not null)!;
+            var reported = (await RenderResultAsync(life, active)).Selection.Select(item => item.Skipped);
+            var kept = Assert.Single(reported, item => item is not null)!;
             Assert.Equal($"{kind} monitoring/shop", kept.Name);
             Assert.True(kept.KeepsLastKnownGood);
         }
 
         // Earlier operator releases did not record each resource's source file. Without that record, no resource is removed until all files
         // are readable.
-        Assert.Equal(damaged.Unread.IsEmpty ? expected : atWork, await RenderAsync(damaged, atWork with { Sources = null }));
+        Assert.Equal(damaged.Unread.IsEmpty ? expected : active, await RenderAsync(damaged, active with { Sources = null }));
     }
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class UnreadFileTests
         ];
         var truncated = Read(files);
 
-        Assert.Equal(expected, await RenderAsync((PrometheusDocument)truncated.After(before), active));
+        Assert.Equal(expected, await RenderAsync((PrometheusDocument)truncated.WithLastKnownGood(before), active));
         Assert.Equal(expected, await RenderAsync(truncated, active));
     }
 
@@ -153,19 +153,19 @@ public sealed class UnreadFileTests
     public async Task File_renamed_and_damaged_in_one_commit_keeps_its_resources()
     {
         var files = new Dictionary<string, byte[]> { ["a.yaml"] = Encoding.UTF8.GetBytes(Part("PrometheusRule", "shop")) };
-        var atWork = await RenderAsync(Read(files), null);
+        var active = await RenderAsync(Read(files), null);
 
-        Assert.Equal(atWork, await RenderAsync(Read(new() { ["b.yaml"] = [0xE4] }), atWork));
+        Assert.Equal(active, await RenderAsync(Read(new() { ["b.yaml"] = [0xE4] }), active));
     }
 
     [Fact]
     public async Task Last_known_good_monitor_follows_the_current_shard_count()
     {
         var files = new Dictionary<string, byte[]> { ["a.yaml"] = Encoding.UTF8.GetBytes(Part("ServiceMonitor", "shop")) };
-        var atWork = await RenderAsync(Read(files), null);
+        var active = await RenderAsync(Read(files), null);
         var expected = await RenderAsync(Read(files, $"{Main}\n  shards: 3"), null);
 
-        Assert.Equal(expected, await RenderAsync(Read(new() { ["a.yaml"] = [0xE4] }, $"{Main}\n  shards: 3"), atWork));
+        Assert.Equal(expected, await RenderAsync(Read(new() { ["a.yaml"] = [0xE4] }, $"{Main}\n  shards: 3"), active));
     }
 
     private static string Part(string kind, string name) =>
@@ -184,13 +184,13 @@ public sealed class UnreadFileTests
             )
         );
 
-    private static async Task<PrometheusFiles> RenderAsync(PrometheusDocument document, PrometheusFiles? atWork) =>
-        Assert.IsType<PrometheusFiles>((await RenderWholeAsync(document, atWork)).Files);
+    private static async Task<PrometheusFiles> RenderAsync(PrometheusDocument document, PrometheusFiles? active) =>
+        Assert.IsType<PrometheusFiles>((await RenderResultAsync(document, active)).Files);
 
-    private static async Task<RenderedFiles> RenderWholeAsync(PrometheusDocument document, PrometheusFiles? atWork)
+    private static async Task<RenderedFiles> RenderResultAsync(PrometheusDocument document, PrometheusFiles? active)
     {
         using var promtool = new PromtoolCheck("/there/is/none");
-        var live = new PrometheusLive { Cluster = document.Key, Confirmed = atWork };
+        var live = new PrometheusLive { Cluster = document.Key, Confirmed = active };
         var shards = (int)(document.Prometheus.Spec["shards"].WholeNumber ?? 1);
         return await new PrometheusAssembly(promtool, null).RenderAsync(document, shards, live, TestContext.Current.CancellationToken);
     }

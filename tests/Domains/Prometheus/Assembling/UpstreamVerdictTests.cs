@@ -57,16 +57,16 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
         {
             using var document = JsonDocument.Parse(await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken));
             var upstream = document.RootElement.TryGetProperty("error", out var error) ? error.GetString() : null;
-            var ours = await JudgeAsync(document.RootElement, promtool);
+            var actual = await ValidateAsync(document.RootElement, promtool);
             cases++;
-            var isMeant = Otherwise.TryGetValue(Path.GetFileNameWithoutExtension(file), out var why);
-            if (upstream is null == ours is null != isMeant)
+            var isMeant = Otherwise.TryGetValue(Path.GetFileNameWithoutExtension(file), out var reason);
+            if (upstream is null == actual is null != isMeant)
             {
                 same++;
             }
             else
             {
-                output.WriteLine($"{Path.GetFileName(file)}: upstream: {upstream ?? "taken"}; here: {ours ?? "taken"}; {why}");
+                output.WriteLine($"{Path.GetFileName(file)}: upstream: {upstream ?? "taken"}; here: {actual ?? "taken"}; {reason}");
             }
         }
 
@@ -75,13 +75,13 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
     }
 
     /// <summary>Returns the reason why the resource is skipped, or null if the resource is accepted.</summary>
-    private static async Task<string?> JudgeAsync(JsonElement root, PromtoolCheck promtool)
+    private static async Task<string?> ValidateAsync(JsonElement root, PromtoolCheck promtool)
     {
         var kind = root.GetProperty("kind").GetString();
         var item = root.GetProperty("object");
-        var space = Metadata(item, "namespace");
+        var namespaceName = Metadata(item, "namespace");
         var name = Metadata(item, "name");
-        var monitors = MonitorObject.None.Add($"{space}/{name}", new(space, name, new(item.GetProperty("spec").Clone())));
+        var monitors = MonitorObject.None.Add($"{namespaceName}/{name}", new(namespaceName, name, new(item.GetProperty("spec").Clone())));
         var input = new RenderingInput
         {
             Namespace = "test",
@@ -98,25 +98,25 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
             _ => input with { ScrapeConfigs = monitors },
         };
         var ledger = new PrometheusLedger(new("prometheus", input.Namespace, input.Name), confirmed: null, new(TimeProvider.System));
-        ledger.Add(new(kind!, new("monitor", space, name), "", ""), new(true, ""));
-        var (_, fault) = await ValidatedRendering.RenderAsync(
+        ledger.Add(new(kind!, new("monitor", namespaceName, name), "", ""), new(true, ""));
+        var (_, error) = await ValidatedRendering.RenderAsync(
             input,
             new Store(root.GetProperty("store")),
             ledger,
             promtool,
             TestContext.Current.CancellationToken
         );
-        Assert.True(fault is not ToolResult.Invalid || promtool.IsOlder(input.Version), $"{fault}");
-        return Assert.Single(ledger.Selection).Fault;
+        Assert.True(error is not ToolResult.Invalid || promtool.IsToolOlder(input.Version), $"{error}");
+        return Assert.Single(ledger.Selection).Error;
     }
 
     /// <summary>Adds the defaults that the API server would set, because the upstream tests run without an API server.</summary>
     private static JsonObject WithDefaults(JsonElement spec)
     {
-        var whole = JsonObject.Create(spec.Clone())!;
-        whole.TryAdd("scrapeInterval", "30s");
-        whole.TryAdd("evaluationInterval", "30s");
-        return whole;
+        var fullSpec = JsonObject.Create(spec.Clone())!;
+        fullSpec.TryAdd("scrapeInterval", "30s");
+        fullSpec.TryAdd("evaluationInterval", "30s");
+        return fullSpec;
     }
 
     private static string Metadata(JsonElement item, string field) => item.GetProperty("metadata").GetProperty(field).GetString()!;

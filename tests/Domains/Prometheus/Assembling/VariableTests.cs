@@ -44,7 +44,7 @@ public sealed class VariableTests
             ((string[])["region", "site", "limit", "prometheus_replica"]).Select(name => ((ConfigScalar)labels[name]!).Text)
         );
         Assert.Contains("https://metrics.example/hunter2", rendered.Files.Shards[0].Text, StringComparison.Ordinal);
-        Assert.DoesNotContain("hunter2", rendered.Files.Shown, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", rendered.Files.RedactedText, StringComparison.Ordinal);
     }
 
     [Fact]

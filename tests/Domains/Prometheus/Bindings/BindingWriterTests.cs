@@ -51,7 +51,7 @@ public sealed class BindingWriterTests
         var objects = new ClusterObjects(cache, [(MonitoringKind.InCluster[0], MonitoringKind.InCluster[0].Resource)], () => { });
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var running = cache.RunAsync(stop.Token);
-        using var hold = objects.Watch(takesFromCluster: null);
+        using var hold = objects.Watch(selectsFromCluster: null);
         await Eventually.TrueAsync(() => objects.Items.Any(), "the monitor", Token);
         var log = new KeptLog<BindingWriter>();
         var writer = new BindingWriter(connection.Client, objects, Leadership.Unconditional, TimeProvider.System, log);
@@ -71,7 +71,8 @@ public sealed class BindingWriterTests
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
-        Task WriteAsync() => writer.WriteAsync(Main, [new("ServiceMonitor default/web", "in the cluster", IsIn: true, "selected")], Token);
+        Task WriteAsync() =>
+            writer.WriteAsync(Main, [new("ServiceMonitor default/web", "in the cluster", IsIncluded: true, "selected")], Token);
 
         async Task<string> VersionAsync() =>
             (

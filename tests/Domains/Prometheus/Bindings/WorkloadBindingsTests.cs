@@ -10,12 +10,12 @@ public sealed class WorkloadBindingsTests
     private static readonly ClusterKey Main = new("prometheus", "monitoring", "main");
     private static readonly ClusterKey Other = new("prometheus", "monitoring", "other");
     private static readonly DateTimeOffset Then = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly SelectedObject Selected = new("ServiceMonitor shop/web", "in the cluster", IsIn: true, "selected");
+    private static readonly SelectedObject Selected = new("ServiceMonitor shop/web", "in the cluster", IsIncluded: true, "selected");
 
     [Fact]
     public void Binding_matches_the_prometheus_operator_format()
     {
-        var bindings = WorkloadBindings.Next(null, Main, Selected, 3, Then);
+        var bindings = WorkloadBindings.ComputeUpdate(null, Main, Selected, 3, Then);
 
         Assert.True(
             JsonNode.DeepEquals(
@@ -34,25 +34,25 @@ public sealed class WorkloadBindingsTests
     [Fact]
     public void Unchanged_binding_is_not_rewritten()
     {
-        var status = Status(WorkloadBindings.Next(null, Main, Selected, 3, Then)!);
+        var status = Status(WorkloadBindings.ComputeUpdate(null, Main, Selected, 3, Then)!);
 
-        Assert.Null(WorkloadBindings.Next(status, Main, Selected, 3, Then.AddDays(1)));
-        Assert.Null(WorkloadBindings.Next(status, Other, null, 3, Then.AddDays(1)));
+        Assert.Null(WorkloadBindings.ComputeUpdate(status, Main, Selected, 3, Then.AddDays(1)));
+        Assert.Null(WorkloadBindings.ComputeUpdate(status, Other, null, 3, Then.AddDays(1)));
     }
 
     [Fact]
     public void Rejected_resource_gets_a_condition_with_reason_and_transition_time()
     {
-        var status = Status(WorkloadBindings.Next(null, Main, Selected, 3, Then)!);
+        var status = Status(WorkloadBindings.ComputeUpdate(null, Main, Selected, 3, Then)!);
 
-        var edited = WorkloadBindings.Next(status, Main, Selected, 4, Then.AddDays(1))!;
-        var refused = WorkloadBindings.Next(
+        var edited = WorkloadBindings.ComputeUpdate(status, Main, Selected, 4, Then.AddDays(1))!;
+        var refused = WorkloadBindings.ComputeUpdate(
             Status(edited),
             Main,
             Selected with
             {
-                IsIn = false,
-                Fault = "no such key",
+                IsIncluded = false,
+                Error = "no such key",
             },
             4,
             Then.AddDays(2)
@@ -73,9 +73,15 @@ public sealed class WorkloadBindingsTests
     [Fact]
     public void Deselection_removes_only_the_binding_of_that_Prometheus()
     {
-        var both = WorkloadBindings.Next(Status(WorkloadBindings.Next(null, Main, Selected, 1, Then)!), Other, Selected, 1, Then)!;
+        var both = WorkloadBindings.ComputeUpdate(
+            Status(WorkloadBindings.ComputeUpdate(null, Main, Selected, 1, Then)!),
+            Other,
+            Selected,
+            1,
+            Then
+        )!;
 
-        var left = WorkloadBindings.Next(Status(both), Main, Selected with { IsIn = false }, 1, Then)!;
+        var left = WorkloadBindings.ComputeUpdate(Status(both), Main, Selected with { IsIncluded = false }, 1, Then)!;
 
         Assert.Equal("other", Assert.Single(left)!["name"]!.ToString());
     }

@@ -26,9 +26,9 @@ public sealed class HealthCanaryTests
     {
         var check = HealthCheck.Find(type)!;
 
-        var decision = PrometheusPlanner.Next(Changed, await HalfWayAsync(Passing(check), Failing(check)));
+        var decision = PrometheusPlanner.DecideNext(Changed, await HalfWayAsync(Passing(check), Failing(check)));
 
-        Assert.Equal("canary-worse", Assert.IsType<Decision<ServerStep>.Blocked>(decision).By.Rule);
+        Assert.Equal("canary-worse", Assert.IsType<Decision<ServerStep>.Blocked>(decision).Cause.Rule);
     }
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class HealthCanaryTests
     {
         var live = await HalfWayAsync(Passing(HealthCheck.Alerts), Failing(HealthCheck.Alerts, ProblemState.Unresolved));
 
-        var blocker = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(Changed, live)).By;
+        var blocker = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(Changed, live)).Cause;
 
         Assert.Contains(HealthCheck.Alerts.RecoveryHint!, blocker.Remediation, StringComparison.Ordinal);
         AssertRestarts(0, Desired(Change, HealthApproval.Compute(Changed.Source)), live);
@@ -60,7 +60,7 @@ public sealed class HealthCanaryTests
             new(HealthCheck.Scrapes, []) { IsObserved = isObserved, HasVerdict = hasVerdict }
         );
 
-        Assert.Equal("canary-worse", PrometheusPlanner.Next(Changed, live).Blocker?.Rule);
+        Assert.Equal("canary-worse", PrometheusPlanner.DecideNext(Changed, live).Blocker?.Rule);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class HealthCanaryTests
     {
         var live = await HalfWayAsync(Failing(HealthCheck.Rules, key: "other"), Failing(HealthCheck.Rules));
 
-        Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(Changed, live));
+        Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(Changed, live));
     }
 
     [Fact]
@@ -83,8 +83,8 @@ public sealed class HealthCanaryTests
     {
         var live = await HalfWayAsync(Passing(HealthCheck.Alerts), Failing(HealthCheck.Alerts, ProblemState.Suspected));
 
-        Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.Next(Changed, live));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Changed, Walk(Changed, live).End));
+        Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.DecideNext(Changed, live));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Changed, Walk(Changed, live).End));
     }
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class HealthCanaryTests
         var (end, steps) = Walk(Desired(spec), await blocked.SeenByAsync(Desired(spec)));
 
         Assert.Equal(1, steps.OfType<ServerStep.Restart>().First().Ordinal);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(spec), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(spec), end));
     }
 
     [Fact]
@@ -107,13 +107,13 @@ public sealed class HealthCanaryTests
 
         AssertRestarts(0, Desired(Change, HealthApproval.Compute(Changed.Source)), live);
         Assert.IsType<Decision<ServerStep>.Blocked>(
-            PrometheusPlanner.Next(Desired(Change, HealthApproval.Compute(Desired().Source)), live)
+            PrometheusPlanner.DecideNext(Desired(Change, HealthApproval.Compute(Desired().Source)), live)
         );
     }
 
     private static void AssertRestarts(int ordinal, PrometheusDesired desired, PrometheusLive live)
     {
-        var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(desired, live));
+        var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(desired, live));
         Assert.Equal(ordinal, Assert.IsType<PrometheusStep.RestartReplica>(act.Step).Ordinal);
     }
 
@@ -123,15 +123,17 @@ public sealed class HealthCanaryTests
         var live = await (await RunningAsync(Desired())).SeenByAsync(Changed);
         var model = new PrometheusModel(Changed, Hashes);
         while (
-            PrometheusPlanner.Next(Changed, live) is var next and not Decision<ServerStep>.Act { Step: ServerStep.Restart { Ordinal: 0 } }
+            PrometheusPlanner.DecideNext(Changed, live)
+                is var next
+                    and not Decision<ServerStep>.Act { Step: ServerStep.Restart { Ordinal: 0 } }
         )
         {
             Assert.True(next is Decision<ServerStep>.Act or Decision<ServerStep>.Progress, $"{next}");
             live = next is Decision<ServerStep>.Act { Step: var step } ? model.Apply(live, step) : model.Advance(live);
         }
 
-        return live.With(0, 0, replica => replica with { Made = DateTime.UnixEpoch })
-            .With(0, 1, replica => replica with { Made = DateTime.UnixEpoch.AddDays(1) })
+        return live.With(0, 0, replica => replica with { CreatedAt = DateTime.UnixEpoch })
+            .With(0, 1, replica => replica with { CreatedAt = DateTime.UnixEpoch.AddDays(1) })
             .WithHealth(0, 0, old)
             .WithHealth(0, 1, canary);
     }

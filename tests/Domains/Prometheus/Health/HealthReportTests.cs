@@ -38,14 +38,14 @@ public sealed class HealthReportTests
         Assert.Empty(await ListChecksAsync(Desired("replicas: 0")));
 
         static async Task<IEnumerable<HealthCheck>> ListChecksAsync(PrometheusDesired desired) =>
-            Report(desired, await RunningAsync(desired)).Checks.Select(one => one.Check);
+            Report(desired, await RunningAsync(desired)).Checks.Select(result => result.Check);
     }
 
     [Fact]
     public async Task Unresponsive_replica_makes_a_check_unknown_but_hides_no_failure()
     {
         var desired = Desired();
-        var live = (await RunningAsync(desired)).With(0, 1, replica => replica.Silent());
+        var live = (await RunningAsync(desired)).With(0, 1, replica => replica.AsUnresponsive());
 
         Assert.Equal(
             (null, "NotObserved"),
@@ -61,8 +61,8 @@ public sealed class HealthReportTests
 
         var report = Report(desired, await RunningAsync(desired));
 
-        Assert.Equal(Enumerable.Repeat("NotObserved", 4), report.Checks.Select(one => one.Condition.Reason));
-        Assert.All(report.Checks, one => Assert.Null(one.Condition.Status));
+        Assert.Equal(Enumerable.Repeat("NotObserved", 4), report.Checks.Select(result => result.Condition.Reason));
+        Assert.All(report.Checks, result => Assert.Null(result.Condition.Status));
     }
 
     [Theory]
@@ -90,7 +90,7 @@ public sealed class HealthReportTests
     }
 
     private static ClusterReport Report(PrometheusDesired desired, PrometheusLive live) =>
-        PrometheusReport.Create(desired, live, PrometheusPlanner.Next(desired, live), note: null);
+        PrometheusReport.Create(desired, live, PrometheusPlanner.DecideNext(desired, live), note: null);
 
     private static (bool? Status, string Reason) Find(ClusterReport report, string type) =>
         report.Conditions.Where(condition => condition.Type == type).Select(condition => (condition.Status, condition.Reason)).Single();

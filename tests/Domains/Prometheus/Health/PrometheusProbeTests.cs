@@ -35,7 +35,7 @@ public sealed class PrometheusProbeTests
 
     private static async Task<CheckSample> SampleAsync(string version, string state, int requests, int errors)
     {
-        Queue<string> answers = new([
+        Queue<string> responses = new([
             $$"""
             prometheus_notifications_latency_seconds_count{alertmanager="main"} {{requests}}
             prometheus_notifications_sent_total{alertmanager="main"} {{(requests * 64) - (version == "3.10.0" ? errors : 0)}}
@@ -44,8 +44,8 @@ public sealed class PrometheusProbeTests
             """,
             """{"status": "success", "data": {"activeAlertmanagers": [{"url": "main"}]}}""",
         ]);
-        await using var server = new ServerAnswers(async response =>
-            await response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes(answers.Dequeue()))
+        await using var server = new StubHttpServer(async response =>
+            await response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes(responses.Dequeue()))
         );
         using var endpoints = new PrometheusEndpoints(TimeProvider.System);
         using var group = JsonDocument.Parse($$"""{"rules": [{"health": "ok", "state": "{{state}}"}]}""");
@@ -57,6 +57,6 @@ public sealed class PrometheusProbeTests
         var probe = new PrometheusProbe(endpoints, isAgent: false);
         var sample = await probe.SampleAsync(new(server.Root, null), process, TestContext.Current.CancellationToken);
 
-        return Assert.Single(sample!.Checks, one => one.Check == HealthCheck.Alerts);
+        return Assert.Single(sample!.Checks, result => result.Check == HealthCheck.Alerts);
     }
 }

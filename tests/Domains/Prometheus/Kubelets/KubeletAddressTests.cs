@@ -36,11 +36,11 @@ public sealed class KubeletAddressTests
     [Fact]
     public void Nodes_keep_their_EndpointSlice_and_slices_respect_the_size_limit()
     {
-        var service = KubeletRendering.Service(new("kube-system", "kubelet"));
+        var service = KubeletRendering.RenderService(new("kube-system", "kubelet"));
         var addresses = Enumerable.Range(0, 1100).Select(index => Address(index)).Append(new("fd00::1", "six", "uid")).ToArray();
 
-        var before = KubeletRendering.Slices(service, [.. addresses], []);
-        var after = KubeletRendering.Slices(service, [.. addresses[100..], Address(2000)], before);
+        var before = KubeletRendering.RenderSlices(service, [.. addresses], []);
+        var after = KubeletRendering.RenderSlices(service, [.. addresses[100..], Address(2000)], before);
 
         Assert.Equal(
             ["kubelet-ipv4-0 512", "kubelet-ipv4-1 512", "kubelet-ipv4-2 76", "kubelet-ipv6-0 1"],

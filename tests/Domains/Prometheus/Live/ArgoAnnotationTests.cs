@@ -156,7 +156,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         var annotator = new ArgoAnnotator(_services with { Kubernetes = client }, _view, "prometheus");
         _running.Add(annotator.RunAsync(_stop.Token));
 
-        await Impersonation.RunAsync("team-a/deployer", () => Task.Run(() => annotator.Offer(Desired.Cluster, []), Token));
+        await Impersonation.RunAsync("team-a/deployer", () => Task.Run(() => annotator.EnqueueCluster(Desired.Cluster, []), Token));
         await Eventually.TrueAsync(() => _view.DisruptionBudgets.Objects.Values.All(IsProtected), "the last patch", Token);
 
         Assert.Equal(["team-a/deployer"], recorder.Accounts.Distinct());
@@ -166,10 +166,10 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
     [InlineData("Replace=true", "Replace=true,Prune=false,Delete=false")]
     [InlineData("Prune=confirm", "Prune=confirm,Delete=false")]
     [InlineData("Delete=false, Prune=false", "Delete=false, Prune=false")]
-    public void Existing_options_are_kept(string given, string expected)
+    public void Existing_options_are_kept(string existing, string expected)
     {
         var claim = new V1PersistentVolumeClaim { Metadata = new() };
-        claim.SetAnnotation(SyncOptions, given);
+        claim.SetAnnotation(SyncOptions, existing);
 
         Assert.Equal(expected, PruneProtection.Protect(claim).GetAnnotation(SyncOptions));
     }
@@ -181,7 +181,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         var applied = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
         var secret = new V1Secret { Metadata = new() { ManagedFields = [Entry("Apply", applied), Entry("Update", applied.AddDays(1))] } };
 
-        Assert.Equal(applied, SetReader.WrittenAt(secret));
+        Assert.Equal(applied, SetReader.GetLastApplyTime(secret));
 
         static V1ManagedFieldsEntry Entry(string operation, DateTime time) =>
             new()
@@ -196,12 +196,12 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         item.GetAnnotation(SyncOptions) == "Prune=false,Delete=false"
         && item.GetAnnotation("argocd.argoproj.io/compare-options") == "IgnoreExtraneous";
 
-    private static V1StatefulSet Render() => PrometheusRendering.StatefulSet(Desired, shard: 0, replicas: 2);
+    private static V1StatefulSet Render() => PrometheusRendering.RenderStatefulSet(Desired, shard: 0, replicas: 2);
 
     private void StartLoop()
     {
-        var control = _domain.Control(Desired.Cluster, () => { });
-        control.Desire(Desired.Document, new(Desired.Repository, Desired.Commit));
+        var control = _domain.CreateControl(Desired.Cluster, () => { });
+        control.SetDesired(Desired.Document, new(Desired.Repository, Desired.Commit));
         _running.Add(control.RunAsync(_stop.Token));
     }
 
@@ -220,9 +220,9 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         var objects = new OwnedObjects(client, _view, Leadership.Unconditional, TimeProvider.System);
         var files = (await PrometheusScene.Nothing(Desired).SeenByAsync(Desired)).Rendered.Files!;
         var set = Render();
-        await objects.ApplyAsync(objects.Kinds.Secrets, PrometheusRendering.Configuration(Desired, files, shard: 0), Token);
-        await objects.ApplyAsync(objects.Kinds.ConfigMaps, PrometheusRendering.Rules(Desired, files, index: 0), Token);
-        await objects.ApplyAsync(objects.Kinds.DisruptionBudgets, PrometheusRendering.DisruptionBudget(Desired, shard: 0), Token);
+        await objects.ApplyAsync(objects.Kinds.Secrets, PrometheusRendering.RenderConfiguration(Desired, files, shard: 0), Token);
+        await objects.ApplyAsync(objects.Kinds.ConfigMaps, PrometheusRendering.RenderRules(Desired, files, index: 0), Token);
+        await objects.ApplyAsync(objects.Kinds.DisruptionBudgets, PrometheusRendering.RenderDisruptionBudget(Desired, shard: 0), Token);
         await objects.ApplyAsync(objects.Kinds.StatefulSets, set, Token);
 
         var pod = new V1Pod { Metadata = set.Spec.Template.Metadata, Spec = set.Spec.Template.Spec };
@@ -264,8 +264,8 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
 
         public Denied? Admit(StepRequest step) => new(new BlockerRule("stopped"), "all changes are stopped", null);
 
-        public void Renew(ClusterKey cluster) { }
+        public void RenewSlot(ClusterKey cluster) { }
 
-        public void Release(ClusterKey cluster) { }
+        public void ReleaseSlot(ClusterKey cluster) { }
     }
 }

@@ -23,17 +23,17 @@ public sealed class BusyPrometheusTests
         var root = string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}/");
         using var server = new HttpListener { Prefixes = { root } };
         server.Start();
-        var answering = AnswerAsync(server, path => time.Advance(TimeSpan.FromSeconds(path == "/-/ready" ? first : each)));
+        var responding = RespondAsync(server, path => time.Advance(TimeSpan.FromSeconds(path == "/-/ready" ? first : each)));
         using var endpoints = new PrometheusEndpoints(time);
 
-        var process = await endpoints.StatusAsync(new(new Uri(root), CertificateFile: null), token);
+        var process = await endpoints.GetStatusAsync(new(new Uri(root), CertificateFile: null), token);
 
         Assert.Equal(isKnown, process is { Ready: true, Version: "3.5.3" });
         server.Stop();
-        await answering;
+        await responding;
     }
 
-    private static async Task AnswerAsync(HttpListener server, Action<string> wait)
+    private static async Task RespondAsync(HttpListener server, Action<string> wait)
     {
         try
         {

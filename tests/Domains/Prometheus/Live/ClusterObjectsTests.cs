@@ -33,8 +33,8 @@ public sealed class ClusterObjectsTests
         );
         using var stop = new CancellationTokenSource();
         var running = cache.RunAsync(stop.Token);
-        var hold = objects.Watch(takesFromCluster: null);
-        var watches = await AnswerListsAsync(
+        var hold = objects.Watch(selectsFromCluster: null);
+        var watches = await RespondToListsAsync(
             api,
             new()
             {
@@ -54,9 +54,9 @@ public sealed class ClusterObjectsTests
                 """,
             }
         );
-        await objects.WaitFreshAsync(takesFromCluster: null, Token);
+        await objects.WaitFreshAsync(selectsFromCluster: null, Token);
 
-        var now = objects.Now;
+        var now = objects.Current;
         Assert.Equal("shop", now.NamespaceLabels["apps"]["team"]);
         Assert.Equal(["words", "web"], now.Objects.Select(item => item.Key.Name));
         var web = (MonitoringDocument)now.Objects.Single(item => item.Key.Name == "web");
@@ -79,7 +79,7 @@ public sealed class ClusterObjectsTests
             now.Findings.Select(finding => (finding.Severity, finding.Subject!.Value.Name, finding.Field))
         );
         Assert.Equal("a", now.LabelsOfInvalid[new("servicemonitor", "apps", "broken")]["team"]);
-        Assert.Same(now, objects.Now);
+        Assert.Same(now, objects.Current);
 
         // A status update must not raise a change notification, which would trigger needless reconcile passes.
         var before = Volatile.Read(ref changes);
@@ -93,11 +93,11 @@ public sealed class ClusterObjectsTests
             );
         await Eventually.TrueAsync(() => objects.Items.Any(entry => entry.Item.Status is not null), "the status", Token);
         Assert.Equal(before, Volatile.Read(ref changes));
-        Assert.Same(now, objects.Now);
+        Assert.Same(now, objects.Current);
 
         await watches["servicemonitors"]
             .SendAsync("DELETED", """{"kind":"ServiceMonitor","metadata":{"name":"web","namespace":"apps","resourceVersion":"11"}}""");
-        await Eventually.TrueAsync(() => objects.Now.Objects is [{ Key.Name: "words" }], "gone with its object", Token);
+        await Eventually.TrueAsync(() => objects.Current.Objects is [{ Key.Name: "words" }], "gone with its object", Token);
         Assert.True(Volatile.Read(ref changes) > before);
 
         // Some time after the last user releases the watch, the cache closes the watches and drops the objects.
@@ -111,7 +111,7 @@ public sealed class ClusterObjectsTests
             "closed",
             Token
         );
-        Assert.Empty(objects.Now.Objects);
+        Assert.Empty(objects.Current.Objects);
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
@@ -120,7 +120,10 @@ public sealed class ClusterObjectsTests
     /// <summary>
     /// Responds to list requests until every kind is watched. A kind that is missing from <c>items</c> gets a 404 response.
     /// </summary>
-    private static async Task<Dictionary<string, ScriptedApi.Exchange>> AnswerListsAsync(ScriptedApi api, Dictionary<string, string> items)
+    private static async Task<Dictionary<string, ScriptedApi.Exchange>> RespondToListsAsync(
+        ScriptedApi api,
+        Dictionary<string, string> items
+    )
     {
         var watches = new Dictionary<string, ScriptedApi.Exchange>();
         var missing = 0;
@@ -134,12 +137,12 @@ public sealed class ClusterObjectsTests
             }
             else if (items.TryGetValue(kind, out var found))
             {
-                await exchange.AnswerAsync($$"""{"metadata":{"resourceVersion":"10"},"items":[{{found}}]}""");
+                await exchange.RespondAsync($$"""{"metadata":{"resourceVersion":"10"},"items":[{{found}}]}""");
             }
             else
             {
                 missing++;
-                await exchange.AnswerAsync("404 page not found\n", HttpStatusCode.NotFound);
+                await exchange.RespondAsync("404 page not found\n", HttpStatusCode.NotFound);
             }
         }
 

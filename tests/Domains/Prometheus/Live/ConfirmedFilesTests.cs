@@ -37,8 +37,8 @@ public sealed class ConfirmedFilesTests
         Assert.Equal(("0a", "global: {}", "PEM"), (files.Shards[0].Digest, files.Shards[0].Text, files.Shards[0].Assets["ca.crt"]));
         Assert.Equal(("0b", "groups: []"), (files.Rules[0].Digest, files.Rules[0].Files["shop-pay.yaml"]));
         Assert.Equal(new("0c", "scrape_configs: []"), Assert.Single(files.Jobs));
-        Assert.Null(files.Own);
-        Assert.Equal(new("0d", "no such file") { Template = "0e" }, ConfirmedFiles.Rejection(secret));
-        Assert.Equal(new("0f", "10"), ConfirmedFiles.Shown(secret)["prometheus-main-0"]);
+        Assert.Null(files.Settings);
+        Assert.Equal(new("0d", "no such file") { TemplateHash = "0e" }, ConfirmedFiles.ReadRejection(secret));
+        Assert.Equal(new("0f", "10"), ConfirmedFiles.ReadReportedDigests(secret)["prometheus-main-0"]);
     }
 }

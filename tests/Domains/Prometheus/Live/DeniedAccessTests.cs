@@ -20,7 +20,7 @@ public sealed class DeniedAccessTests
         await using var server = StartServer(first, later);
         using var endpoints = new PrometheusEndpoints(new FakeTimeProvider());
 
-        var denied = await Assert.ThrowsAsync<AccessDeniedException>(() => endpoints.StatusAsync(new(server.Root, null), Token));
+        var denied = await Assert.ThrowsAsync<AccessDeniedException>(() => endpoints.GetStatusAsync(new(server.Root, null), Token));
 
         Assert.Equal(expected, denied.Status);
     }
@@ -31,7 +31,7 @@ public sealed class DeniedAccessTests
         await using var server = StartServer(HttpStatusCode.ServiceUnavailable, HttpStatusCode.ServiceUnavailable);
         using var endpoints = new PrometheusEndpoints(new FakeTimeProvider());
 
-        Assert.Null(await endpoints.StatusAsync(new(server.Root, null), Token));
+        Assert.Null(await endpoints.GetStatusAsync(new(server.Root, null), Token));
     }
 
     [Fact]
@@ -40,10 +40,10 @@ public sealed class DeniedAccessTests
         await using var server = StartServer(HttpStatusCode.Forbidden, HttpStatusCode.Forbidden);
         using var endpoints = new PrometheusEndpoints(new FakeTimeProvider());
 
-        Assert.Null(await endpoints.TargetsAsync(new(server.Root, null), Token));
+        Assert.Null(await endpoints.CountTargetsAsync(new(server.Root, null), Token));
     }
 
-    private static ServerAnswers StartServer(HttpStatusCode first, HttpStatusCode later)
+    private static StubHttpServer StartServer(HttpStatusCode first, HttpStatusCode later)
     {
         var requests = 0;
         return new(response =>

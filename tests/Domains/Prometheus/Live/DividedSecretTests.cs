@@ -88,7 +88,7 @@ public sealed class DividedSecretTests
     }
 
     private IReadOnlyList<V1Secret> Divide(byte[] content) =>
-        ChunkedSecret.Divide(
+        ChunkedSecret.SplitEntry(
             new()
             {
                 Metadata = new()

@@ -22,9 +22,9 @@ public sealed class NodeSetTests
     {
         var labels = new Dictionary<string, string> { ["statefulset.kubernetes.io/pod-name"] = "prom-agent-edge-0" };
 
-        Assert.True(NodeSet.Has(new() { Metadata = new() { Name = "prom-agent-edge-24567" } }));
+        Assert.True(NodeSet.IsDaemonSetPod(new() { Metadata = new() { Name = "prom-agent-edge-24567" } }));
         Assert.False(
-            NodeSet.Has(
+            NodeSet.IsDaemonSetPod(
                 new()
                 {
                     Metadata = new() { Name = "prom-agent-edge-0", Labels = labels },

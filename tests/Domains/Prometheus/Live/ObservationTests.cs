@@ -26,15 +26,15 @@ public sealed class ObservationTests : IAsyncLifetime
     {
         _cluster = await ObservedCluster.StartAsync(_desired, Token);
         var converged = await RunningAsync(_desired);
-        await _cluster.CreateAsync(Objects(_desired.For(converged), converged), converged);
+        await _cluster.CreateAsync(Objects(_desired.AdjustTo(converged), converged), converged);
         foreach (var shard in converged.Shards)
         {
-            await _cluster.ApplyAsync(PrometheusRendering.Configuration(_desired, converged.Confirmed!, shard.Index));
+            await _cluster.ApplyAsync(PrometheusRendering.RenderConfiguration(_desired, converged.Confirmed!, shard.Index));
         }
 
         for (var index = 0; index < converged.Confirmed!.Rules.Length; index++)
         {
-            await _cluster.ApplyAsync(PrometheusRendering.Rules(_desired, converged.Confirmed, index));
+            await _cluster.ApplyAsync(PrometheusRendering.RenderRules(_desired, converged.Confirmed, index));
         }
     }
 
@@ -54,7 +54,7 @@ public sealed class ObservationTests : IAsyncLifetime
     [InlineData("alertmanager", false)]
     public async Task Foreign_budget_counts_only_if_it_selects_the_pods_of_the_Prometheus(string selected, bool counts)
     {
-        var neighbor = PrometheusRendering.StatefulSet(_desired, shard: 0, replicas: 1);
+        var neighbor = PrometheusRendering.RenderStatefulSet(_desired, shard: 0, replicas: 1);
         neighbor.Spec.Template.Metadata.Labels[ObjectLabels.Application] = "alertmanager";
         await _cluster.CreatePodAsync(neighbor, "alertmanager-main-0");
         await _cluster.CreateBudgetAsync(ObjectLabels.Application, selected);
@@ -69,7 +69,7 @@ public sealed class ObservationTests : IAsyncLifetime
 
         var live = await ObserveAsync(_desired);
 
-        Assert.Equal(2, live.Shard(1)?.Replicas.Length);
+        Assert.Equal(2, live.FindShard(1)?.Replicas.Length);
         Assert.Equal(["StatefulSet/prometheus-main-shard-1", "Secret/prometheus-main-shard-1"], ListDrifted(live));
         var steps = Walk(_desired, live).Steps;
         Assert.Contains(steps, step => step is ServerStep.ApplySet { Shard: 1, Replicas: 2 });
@@ -81,7 +81,7 @@ public sealed class ObservationTests : IAsyncLifetime
     {
         await _cluster.OrphanPodsAsync(_desired.Names, shard: 1);
 
-        Assert.Null((await ObserveAsync(Scraping("shards: 1"))).Shard(1));
+        Assert.Null((await ObserveAsync(Scraping("shards: 1"))).FindShard(1));
     }
 
     [Theory]
@@ -105,7 +105,7 @@ public sealed class ObservationTests : IAsyncLifetime
         var live = await ObserveAsync(_desired);
         var server = new AssumedServer("3.5.3", hasLoaded, TimeSpan.FromSeconds(readySeconds));
 
-        var process = (PrometheusProcess)Codec.Assume(server, new(_cluster.View, _desired), live, live.Shards[1], []);
+        var process = (PrometheusProcess)Codec.InferStatus(server, new(_cluster.View, _desired), live, live.Shards[1], []);
 
         Assert.Equal((hasLoaded ? live.Confirmed!.Shards[1].Digest : null, hasLoaded), (process.ConfigurationDigest, process.HasSettled));
     }
@@ -124,7 +124,7 @@ public sealed class ObservationTests : IAsyncLifetime
         var replicas = new ReplicaObserver(_cluster.View, endpoints, ObservedCluster.NoCertificates, TimeProvider.System);
         var observer = new ServerObserver<PrometheusLive>(_cluster.Client, _cluster.View, Codec, replicas, TimeProvider.System);
         var live = await (await observer.ObserveAsync(desired, Token)).SeenByAsync(desired);
-        var context = new PrometheusComparison(desired.For(live), live, Hashes);
+        var context = new PrometheusComparison(desired.AdjustTo(live), live, Hashes);
         return live with { Drifts = new PrometheusDrift(context, Objects(context.Desired, live), _cluster.View).Detect() };
     }
 
@@ -134,7 +134,7 @@ public sealed class ObservationTests : IAsyncLifetime
             async () =>
             {
                 var live = await ObserveAsync(_desired);
-                return (new PrometheusComparison(_desired.For(live), live, Hashes), Objects(_desired.For(live), live));
+                return (new PrometheusComparison(_desired.AdjustTo(live), live, Hashes), Objects(_desired.AdjustTo(live), live));
             }
         );
 }

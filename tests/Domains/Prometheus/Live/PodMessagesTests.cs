@@ -16,15 +16,15 @@ public sealed class PodMessagesTests
         "time=2026-12-21T14:59:15.467Z level=ERROR source=main.go:580 msg=\"Error loading config (--config.file=/a.yml)\" file=/a.yml "
         + "err=\"parsing YAML file /a.yml: yaml: unmarshal errors:\\n  line 1: field x not found in type config.plain\"";
 
-    private const string Said =
+    private const string ErrorOutput =
         "Error loading config (--config.file=/a.yml): parsing YAML file /a.yml: yaml: unmarshal errors:   line 1: field x "
         + "not found in type config.plain";
 
     [Theory]
-    [InlineData(Older, Said)]
+    [InlineData(Older, ErrorOutput)]
     [InlineData(
         "time=2026-12-21T14:59:15.1Z level=INFO msg=\"Starting\"\n" + Newer + "\ntime=2026-12-21T14:59:15.9Z level=INFO msg=bye",
-        Said
+        ErrorOutput
     )]
     [InlineData(
         "Error parsing command line arguments: unknown long flag '--nope'\nprometheus: error: unknown long flag '--nope'",
@@ -36,7 +36,7 @@ public sealed class PodMessagesTests
     )]
     [InlineData("2026/12/21 14:59:15 killed", "killed")]
     public void First_error_is_extracted_from_the_termination_message_without_its_timestamp(string words, string expected) =>
-        Assert.Equal(expected, PodMessages.ErrorIn(words));
+        Assert.Equal(expected, PodMessages.ExtractError(words));
 
     private const string WhenAllIsWell =
         "time=2026-12-21T14:59:15.1Z level=INFO source=main.go:1500 msg=\"Loading configuration file\" filename=/a.yml\n"
@@ -57,7 +57,7 @@ public sealed class PodMessagesTests
     public void Alertmanager_exit_is_a_rejection_only_if_the_configuration_caused_it(string words, bool isRefusal) =>
         Assert.Equal(
             isRefusal,
-            PodMessages.ConfigurationError(
+            PodMessages.FindConfigurationError(
                 new()
                 {
                     State = new()
@@ -70,14 +70,14 @@ public sealed class PodMessagesTests
         );
 
     [Theory]
-    [InlineData(2, Newer, Said)]
+    [InlineData(2, Newer, ErrorOutput)]
     [InlineData(137, WhenAllIsWell, null)]
     [InlineData(137, Newer, null)]
     [InlineData(1, WhenAllIsWell + "time=2026-12-21T14:59:20.1Z level=ERROR msg=\"Unable to start web listener\" err=\"in use\"", null)]
     public void Process_exit_is_a_rejection_only_if_the_configuration_caused_it(int exitCode, string words, string? expected) =>
         Assert.Equal(
             expected,
-            PodMessages.ConfigurationError(
+            PodMessages.FindConfigurationError(
                 new()
                 {
                     State = new()
@@ -111,7 +111,7 @@ public sealed class PodMessagesTests
             ),
             Reason(new() { Running = new() }, end),
         ];
-        Assert.Equal($"the process exited with code 1: {Said}", Assert.Single(crashing.Distinct()));
+        Assert.Equal($"the process exited with code 1: {ErrorOutput}", Assert.Single(crashing.Distinct()));
 
         string?[] pulling =
         [
@@ -145,10 +145,10 @@ public sealed class PodMessagesTests
         {
             var words = $"level=error msg=\"{new string('a', before - 1)} {quoted} is refused by this process, {new string('b', 100)}\"";
             var end = new V1ContainerStateTerminated { ExitCode = 1, Message = words };
-            var said = ConfigurationSecrets.MaskIn(Reason(new() { Terminated = end }, null)!, configuration);
+            var masked = ConfigurationSecrets.MaskMessage(Reason(new() { Terminated = end }, null)!, configuration);
 
-            Assert.EndsWith("…", said, StringComparison.Ordinal);
-            Assert.DoesNotContain("swo", said, StringComparison.Ordinal);
+            Assert.EndsWith("…", masked, StringComparison.Ordinal);
+            Assert.DoesNotContain("swo", masked, StringComparison.Ordinal);
         }
     }
 
@@ -160,7 +160,7 @@ public sealed class PodMessagesTests
             State = state,
             LastState = new() { Terminated = last },
         };
-        return PodMessages.NotReadyReason(
+        return PodMessages.FindNotReadyReason(
             new()
             {
                 Spec = new() { Containers = [new() { Name = "prometheus", Image = "prometheus:v9" }] },

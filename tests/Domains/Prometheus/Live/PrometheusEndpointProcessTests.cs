@@ -39,7 +39,7 @@ public sealed class PrometheusEndpointProcessTests
         // One of the two targets is unreachable. One of the two rules fails because its division matches duplicate series.
         var text = $"""
             global: {"{scrape_interval: 200ms, scrape_timeout: 200ms, evaluation_interval: 200ms}"}
-            rule_files: [{folder}/rules.yaml, {folder}/{PrometheusMarkers.Configuration(Digest, 3)}/*.yaml]
+            rule_files: [{folder}/rules.yaml, {folder}/{PrometheusMarkers.FormatConfiguration(Digest, 3)}/*.yaml]
             scrape_configs:
             - job_name: itself
               params: {"{copied: ['" + Copied + "']}"}
@@ -79,8 +79,8 @@ public sealed class PrometheusEndpointProcessTests
             await Eventually.SucceedsAsync(
                 async () =>
                 {
-                    server = await endpoints.StatusAsync(root, cancellationToken);
-                    targets = await endpoints.TargetsAsync(root, cancellationToken);
+                    server = await endpoints.GetStatusAsync(root, cancellationToken);
+                    targets = await endpoints.CountTargetsAsync(root, cancellationToken);
                     Assert.Equal(
                         (new ScrapedTargets(2, 1), 1),
                         (targets, server?.Work.UnhealthyRules.Count(rule => rule.Error is not null))
@@ -99,11 +99,11 @@ public sealed class PrometheusEndpointProcessTests
 
             await File.WriteAllTextAsync(configuration, text + "\nno_such_section: true\n", cancellationToken);
             Assert.Contains("no_such_section", await endpoints.ReloadAsync(root, cancellationToken), StringComparison.Ordinal);
-            Assert.False((await endpoints.StatusAsync(root, cancellationToken))!.ReloadSucceeded);
+            Assert.False((await endpoints.GetStatusAsync(root, cancellationToken))!.ReloadSucceeded);
 
             await File.WriteAllTextAsync(configuration, text.Replace("-of-3", "", StringComparison.Ordinal), cancellationToken);
             Assert.Null(await endpoints.ReloadAsync(root, cancellationToken));
-            server = await endpoints.StatusAsync(root, cancellationToken);
+            server = await endpoints.GetStatusAsync(root, cancellationToken);
             Assert.Equal((Digest, 0, true), (server!.ConfigurationDigest, server.ScrapingShards, server.ReloadSucceeded));
 
             // A configuration without a marker comes from prometheus-operator. Prometheus may fold the long name across lines.
@@ -111,7 +111,7 @@ public sealed class PrometheusEndpointProcessTests
             var foreign = $"rule_files: [{folder}/rules.yaml]\nscrape_configs: [{{job_name: \"{name}\"}}, {{job_name: \"two\\nlines\"}}]";
             await File.WriteAllTextAsync(configuration, foreign, cancellationToken);
             Assert.Null(await endpoints.ReloadAsync(root, cancellationToken));
-            var items = (await endpoints.StatusAsync(root, cancellationToken))!.Items;
+            var items = (await endpoints.GetStatusAsync(root, cancellationToken))!.Items;
             Assert.Equal([name, "two\nlines", "rules"], items.Select(item => item.Name));
             Assert.Equal(["test:good", "test:bad"], items[2].Rules);
         }
@@ -156,8 +156,8 @@ public sealed class PrometheusEndpointProcessTests
                 ])
             },
         };
-        ConfigurationMark.AddTo(configuration, Digest, scraping: 2, isAgent: true);
-        var text = PrometheusMarkers.Write(ConfigWriter.Write(configuration), Digest, "5");
+        ConfigurationMark.AddTo(configuration, Digest, scrapingShards: 2, isAgent: true);
+        var text = PrometheusMarkers.WithGeneration(ConfigWriter.Write(configuration), Digest, "5");
         await File.WriteAllTextAsync(Path.Combine(folder, "prometheus.yaml"), text, cancellationToken);
         using var process = Process.Start(
             new ProcessStartInfo(
@@ -179,13 +179,13 @@ public sealed class PrometheusEndpointProcessTests
             await Eventually.SucceedsAsync(
                 async () =>
                 {
-                    targets = await endpoints.TargetsAsync(root, cancellationToken);
+                    targets = await endpoints.CountTargetsAsync(root, cancellationToken);
                     Assert.Equal(new ScrapedTargets(2, 1), targets);
                 },
                 () => $"{targets}",
                 cancellationToken
             );
-            var server = await endpoints.StatusAsync(root, cancellationToken);
+            var server = await endpoints.GetStatusAsync(root, cancellationToken);
 
             Assert.Equal(
                 (true, true, 2, $"{Digest} 5"),
@@ -257,7 +257,7 @@ public sealed class PrometheusEndpointProcessTests
             await Eventually.SucceedsAsync(
                 async () =>
                 {
-                    history = await endpoints.HistoryAsync(new(new($"http://127.0.0.1:{port}/"), null), cancellationToken);
+                    history = await endpoints.GetHistoryAsync(new(new($"http://127.0.0.1:{port}/"), null), cancellationToken);
                     Assert.NotNull(history);
                 },
                 () => "no history",

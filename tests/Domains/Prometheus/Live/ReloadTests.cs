@@ -41,16 +41,16 @@ public sealed class ReloadTests : IAsyncLifetime
     [Fact]
     public async Task Slow_reload_is_requested_once_and_its_rejection_is_recorded()
     {
-        var answer = new TaskCompletionSource<string?>();
-        _server.Answer = answer.Task;
-        for (var waited = TimeSpan.Zero; waited < TimeSpan.FromMinutes(5); waited += PendingReloads.LongestWait)
+        var response = new TaskCompletionSource<string?>();
+        _server.Response = response.Task;
+        for (var waited = TimeSpan.Zero; waited < TimeSpan.FromMinutes(5); waited += PendingReloads.MaxWait)
         {
             var step = ReloadAsync(0, "slow");
-            _time.Advance(PendingReloads.LongestWait);
+            _time.Advance(PendingReloads.MaxWait);
             Assert.IsType<StepOutcome.NotYet>(await step);
         }
 
-        answer.SetResult(Words);
+        response.SetResult(Words);
 
         Assert.IsType<StepOutcome.Done>(await ReloadAsync(0, "slow"));
         Assert.Equal(1, _server.Requests);
@@ -60,14 +60,14 @@ public sealed class ReloadTests : IAsyncLifetime
     [Fact]
     public async Task Late_rejection_is_not_attributed_to_newer_files()
     {
-        var answer = new TaskCompletionSource<string?>();
-        _server.Answer = answer.Task;
+        var response = new TaskCompletionSource<string?>();
+        _server.Response = response.Task;
         var step = ReloadAsync(0, "slow");
-        _time.Advance(PendingReloads.LongestWait);
+        _time.Advance(PendingReloads.MaxWait);
         await step;
-        answer.SetResult(Words);
+        response.SetResult(Words);
 
-        _server.Answer = Task.FromResult<string?>(null);
+        _server.Response = Task.FromResult<string?>(null);
         await ReloadAsync(0, "newer");
 
         Assert.Equal(2, _server.Requests);
@@ -98,11 +98,11 @@ public sealed class ReloadTests : IAsyncLifetime
     public async Task Rejection_counts_immediately_if_the_error_differs_or_follows_a_success()
     {
         await ReloadAsync(0, "bad");
-        _server.Answer = Task.FromResult<string?>("no such file");
+        _server.Response = Task.FromResult<string?>("no such file");
         await ReloadAsync(0, "worse");
-        _server.Answer = Task.FromResult<string?>(null);
+        _server.Response = Task.FromResult<string?>(null);
         await ReloadAsync(0, "good");
-        _server.Answer = Task.FromResult<string?>("no such file");
+        _server.Response = Task.FromResult<string?>("no such file");
         await ReloadAsync(0, "bad again");
 
         Assert.Equal(["bad", "worse", "bad again"], _server.Refusals.Select(refusal => refusal.Digest));
@@ -115,7 +115,7 @@ public sealed class ReloadTests : IAsyncLifetime
     [InlineData(true, 124, 1)]
     public async Task Reloads_back_off_while_the_files_have_not_arrived(bool mayMountUnsafeFiles, int seconds, int reloads)
     {
-        _server.Answer = Task.FromResult<string?>(null);
+        _server.Response = Task.FromResult<string?>(null);
         var end = _time.GetUtcNow().AddSeconds(seconds);
         while (_time.GetUtcNow() < end + TimeSpan.FromSeconds(1))
         {
@@ -130,13 +130,13 @@ public sealed class ReloadTests : IAsyncLifetime
     public async Task Reload_annotates_the_pod_once_without_causing_drift()
     {
         var token = TestContext.Current.CancellationToken;
-        var set = Objects.StatefulSet(0, 2);
-        var pod = ObjectDrift.PodOf(set, "prometheus-main-0");
+        var set = Objects.RenderStatefulSet(0, 2);
+        var pod = ObjectDrift.CreateExpectedPod(set, "prometheus-main-0");
         pod.Spec = new() { Containers = [new() { Name = "prometheus", Image = "prometheus" }] };
         await _cluster.Client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = "monitoring" } }, cancellationToken: token);
         await _cluster.Objects.ApplyAsync(_cluster.Objects.Kinds.Pods, pod, token);
         var before = await ReadAsync();
-        _server.Answer = Task.FromResult<string?>(null);
+        _server.Response = Task.FromResult<string?>(null);
 
         await ReloadAsync(0, "new");
         var after = await ReadAsync();
@@ -150,7 +150,7 @@ public sealed class ReloadTests : IAsyncLifetime
         Task<V1Pod> ReadAsync() => _cluster.Objects.Kinds.Pods.ReadAsync(new("monitoring", "prometheus-main-0"), token);
 
         IEnumerable<string> ListDrift(V1Pod live) =>
-            ObjectDrift.Compare(ObjectDrift.PodOf(set, "prometheus-main-0"), live).Select(fact => fact.Path);
+            ObjectDrift.Compare(ObjectDrift.CreateExpectedPod(set, "prometheus-main-0"), live).Select(fact => fact.Path);
     }
 
     private Task<StepOutcome> ReloadAsync(int ordinal, string digest, bool mayMountUnsafeFiles = false) =>
@@ -182,22 +182,22 @@ public sealed class ReloadTests : IAsyncLifetime
     /// <summary>A fake server that returns the configured result for each reload and reports no status.</summary>
     private sealed class Server : IServerAccess
     {
-        public Task<string?> Answer { get; set; } = Task.FromResult<string?>(Words);
+        public Task<string?> Response { get; set; } = Task.FromResult<string?>(Words);
 
         public int Requests { get; private set; }
 
         public List<ReloadError> Refusals { get; } = [];
 
-        public Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        public Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
             Task.FromResult<ServerLive?>(null);
 
         public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken)
         {
             Requests++;
-            return Answer.WaitAsync(cancellationToken);
+            return Response.WaitAsync(cancellationToken);
         }
 
-        public void Note(string podUid, ReloadError? refusal)
+        public void RecordReloadResult(string podUid, ReloadError? refusal)
         {
             if (refusal is not null)
             {

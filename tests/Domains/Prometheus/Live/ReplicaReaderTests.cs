@@ -19,7 +19,7 @@ public sealed class ReplicaReaderTests
 {
     [Theory]
     [InlineData(true, false, null, true, Availability.Serving, "container thanos-sidecar: CrashLoopBackOff")]
-    [InlineData(true, false, null, false, Availability.Silent, "container thanos-sidecar: CrashLoopBackOff")]
+    [InlineData(true, false, null, false, Availability.Unresponsive, "container thanos-sidecar: CrashLoopBackOff")]
     [InlineData(false, true, null, true, Availability.Serving, null)]
     [InlineData(false, true, null, false, Availability.Down, null)]
     [InlineData(true, true, "ReadinessGatesNotReady", true, Availability.Serving, null)]
@@ -28,17 +28,17 @@ public sealed class ReplicaReaderTests
         bool isReady,
         bool isSidecarReady,
         string? gate,
-        bool answers,
+        bool responds,
         Availability expected,
         string? reason
     )
     {
-        var replica = await ReadAsync(Pod(isReady, isSidecarReady, gate), answers);
+        var replica = await ReadAsync(Pod(isReady, isSidecarReady, gate), responds);
 
-        Assert.Equal(expected, ProcessComparison.StateOf(replica));
+        Assert.Equal(expected, ProcessComparison.GetAvailability(replica));
         Assert.Equal(reason, replica.NotReadyReason);
         Assert.False(ProcessComparison.IsReady(replica));
-        Assert.Equal(isReady && isSidecarReady && gate is null, replica.IsNodeSilent);
+        Assert.Equal(isReady && isSidecarReady && gate is null, replica.IsNodeUnresponsive);
     }
 
     [Fact]
@@ -49,30 +49,30 @@ public sealed class ReplicaReaderTests
         pod.Status.InitContainerStatuses = [new() { Name = "setup" }, new() { Name = "proxy" }];
         pod.Status.ContainerStatuses.RemoveAt(1);
 
-        Assert.Equal("container proxy: not ready", (await ReadAsync(pod, answers: true)).NotReadyReason);
+        Assert.Equal("container proxy: not ready", (await ReadAsync(pod, responds: true)).NotReadyReason);
     }
 
     [Theory]
     [InlineData(4, true)]
     [InlineData(5, false)]
-    public async Task Reload_error_expires_so_that_the_reload_is_repeated(int minutes, bool isRemembered)
+    public async Task Reload_error_expires_so_that_the_reload_is_repeated(int minutes, bool isCached)
     {
-        var replica = await ReadAsync(Pod(isReady: true, isSidecarReady: true, gate: null), answers: true, TimeSpan.FromMinutes(minutes));
+        var replica = await ReadAsync(Pod(isReady: true, isSidecarReady: true, gate: null), responds: true, TimeSpan.FromMinutes(minutes));
 
-        Assert.Equal(isRemembered, replica.Refusal is not null);
+        Assert.Equal(isCached, replica.Refusal is not null);
     }
 
-    private static async Task<ReplicaLive> ReadAsync(V1Pod pod, bool answers, TimeSpan? refusedAgo = null)
+    private static async Task<ReplicaLive> ReadAsync(V1Pod pod, bool responds, TimeSpan? refusedAgo = null)
     {
         var time = new FakeTimeProvider();
         var token = TestContext.Current.CancellationToken;
         var desired = Desired();
         await using var edits = await HandEdits.StartAsync(desired.Owner, token);
         var process = new PrometheusProcess("3.5.3", Ready: true, null, ImmutableSortedSet<string>.Empty, ReloadSucceeded: true, 0);
-        var reader = new Reader(edits.View, answers ? process : null, time);
+        var reader = new Reader(edits.View, responds ? process : null, time);
         if (refusedAgo is { } age)
         {
-            reader.Note(pod.Metadata.Uid, new("digest", "error"));
+            reader.RecordReloadResult(pod.Metadata.Uid, new("digest", "error"));
             time.Advance(age);
         }
 
@@ -130,7 +130,8 @@ public sealed class ReplicaReaderTests
             time
         )
     {
-        public override Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) => Task.FromResult(status);
+        public override Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
+            Task.FromResult(status);
 
         public override Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
             throw new NotSupportedException("An observation must not reload a server");

@@ -23,8 +23,8 @@ public sealed class ShardSetsTests
         };
         var first = Set("prometheus-main", "main");
 
-        Assert.Equal(indexes, ShardSets.ByShard(desired, [first, Set("prometheus-main-shard-1", "main-shard-1")]).Keys);
-        Assert.Equal(indexes, ShardSets.ByShard(desired, [first, Set("prometheus-main-shard-1", cluster: null, upstream)]).Keys);
+        Assert.Equal(indexes, ShardSets.IndexByShard(desired, [first, Set("prometheus-main-shard-1", "main-shard-1")]).Keys);
+        Assert.Equal(indexes, ShardSets.IndexByShard(desired, [first, Set("prometheus-main-shard-1", cluster: null, upstream)]).Keys);
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class ShardSetsTests
     {
         var desired = PrometheusScene.Desired("shards: 1");
 
-        var sets = ShardSets.ByShard(desired, [Set("prometheus-main-shard-1", "main"), Set("prometheus-main-shard-2", cluster: null)]);
+        var sets = ShardSets.IndexByShard(desired, [Set("prometheus-main-shard-1", "main"), Set("prometheus-main-shard-2", cluster: null)]);
 
         Assert.Equal([1, 2], sets.Keys);
     }

@@ -15,23 +15,23 @@ public sealed class ShownFilesTests(ITestOutputHelper output)
     [Fact]
     public void Digest_changes_with_rules_and_configuration_but_not_with_evaluation_time()
     {
-        var digest = ReportedFilesDigest.DigestOf(Configuration, Groups("up == 0", "2026-01-01"));
+        var digest = ReportedFilesDigest.Compute(Configuration, Groups("up == 0", "2026-01-01"));
 
-        Assert.Equal(digest, ReportedFilesDigest.DigestOf(Configuration, Groups("up == 0", "2026-01-02")));
-        Assert.NotEqual(digest, ReportedFilesDigest.DigestOf(Configuration, Groups("up == 1", "2026-01-01")));
-        Assert.NotEqual(digest, ReportedFilesDigest.DigestOf(Json(new { yaml = "" }), Groups("up == 0", "2026-01-01")));
+        Assert.Equal(digest, ReportedFilesDigest.Compute(Configuration, Groups("up == 0", "2026-01-02")));
+        Assert.NotEqual(digest, ReportedFilesDigest.Compute(Configuration, Groups("up == 1", "2026-01-01")));
+        Assert.NotEqual(digest, ReportedFilesDigest.Compute(Json(new { yaml = "" }), Groups("up == 0", "2026-01-01")));
 
         var groups = Groups("up == 0", "2026-01-01");
-        var begun = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         for (var turn = 0; turn < 20; turn++)
         {
-            ReportedFilesDigest.DigestOf(Configuration, groups);
+            ReportedFilesDigest.Compute(Configuration, groups);
         }
 
         output.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Rules} rules and a MiB of configuration: {Stopwatch.GetElapsedTime(begun).TotalMilliseconds / 20:F1} ms"
+                $"{Rules} rules and a MiB of configuration: {Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds / 20:F1} ms"
             )
         );
     }

@@ -33,7 +33,7 @@ public sealed class WebTlsProcessTests
         await PutAsync(first);
         await File.WriteAllTextAsync(Path.Combine(folder, "prometheus.yaml"), "global: {}\n", cancellationToken);
         var web = PrometheusServer
-            .Web(
+            .RenderWebConfig(
                 Desired(
                     "web: {tlsConfig: {cert: {secret: {name: shop-tls, key: tls.crt}}, keySecret: {name: shop-tls, key: tls.key}, "
                         + "minVersion: TLS12, curvePreferences: [X25519, CurveP256]}, "
@@ -66,7 +66,7 @@ public sealed class WebTlsProcessTests
             var certificates = new ServerCertificates((_, file, _) => Task.FromResult(file == Certificate ? known.Certificate : null));
             using var endpoints = new PrometheusEndpoints(TimeProvider.System);
             await Eventually.SucceedsAsync(
-                async () => Assert.True((await endpoints.StatusAsync(await AddressAsync(), cancellationToken))?.Ready),
+                async () => Assert.True((await endpoints.GetStatusAsync(await AddressAsync(), cancellationToken))?.Ready),
                 () => "no answer over HTTPS",
                 cancellationToken
             );
@@ -74,27 +74,27 @@ public sealed class WebTlsProcessTests
 
             // The Secret is renewed first, and the kubelet delivers the new certificate to the pod later.
             known = second;
-            Assert.NotNull(await AskAnewAsync());
+            Assert.NotNull(await QueryAgainAsync());
             await PutAsync(second);
-            Assert.NotNull(await AskAnewAsync());
+            Assert.NotNull(await QueryAgainAsync());
             Assert.False(process.HasExited);
 
             // The operator rejects a certificate that never appeared in the Secret.
             await PutAsync(Pair());
-            Assert.Null(await AskAnewAsync());
+            Assert.Null(await QueryAgainAsync());
 
             Task<ServerAddress> AddressAsync() =>
                 certificates.WithTrustAsync(
                     "monitoring",
-                    new(new($"https://127.0.0.1:{port}/"), $"{PrometheusServer.WebFolder}/{Certificate.PathAs(MountedEntry.Certificate)}"),
+                    new(new($"https://127.0.0.1:{port}/"), $"{PrometheusServer.WebFolder}/{Certificate.GetPath(MountedEntry.Certificate)}"),
                     cancellationToken
                 );
 
             // Open a new connection, because an existing connection does not verify the certificate again.
-            async Task<PrometheusProcess?> AskAnewAsync()
+            async Task<PrometheusProcess?> QueryAgainAsync()
             {
                 using var anew = new PrometheusEndpoints(TimeProvider.System);
-                return await anew.StatusAsync(await AddressAsync(), cancellationToken);
+                return await anew.GetStatusAsync(await AddressAsync(), cancellationToken);
             }
         }
         finally
@@ -111,7 +111,7 @@ public sealed class WebTlsProcessTests
                     [("cert", "tls.crt", pair.Certificate), ("key", "tls.key", pair.Key)]
             )
             {
-                var file = Path.Combine(folder, new MountedEntry(IsSecret: true, "shop-tls", key).PathAs(role));
+                var file = Path.Combine(folder, new MountedEntry(IsSecret: true, "shop-tls", key).GetPath(role));
                 Directory.CreateDirectory(Path.GetDirectoryName(file)!);
                 await File.WriteAllTextAsync(file, text, cancellationToken);
             }

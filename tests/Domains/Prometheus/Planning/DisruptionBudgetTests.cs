@@ -21,12 +21,14 @@ public sealed class DisruptionBudgetTests
     {
         var desired = Desired("shards: 2");
 
-        var budget = PrometheusRendering.DisruptionBudget(desired, shard: 1).Spec;
+        var budget = PrometheusRendering.RenderDisruptionBudget(desired, shard: 1).Spec;
 
         Assert.Equal("1", budget.MaxUnavailable.Value);
         Assert.Equal([false, true], Enumerable.Range(0, 2).Select(Covers));
 
         bool Covers(int shard) =>
-            budget.Selector.MatchLabels.All(PrometheusRendering.StatefulSet(desired, shard, 2).Spec.Template.Metadata.Labels.Contains);
+            budget.Selector.MatchLabels.All(
+                PrometheusRendering.RenderStatefulSet(desired, shard, 2).Spec.Template.Metadata.Labels.Contains
+            );
     }
 }

@@ -25,7 +25,7 @@ public sealed class EditedFilesTests
             [typeof(ServerStep.RevertDrift), typeof(ServerStep.Reload), typeof(ServerStep.Reload)],
             steps.Select(step => step.GetType())
         );
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
     }
 
     /// <summary>
@@ -38,19 +38,19 @@ public sealed class EditedFilesTests
         var running = (await RunningAsync(desired)).With(0, 0, Showing("as written")).With(0, 1, Showing("as written"));
         var (known, first) = Walk(desired, running);
         Assert.IsType<ServerStep.Confirm>(Assert.Single(first));
-        Assert.Equal(["prometheus-main-0", "prometheus-main-1"], known.Shown.Keys);
+        Assert.Equal(["prometheus-main-0", "prometheus-main-1"], known.ReportedDigests.Keys);
 
         var (end, steps) = Walk(desired, known.With(0, 1, Showing("an edit")));
 
         Assert.Equal(PublishReason.EditLoaded, Assert.IsType<ServerStep.Publish>(steps[0]).Reason);
         Assert.Equal(2, steps.Count(step => step is ServerStep.Reload));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
 
         // A different Prometheus release reports the same files in a different format.
         var other = known.With(
             0,
             1,
-            replica => replica with { Server = replica.Process()! with { Version = "3.99.0", Shown = "other words" } }
+            replica => replica with { Server = replica.GetProcess()! with { Version = "3.99.0", ReportedDigest = "other words" } }
         );
         Assert.DoesNotContain(Walk(desired, other).Steps, step => step is ServerStep.Publish);
     }
@@ -61,8 +61,8 @@ public sealed class EditedFilesTests
         var desired = Desired("ruleSelector: {}");
         var files = (await Nothing(desired).SeenByAsync(desired)).Rendered.Files!;
 
-        var first = PrometheusRendering.Configuration(desired, files, 0);
-        var again = PrometheusRendering.Configuration(desired, files, 0, "1a2b");
+        var first = PrometheusRendering.RenderConfiguration(desired, files, 0);
+        var again = PrometheusRendering.RenderConfiguration(desired, files, 0, "1a2b");
         Assert.Equal("- /etc/prometheus/rules/gitops-operator-generation-1a2b/*.yaml", Added(Text(first), Text(again)).Trim());
         Assert.DoesNotContain(PrometheusLimits.GenerationAnnotation, first.Metadata.Annotations.Keys);
         Assert.Equal("1a2b", again.Metadata.Annotations[PrometheusLimits.GenerationAnnotation]);
@@ -71,8 +71,8 @@ public sealed class EditedFilesTests
         Assert.Equal(
             $"{PrometheusMarkers.GenerationLabel}: \"1a2b\"",
             Added(
-                    PrometheusRendering.Rules(desired, files, 0).Data[marker],
-                    PrometheusRendering.Rules(desired, files, 0, "1a2b").Data[marker]
+                    PrometheusRendering.RenderRules(desired, files, 0).Data[marker],
+                    PrometheusRendering.RenderRules(desired, files, 0, "1a2b").Data[marker]
                 )
                 .Trim()
         );
@@ -84,5 +84,5 @@ public sealed class EditedFilesTests
     }
 
     private static Func<ReplicaLive, ReplicaLive> Showing(string words) =>
-        replica => replica with { Server = replica.Process()! with { Shown = words } };
+        replica => replica with { Server = replica.GetProcess()! with { ReportedDigest = words } };
 }

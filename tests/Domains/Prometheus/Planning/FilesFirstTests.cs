@@ -32,7 +32,7 @@ public sealed class FilesFirstTests
 
         Assert.All(
             end.Shards[0].Replicas,
-            replica => Assert.Equal(end.Shards[0].ConfigurationDigest, replica.Process()!.ConfigurationDigest)
+            replica => Assert.Equal(end.Shards[0].ConfigurationDigest, replica.GetProcess()!.ConfigurationDigest)
         );
         Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
@@ -48,10 +48,10 @@ public sealed class FilesFirstTests
 
         var (end, _) = FollowFiles(faulty, await SeenWithAsync(live, faulty, secret: null));
 
-        Assert.Equal("rendering-refused", PrometheusPlanner.Next(faulty, end).Blocker?.Rule);
+        Assert.Equal("rendering-refused", PrometheusPlanner.DecideNext(faulty, end).Blocker?.Rule);
         Assert.Contains("record: b2", end.Confirmed!.Rules[0].Files["monitoring-pay.yaml"], StringComparison.Ordinal);
         Assert.Equal(live.Confirmed!.Shards[0].Digest, end.Confirmed.Shards[0].Digest);
-        Assert.All(end.Shards[0].Replicas, replica => Assert.True(replica.Process()!.RuleMarks.SetEquals(end.RuleMarks)));
+        Assert.All(end.Shards[0].Replicas, replica => Assert.True(replica.GetProcess()!.RuleMarks.SetEquals(end.RuleMarks)));
     }
 
     /// <summary>The test simulates an operator restart between the changes, so only the stored state is available.</summary>
@@ -63,15 +63,15 @@ public sealed class FilesFirstTests
         var desired = Desired($"{own}\n{Selecting}");
         var before = desired with { Document = desired.Document with { Objects = [] } };
         var (live, _) = Walk(before, await SeenWithAsync(Nothing(before), before, value));
-        var stored = ConfirmedFiles.Data(live.Confirmed, null, live.Shown);
+        var stored = ConfirmedFiles.CreateSecretData(live.Confirmed, null, live.ReportedDigests);
         live = live with { Confirmed = ConfirmedFiles.Read(new() { Data = stored }, _ => null) };
 
         var (end, _) = FollowFiles(desired, await SeenWithAsync(live, desired, later));
 
-        Assert.Equal("rendering-refused", PrometheusPlanner.Next(desired, await SeenWithAsync(end, desired, later)).Blocker?.Rule);
+        Assert.Equal("rendering-refused", PrometheusPlanner.DecideNext(desired, await SeenWithAsync(end, desired, later)).Blocker?.Rule);
         Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
         Assert.Contains("hidden", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
-        Assert.DoesNotContain("hidden", end.Confirmed.Shown, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", end.Confirmed.RedactedText, StringComparison.Ordinal);
     }
 
     private static async Task<PrometheusLive> SeenWithAsync(PrometheusLive live, PrometheusDesired desired, string? secret)
@@ -91,11 +91,11 @@ public sealed class FilesFirstTests
 
         var (end, _) = FollowFiles(desired, live);
 
-        Assert.IsType<ServerStep.Begin>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(desired, end)).Step);
+        Assert.IsType<ServerStep.Begin>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(desired, end)).Step);
         Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
         Assert.All(
             end.Shards[0].Replicas,
-            replica => Assert.Equal(end.Shards[0].ConfigurationDigest, replica.Process()!.ConfigurationDigest)
+            replica => Assert.Equal(end.Shards[0].ConfigurationDigest, replica.GetProcess()!.ConfigurationDigest)
         );
     }
 
@@ -142,7 +142,7 @@ public sealed class FilesFirstTests
 
         var (end, _) = FollowFiles(desired, live);
 
-        Assert.Equal("needs-approval", PrometheusPlanner.Next(desired, end).Blocker?.Rule);
+        Assert.Equal("needs-approval", PrometheusPlanner.DecideNext(desired, end).Blocker?.Rule);
         Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
         Assert.Contains("time: \"15d\"", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
     }
@@ -155,11 +155,13 @@ public sealed class FilesFirstTests
     {
         var desired = Desired($"{change}\n{Selecting}");
         var live = await RunningAsync(Desired("version: v3.11.0"));
-        live = await live.With(0, 0, replica => replica.Silent()).With(0, 1, replica => replica.Silent()).SeenByAsync(desired);
+        live = await live.With(0, 0, replica => replica.AsUnresponsive())
+            .With(0, 1, replica => replica.AsUnresponsive())
+            .SeenByAsync(desired);
 
         var (end, steps) = FollowFiles(desired, live);
 
-        Assert.Equal("needs-approval", PrometheusPlanner.Next(desired, end).Blocker?.Rule);
+        Assert.Equal("needs-approval", PrometheusPlanner.DecideNext(desired, end).Blocker?.Rule);
         var published = (PrometheusFiles)Assert.IsType<ServerStep.Publish>(Assert.Single(steps)).Files;
         Assert.Contains("time: \"15d\"", published.Shards[0].Text, StringComparison.Ordinal);
     }
@@ -186,7 +188,7 @@ public sealed class FilesFirstTests
         Assert.True(context.Files.CanStartWith(live.Rendered.Files!));
 
         var refused = live with { Rejected = new(live.Rendered.Files!.Digest, "no such file") };
-        Assert.False(PrometheusPlanner.Next(changed, refused) is Decision<ServerStep>.Act { Step: ServerStep.Publish });
+        Assert.False(PrometheusPlanner.DecideNext(changed, refused) is Decision<ServerStep>.Act { Step: ServerStep.Publish });
     }
 
     [Theory]
@@ -207,13 +209,13 @@ public sealed class FilesFirstTests
         var stuck = Desired($"version: v3.11.0\n{strategy}");
         live = await ActAsync(stuck, live);
 
-        var blocker = PrometheusPlanner.Next(stuck, live).Blocker!;
+        var blocker = PrometheusPlanner.DecideNext(stuck, live).Blocker!;
         Assert.Equal("retention-upgrade-stuck", blocker.Rule);
         Assert.Contains("prometheus-main-1: ErrImagePull", blocker.Reason, StringComparison.Ordinal);
         Assert.Contains("spec.version to v3.5.3", blocker.Remediation, StringComparison.Ordinal);
 
         var back = await ActAsync(Desired(), live);
-        Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.Next(Desired(), back));
+        Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.DecideNext(Desired(), back));
         Assert.Equal(back.Rendered.Files!.Digest, back.PublishedDigest);
         Assert.Equal(live.Shards[0].Replicas[0].PodUid, Assert.Single(back.Shards[0].Replicas).PodUid);
 
@@ -229,11 +231,14 @@ public sealed class FilesFirstTests
         var live = await RunningAsync(Desired($"version: v3.11.0\nretention: 90d\nshards: {shards}"));
         var older = Desired($"retention: 90d\nshards: {shards}");
         live = await live.SeenByAsync(older);
-        Assert.Contains(PrometheusForecast.Unfold(older, live).Warnings, line => line.Contains("15 days", StringComparison.Ordinal));
-        older = Desired($"retention: 90d\nshards: {shards}", PrometheusPlanner.Next(older, live).Blocker!.Approval!);
+        Assert.Contains(
+            PrometheusForecast.ComputeForecast(older, live).Warnings,
+            line => line.Contains("15 days", StringComparison.Ordinal)
+        );
+        older = Desired($"retention: 90d\nshards: {shards}", PrometheusPlanner.DecideNext(older, live).Blocker!.Approval!);
         var model = new PrometheusModel(older, Hashes);
 
-        for (var turn = 0; turn < 100 && PrometheusPlanner.Next(older, live) is { Blocker: null } decision; turn++)
+        for (var turn = 0; turn < 100 && PrometheusPlanner.DecideNext(older, live) is { Blocker: null } decision; turn++)
         {
             var step = (decision as Decision<ServerStep>.Act)?.Step;
             Assert.IsNotType<ServerStep.Reload>(step);
@@ -241,7 +246,7 @@ public sealed class FilesFirstTests
             live = await (step is null ? model.Advance(live) : model.Apply(live, step)).SeenByAsync(older);
         }
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(older, live));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(older, live));
     }
 
     [Fact]
@@ -250,7 +255,7 @@ public sealed class FilesFirstTests
         var live = await RunningAsync(Desired("version: v3.11.0\nretention: 90d\nlistenLocal: true"));
         var older = Desired("retention: 90d\nlistenLocal: true");
 
-        var blocker = PrometheusPlanner.Next(older, await live.SeenByAsync(older)).Blocker;
+        var blocker = PrometheusPlanner.DecideNext(older, await live.SeenByAsync(older)).Blocker;
 
         Assert.Contains("disable spec.listenLocal", blocker?.Remediation, StringComparison.Ordinal);
     }
@@ -261,7 +266,7 @@ public sealed class FilesFirstTests
         var live = await RunningAsync(Desired("version: v3.11.0\nretention: 90d"));
         var desired = Desired($"version: v3.11.0\nretention: 90d\n{Selecting}");
 
-        var (_, steps) = FollowFiles(desired, await (live with { Reached = null }).SeenByAsync(desired));
+        var (_, steps) = FollowFiles(desired, await (live with { ReachedHash = null }).SeenByAsync(desired));
 
         Assert.Equal([true, true], steps.OfType<ServerStep.Reload>().Select(step => step.MayMountUnsafeFiles));
     }
@@ -270,7 +275,7 @@ public sealed class FilesFirstTests
     private static async Task<PrometheusLive> ActAsync(PrometheusDesired desired, PrometheusLive live)
     {
         live = await live.SeenByAsync(desired);
-        for (var turn = 0; turn < 50 && PrometheusPlanner.Next(desired, live) is Decision<ServerStep>.Act act; turn++)
+        for (var turn = 0; turn < 50 && PrometheusPlanner.DecideNext(desired, live) is Decision<ServerStep>.Act act; turn++)
         {
             live = await new PrometheusModel(desired, Hashes).Apply(live, act.Step).SeenByAsync(desired);
         }
@@ -285,7 +290,7 @@ public sealed class FilesFirstTests
         var live = await Settled(await RunningAsync(Desired())).SeenByAsync(changed);
         while (!live.Shards[0].Replicas.Any(replica => replica.Ordinal == 1 && !replica.Ready))
         {
-            var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(changed, live));
+            var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(changed, live));
             live = new PrometheusModel(changed, Hashes).Apply(live, act.Step);
             live = act.Step is PrometheusStep.RestartReplica ? WithUnpulled(live) : live;
         }
@@ -306,7 +311,7 @@ public sealed class FilesFirstTests
         var live = await Settled(await RunningAsync(Desired("version: v2.53.3"))).SeenByAsync(changed);
         while (!live.Shards[0].Replicas.Any(replica => replica.NotReadyReason is not null))
         {
-            var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(changed, live));
+            var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(changed, live));
             live = new PrometheusModel(changed, Hashes).Apply(live, act.Step);
             live = act.Step is PrometheusStep.RestartReplica ? WithUnpulled(live) : live;
         }
@@ -316,7 +321,7 @@ public sealed class FilesFirstTests
 
         Assert.Contains("serviceMonitor/monitoring/api/0", live.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
         Assert.DoesNotContain("fallback_scrape_protocol", live.Confirmed.Shards[0].Text, StringComparison.Ordinal);
-        Assert.Equal(live.Shards[0].ConfigurationDigest, live.Shards[0].Replicas[0].Process()!.ConfigurationDigest);
+        Assert.Equal(live.Shards[0].ConfigurationDigest, live.Shards[0].Replicas[0].GetProcess()!.ConfigurationDigest);
 
         // The image can be pulled now.
         live = await new PrometheusModel(later, Hashes).Advance(live).SeenByAsync(later);
@@ -328,7 +333,7 @@ public sealed class FilesFirstTests
     [Fact]
     public async Task Rollback_restores_the_files_that_all_responding_replicas_had_loaded()
     {
-        var down = (await RunningAsync(Desired())).With(0, 1, replica => replica.Silent() with { Running = false });
+        var down = (await RunningAsync(Desired())).With(0, 1, replica => replica.AsUnresponsive() with { Running = false });
         var selecting = Desired(Selecting);
         var (live, _) = FollowFiles(selecting, await down.SeenByAsync(selecting));
 
@@ -352,7 +357,7 @@ public sealed class FilesFirstTests
     {
         var before = Desired($"{shards}\nreplicas: 1");
         var (live, _) = Walk(before, await (await RunningAsync(Desired("shards: 2\nreplicas: 1"))).SeenByAsync(before));
-        live = live.With(down, 0, replica => replica.Silent() with { Running = false });
+        live = live.With(down, 0, replica => replica.AsUnresponsive() with { Running = false });
         var selecting = Desired($"{shards}\nreplicas: 1\n{Selecting}");
 
         var (end, _) = FollowFiles(selecting, await live.SeenByAsync(selecting));
@@ -365,26 +370,26 @@ public sealed class FilesFirstTests
     [InlineData(new[] { 0, 1 }, new int[0])]
     [InlineData(new[] { 0 }, new[] { 0 })]
     [InlineData(new[] { 1 }, new[] { 1 })]
-    public async Task Ready_but_unreachable_replicas_are_not_treated_as_down(int[] silent, int[] restarted)
+    public async Task Ready_but_unreachable_replicas_are_not_treated_as_down(int[] unresponsive, int[] restarted)
     {
         var changed = Desired("externalUrl: https://prometheus.example");
         var live = await Settled(await RunningAsync(Desired())).SeenByAsync(changed);
-        live = silent.Aggregate(
+        live = unresponsive.Aggregate(
             live,
-            (world, ordinal) => world.With(0, ordinal, replica => replica with { Server = null, IsOutOfReach = true })
+            (world, ordinal) => world.With(0, ordinal, replica => replica with { Server = null, IsUnreachable = true })
         );
         var steps = new List<ServerStep>();
-        while (PrometheusPlanner.Next(changed, live) is Decision<ServerStep>.Act { Step: var step })
+        while (PrometheusPlanner.DecideNext(changed, live) is Decision<ServerStep>.Act { Step: var step })
         {
             steps.Add(step);
             live = new PrometheusModel(changed, Hashes).Apply(live, step);
 
             // The restarted replica becomes ready again, but the operator still cannot reach it.
-            live = step is PrometheusStep.RestartReplica { Ordinal: var ordinal } ? WithSilent(live, ordinal) : live;
+            live = step is PrometheusStep.RestartReplica { Ordinal: var ordinal } ? WithUnresponsive(live, ordinal) : live;
         }
 
         Assert.Equal(restarted, steps.OfType<PrometheusStep.RestartReplica>().Select(step => step.Ordinal));
-        Assert.Equal("replica-unreachable", PrometheusPlanner.Next(changed, live).Blocker?.Rule);
+        Assert.Equal("replica-unreachable", PrometheusPlanner.DecideNext(changed, live).Blocker?.Rule);
     }
 
     /// <summary>Applies the steps that publish, reload and confirm files. Stops when the planner waits or chooses any other step.</summary>
@@ -392,7 +397,7 @@ public sealed class FilesFirstTests
     {
         var steps = new List<ServerStep>();
         while (
-            PrometheusPlanner.Next(desired, live)
+            PrometheusPlanner.DecideNext(desired, live)
                 is Decision<ServerStep>.Act
                 {
                     Step: ServerStep.Publish { Reason: PublishReason.Change } or ServerStep.Reload or ServerStep.Confirm
@@ -415,10 +420,10 @@ public sealed class FilesFirstTests
             );
 
     private static ServerStep Step(PrometheusDesired desired, PrometheusLive live) =>
-        Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(desired, live)).Step;
+        Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(desired, live)).Step;
 
     private static PrometheusLive WithUnpulled(PrometheusLive live) =>
-        PrometheusModel.With(
+        PrometheusModel.WithShard(
             live,
             0,
             shard =>
@@ -433,8 +438,8 @@ public sealed class FilesFirstTests
                 }
         );
 
-    private static PrometheusLive WithSilent(PrometheusLive live, int ordinal) =>
-        PrometheusModel.With(
+    private static PrometheusLive WithUnresponsive(PrometheusLive live, int ordinal) =>
+        PrometheusModel.WithShard(
             live,
             0,
             shard =>
@@ -443,7 +448,7 @@ public sealed class FilesFirstTests
                     Replicas = shard.Replicas.Add(
                         new(ordinal, "new", shard.Set!.TemplateHash, Running: true, Ready: true, Terminating: false, null)
                         {
-                            IsOutOfReach = true,
+                            IsUnreachable = true,
                         }
                     ),
                 }

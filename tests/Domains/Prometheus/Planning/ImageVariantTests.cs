@@ -35,7 +35,7 @@ public sealed class ImageVariantTests
 
         var live = await RunningAsync(desired);
 
-        Assert.Equal("3.11.0-distroless", PrometheusRendering.VersionOf(desired).ToString());
+        Assert.Equal("3.11.0-distroless", PrometheusRendering.GetVersion(desired).ToString());
         Assert.Matches(@"retention:\s+time: .?90d", live.Confirmed!.Shards[0].Text);
     }
 }

@@ -24,7 +24,7 @@ public sealed class MountTests
 
         Assert.Equal(endpoints == 1, end.Rendered.Files!.Jobs.IsEmpty);
         Assert.DoesNotContain(steps, step => step is ServerStep.Restart or ServerStep.ApplySet);
-        Assert.Equal(blocker, PrometheusPlanner.Next(desired, end).Blocker?.Rule);
+        Assert.Equal(blocker, PrometheusPlanner.DecideNext(desired, end).Blocker?.Rule);
     }
 
     private static PrometheusDesired WithEndpoints(int count) =>

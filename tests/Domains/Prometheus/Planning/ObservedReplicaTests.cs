@@ -17,9 +17,9 @@ public sealed class ObservedReplicaTests
         var agents = Agents("mode: DaemonSet");
         var live = await RunningAsync(agents);
         var first = live.Shards[0].Replicas[0];
-        live = ServerModel.With(live, 0, shard => shard with { Replicas = [first, first with { Ordinal = 1, PodUid = "other" }] });
+        live = ServerModel.WithShard(live, 0, shard => shard with { Replicas = [first, first with { Ordinal = 1, PodUid = "other" }] });
 
-        var restart = new PrometheusComparison(agents, live, Hashes).Pods.Restart(live.Shards[0], first);
+        var restart = new PrometheusComparison(agents, live, Hashes).Pods.CreateRestartStep(live.Shards[0], first);
 
         Assert.Contains("this agent's node are not scraped", restart.Describe(live).ClientImpact.Text, StringComparison.Ordinal);
     }
@@ -38,7 +38,7 @@ public sealed class ObservedReplicaTests
     public async Task Steps_do_not_claim_that_stopped_pods_keep_running()
     {
         var running = await RunningAsync(Desired());
-        var stopped = running.With(0, 0, replica => replica.Silent() with { Running = false });
+        var stopped = running.With(0, 0, replica => replica.AsUnresponsive() with { Running = false });
         ServerStep[] steps =
         [
             new ServerStep.TakeOver(0, ""),
@@ -58,7 +58,7 @@ public sealed class ObservedReplicaTests
     {
         var live = await RunningAsync(Desired(spec));
 
-        var stop = new PrometheusComparison(Desired(spec), live, Hashes).Pods.ApplySet(0, replicas: 0, isNew: false);
+        var stop = new PrometheusComparison(Desired(spec), live, Hashes).Pods.CreateApplyStep(0, replicas: 0, isNew: false);
 
         Assert.Contains(fate, stop.Describe(live).ClientImpact.Text, StringComparison.Ordinal);
     }
@@ -66,7 +66,7 @@ public sealed class ObservedReplicaTests
     [Fact]
     public async Task Recreated_shard_is_not_described_as_empty()
     {
-        var live = ServerModel.With(await RunningAsync(Desired()), 0, shard => shard with { Set = null, Replicas = [] });
+        var live = ServerModel.WithShard(await RunningAsync(Desired()), 0, shard => shard with { Set = null, Replicas = [] });
 
         Assert.Equal("none", new PrometheusStep.ApplyShard(0, 2, IsNew: true).Describe(live).ClientImpact.Text);
     }
@@ -77,10 +77,12 @@ public sealed class ObservedReplicaTests
         var live = await RunningAsync(Desired());
         var confirm = new ServerStep.Confirm(live.Confirmed!);
 
-        var withSilentNode = confirm.Describe(live.With(0, 0, replica => replica.Silent() with { IsNodeSilent = true }));
+        var withUnresponsiveNode = confirm.Describe(
+            live.With(0, 0, replica => replica.AsUnresponsive() with { IsNodeUnresponsive = true })
+        );
         var withoutReplicas = confirm.Describe(await RunningAsync(Desired("replicas: 0")));
 
-        Assert.Contains("all responsive replicas", withSilentNode.Sentence, StringComparison.Ordinal);
+        Assert.Contains("all responsive replicas", withUnresponsiveNode.Sentence, StringComparison.Ordinal);
         Assert.Contains("no replica exists", withoutReplicas.Sentence, StringComparison.Ordinal);
         Assert.DoesNotContain("single", new ServerStep.DeleteDisruptionBudget(0).Describe(live).Sentence, StringComparison.Ordinal);
     }
@@ -100,12 +102,12 @@ public sealed class ObservedReplicaTests
     {
         var live = await RunningAsync(Desired());
         live = isRefused
-            ? ServerModel.With(
+            ? ServerModel.WithShard(
                 live,
                 0,
                 shard => shard with { Set = shard.Set! with { PodRefusal = warning }, Replicas = [shard.Replicas[0]] }
             )
-            : live.With(0, 1, replica => replica.Silent() with { IsNodeSilent = true });
+            : live.With(0, 1, replica => replica.AsUnresponsive() with { IsNodeUnresponsive = true });
 
         var plan = await PlanAsync("scrapeInterval: 10s", live);
 
@@ -122,7 +124,7 @@ public sealed class ObservedReplicaTests
         live = live.With(1, 0, Unsettled).With(1, 1, Unsettled);
         live = live.With(2, 0, replica => replica with { Server = replica.Server! with { HasSettled = true } });
 
-        var wait = ShardRules.Shares(new(desired, live, Hashes));
+        var wait = ShardRules.WaitForNewShards(new(desired, live, Hashes));
 
         Assert.StartsWith("prometheus-main-shard-1 ", wait?.Expected, StringComparison.Ordinal);
 
@@ -142,19 +144,19 @@ public sealed class ObservedReplicaTests
     [Fact]
     public async Task Replica_that_is_down_is_reported_while_its_removal_is_pending()
     {
-        var live = (await RunningAsync(Desired("replicas: 3"))).With(0, 2, replica => replica.Silent());
+        var live = (await RunningAsync(Desired("replicas: 3"))).With(0, 2, replica => replica.AsUnresponsive());
 
         Assert.Equal("ReplicasDown", (await ConditionAsync("Degraded", "replicas: 2", live)).Reason);
     }
 
     private static async Task<PlanForecast> PlanAsync(string spec, PrometheusLive live) =>
-        PrometheusForecast.Unfold(Desired(spec), await live.SeenByAsync(Desired(spec)));
+        PrometheusForecast.ComputeForecast(Desired(spec), await live.SeenByAsync(Desired(spec)));
 
     private static async Task<Condition> ConditionAsync(string type, string spec, PrometheusLive live)
     {
         var desired = Desired(spec);
         live = await live.SeenByAsync(desired);
-        var report = PrometheusReport.Create(desired, live, PrometheusPlanner.Next(desired, live), null);
+        var report = PrometheusReport.Create(desired, live, PrometheusPlanner.DecideNext(desired, live), null);
         return report.Conditions.Single(condition => condition.Type == type);
     }
 }

@@ -32,15 +32,15 @@ public sealed partial class PrometheusApprovalTests
 
         var (held, steps) = Walk(Desired(after), live);
         Assert.Empty(steps);
-        var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(Desired(after), held));
-        Assert.Equal("needs-approval", blocked.By.Rule);
-        Assert.Contains(loss, blocked.By.Reason, StringComparison.Ordinal);
-        Assert.Contains("clusters/main.yaml", blocked.By.Remediation, StringComparison.Ordinal);
-        Assert.Equal(PlanVerdict.Waits, PrometheusForecast.Unfold(Desired(after), live).Verdict);
+        var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(Desired(after), held));
+        Assert.Equal("needs-approval", blocked.Cause.Rule);
+        Assert.Contains(loss, blocked.Cause.Reason, StringComparison.Ordinal);
+        Assert.Contains("clusters/main.yaml", blocked.Cause.Remediation, StringComparison.Ordinal);
+        Assert.Equal(PlanVerdict.Waits, PrometheusForecast.ComputeForecast(Desired(after), live).Verdict);
 
         var approved = Desired(after, "0123456789abcdef", DigestIn(blocked));
         var (end, done) = Walk(approved, live);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(approved, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(approved, end));
         Assert.IsType<ServerStep.TakeApproval>(done[0]);
         Assert.IsType<ServerStep.TakeApproval>(done[^1]);
         Assert.Equal(new(1, []), end.Approval);
@@ -68,7 +68,7 @@ public sealed partial class PrometheusApprovalTests
     [InlineData("retention: 5d", 4, 3600, "prometheus-main-0 stores 4 d of data (3.5 GiB) and would not lose any data")]
     [InlineData("retentionSize: 1GB", 12, 3600, "prometheus-main-0 stores 12 d of data (3.5 GiB) and would lose about 2.5 GiB")]
     [InlineData("retentionSize: 1GB", 12, 20, "prometheus-main-0 stores 12 d of data (20 MiB) and would not lose any data")]
-    public async Task Blocker_reports_the_data_loss_per_replica_in_days_and_bytes(string after, int days, long mebibytes, string told)
+    public async Task Blocker_reports_the_data_loss_per_replica_in_days_and_bytes(string after, int days, long mebibytes, string message)
     {
         var live = await (await RunningAsync(Desired(""))).SeenByAsync(Desired(after));
         live = live with
@@ -83,7 +83,7 @@ public sealed partial class PrometheusApprovalTests
                             .. shard.Replicas.Select(replica =>
                                 replica with
                                 {
-                                    Server = replica.Process()! with { History = new(TimeSpan.FromDays(days), mebibytes << 20) },
+                                    Server = replica.GetProcess()! with { History = new(TimeSpan.FromDays(days), mebibytes << 20) },
                                 }
                             ),
                         ],
@@ -93,8 +93,8 @@ public sealed partial class PrometheusApprovalTests
         };
 
         Assert.Contains(
-            told,
-            Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(Desired(after), live)).By.Reason,
+            message,
+            Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(Desired(after), live)).Cause.Reason,
             StringComparison.Ordinal
         );
     }
@@ -116,7 +116,7 @@ public sealed partial class PrometheusApprovalTests
     {
         var (end, steps) = Walk(Desired(after), await (await RunningAsync(Desired(before))).SeenByAsync(Desired(after)));
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(after), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(after), end));
         Assert.DoesNotContain(steps, step => step is ServerStep.TakeApproval);
     }
 
@@ -124,10 +124,10 @@ public sealed partial class PrometheusApprovalTests
     public async Task Approval_stays_valid_at_every_step_of_the_change()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired("retention: 5d"));
-        var approved = Desired("retention: 5d", DigestIn(PrometheusPlanner.Next(Desired("retention: 5d"), live)));
+        var approved = Desired("retention: 5d", DigestIn(PrometheusPlanner.DecideNext(Desired("retention: 5d"), live)));
         var model = new PrometheusModel(approved, Hashes);
         var seen = 0;
-        while (PrometheusPlanner.Next(approved, live) is var decision and not Decision<ServerStep>.Converged)
+        while (PrometheusPlanner.DecideNext(approved, live) is var decision and not Decision<ServerStep>.Converged)
         {
             Assert.True(decision is Decision<ServerStep>.Act or Decision<ServerStep>.Progress, $"after {seen} decisions: {decision}");
             live = decision is Decision<ServerStep>.Act act ? model.Apply(live, act.Step) : model.Advance(live);
@@ -143,15 +143,15 @@ public sealed partial class PrometheusApprovalTests
     {
         var shrink = Desired("retention: 5d");
         var live = await (await RunningAsync(Desired())).SeenByAsync(shrink);
-        var digest = DigestIn(PrometheusPlanner.Next(shrink, live));
+        var digest = DigestIn(PrometheusPlanner.DecideNext(shrink, live));
         var (short5, _) = Walk(Desired("retention: 5d", digest), live);
 
         var (long15, _) = Walk(Desired("", digest), await short5.SeenByAsync(Desired("", digest)));
         var again = Assert.IsType<Decision<ServerStep>.Blocked>(
-            PrometheusPlanner.Next(Desired("retention: 5d", digest), await long15.SeenByAsync(shrink))
+            PrometheusPlanner.DecideNext(Desired("retention: 5d", digest), await long15.SeenByAsync(shrink))
         );
 
-        Assert.Contains($"({digest}) is for a different change or was already used", again.By.Reason, StringComparison.Ordinal);
+        Assert.Contains($"({digest}) is for a different change or was already used", again.Cause.Reason, StringComparison.Ordinal);
         Assert.NotEqual(digest, DigestIn(again));
     }
 
@@ -160,10 +160,10 @@ public sealed partial class PrometheusApprovalTests
     {
         var live = await RunningAsync(Desired());
         async Task<string> Of(string spec, PrometheusLive world) =>
-            DigestIn(PrometheusPlanner.Next(Desired(spec), await world.SeenByAsync(Desired(spec))));
+            DigestIn(PrometheusPlanner.DecideNext(Desired(spec), await world.SeenByAsync(Desired(spec))));
         var digest = await Of("retention: 5d", live);
 
-        Assert.Equal(digest, await Of("retention: 5d", live.With(0, 1, replica => replica.Silent())));
+        Assert.Equal(digest, await Of("retention: 5d", live.With(0, 1, replica => replica.AsUnresponsive())));
         Assert.Equal(digest, await Of("retention: 5d\nexternalUrl: https://prometheus.example", live));
         Assert.NotEqual(digest, await Of("retention: 4d", live));
         Assert.NotEqual(digest, await Of("retention: 5d\nversion: v2.53.3", live));
@@ -175,16 +175,16 @@ public sealed partial class PrometheusApprovalTests
     public async Task Larger_loss_during_an_approved_change_needs_a_new_approval()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired("retention: 5d"));
-        var digest = DigestIn(PrometheusPlanner.Next(Desired("retention: 5d"), live));
+        var digest = DigestIn(PrometheusPlanner.DecideNext(Desired("retention: 5d"), live));
         var taken = new PrometheusModel(Desired(), Hashes).Apply(
             live,
-            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(Desired("retention: 5d", digest), live)).Step
+            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(Desired("retention: 5d", digest), live)).Step
         );
 
         var further = Assert.IsType<Decision<ServerStep>.Blocked>(
-            PrometheusPlanner.Next(Desired("retention: 1d", digest), await taken.SeenByAsync(Desired("retention: 1d")))
+            PrometheusPlanner.DecideNext(Desired("retention: 1d", digest), await taken.SeenByAsync(Desired("retention: 1d")))
         );
-        Assert.Equal("needs-approval", further.By.Rule);
+        Assert.Equal("needs-approval", further.Cause.Rule);
 
         // The user reverts the change before any data is deleted. The approval still counts as used.
         var (end, _) = Walk(Desired(), await taken.SeenByAsync(Desired()));
@@ -194,7 +194,9 @@ public sealed partial class PrometheusApprovalTests
     [Fact]
     public async Task Retention_is_read_from_the_flags_if_no_process_responds()
     {
-        var live = (await RunningAsync(Desired())).With(0, 0, replica => replica.Silent()).With(0, 1, replica => replica.Silent());
+        var live = (await RunningAsync(Desired()))
+            .With(0, 0, replica => replica.AsUnresponsive())
+            .With(0, 1, replica => replica.AsUnresponsive());
         live = live with
         {
             Shards =
@@ -203,9 +205,9 @@ public sealed partial class PrometheusApprovalTests
             ],
         };
 
-        var decision = PrometheusPlanner.Next(Desired("retention: 5d"), await live.SeenByAsync(Desired("retention: 5d")));
+        var decision = PrometheusPlanner.DecideNext(Desired("retention: 5d"), await live.SeenByAsync(Desired("retention: 5d")));
 
-        Assert.Equal("needs-approval", Assert.IsType<Decision<ServerStep>.Blocked>(decision).By.Rule);
+        Assert.Equal("needs-approval", Assert.IsType<Decision<ServerStep>.Blocked>(decision).Cause.Rule);
     }
 
     /// <summary>The volumes still contain data, but no process is left to report the retention or the version.</summary>
@@ -217,16 +219,16 @@ public sealed partial class PrometheusApprovalTests
     {
         var live = await RunningAsync(Desired());
         live = live with { Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [], Claims = [] })] };
-        Assert.Equal(live.Kept, KeptHistory.Read(live.Kept!.Write()));
+        Assert.Equal(live.KeptHistory, KeptHistory.Read(live.KeptHistory!.Write()));
 
-        var decision = PrometheusPlanner.Next(Desired(after), await live.SeenByAsync(Desired(after)));
+        var decision = PrometheusPlanner.DecideNext(Desired(after), await live.SeenByAsync(Desired(after)));
 
-        Assert.Equal(loss is not null, decision is Decision<ServerStep>.Blocked { By.Rule: "needs-approval" });
+        Assert.Equal(loss is not null, decision is Decision<ServerStep>.Blocked { Cause.Rule: "needs-approval" });
         Assert.Contains(loss ?? "", decision.Blocker?.Reason ?? "", StringComparison.Ordinal);
     }
 
     private static string DigestIn(Decision<ServerStep> decision) =>
-        Annotation().Match(Assert.IsType<Decision<ServerStep>.Blocked>(decision).By.Remediation) is { Success: true } match
+        Annotation().Match(Assert.IsType<Decision<ServerStep>.Blocked>(decision).Cause.Remediation) is { Success: true } match
             ? match.Groups[1].Value
             : "none";
 

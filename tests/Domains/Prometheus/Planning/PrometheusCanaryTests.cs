@@ -15,7 +15,7 @@ public sealed class PrometheusCanaryTests
     public async Task Rollout_waits_until_the_canary_scrapes_as_many_targets_as_the_old_replica()
     {
         var waits = Assert.IsType<Decision<ServerStep>.Progress>(
-            PrometheusPlanner.Next(Desired, await HalfWayAsync(new(10, 10), new(4, 4)))
+            PrometheusPlanner.DecideNext(Desired, await HalfWayAsync(new(10, 10), new(4, 4)))
         );
 
         Assert.Equal(
@@ -28,13 +28,13 @@ public sealed class PrometheusCanaryTests
     public async Task Rollout_is_blocked_if_the_canary_has_fewer_healthy_targets()
     {
         var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(
-            PrometheusPlanner.Next(Desired, await HalfWayAsync(new(10, 10), new(10, 8)))
+            PrometheusPlanner.DecideNext(Desired, await HalfWayAsync(new(10, 10), new(10, 8)))
         );
 
-        Assert.Equal("canary-worse", blocked.By.Rule);
+        Assert.Equal("canary-worse", blocked.Cause.Rule);
         Assert.StartsWith(
             "prometheus-main-1 (version 3.6.0) has fewer healthy targets than prometheus-main-0 (version 3.5.3): 8 compared with 10",
-            blocked.By.Reason,
+            blocked.Cause.Reason,
             StringComparison.Ordinal
         );
     }
@@ -49,7 +49,9 @@ public sealed class PrometheusCanaryTests
             Assert
                 .IsType<PrometheusStep.RestartReplica>(
                     Assert
-                        .IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(Desired, await HalfWayAsync(new(had, had), new(had, up))))
+                        .IsType<Decision<ServerStep>.Act>(
+                            PrometheusPlanner.DecideNext(Desired, await HalfWayAsync(new(had, had), new(had, up)))
+                        )
                         .Step
                 )
                 .Ordinal
@@ -61,7 +63,7 @@ public sealed class PrometheusCanaryTests
     public async Task Rollback_to_the_previous_version_skips_the_canary_check(string old)
     {
         var live = await (await HalfWayAsync(new(10, 4), new(10, 10), old)).SeenByAsync(Desired(old));
-        var approval = PrometheusPlanner.Next(Desired(old), live).Blocker!.Approval!;
+        var approval = PrometheusPlanner.DecideNext(Desired(old), live).Blocker!.Approval!;
 
         var (_, steps) = Walk(Desired(old, approval), live);
 
@@ -75,12 +77,12 @@ public sealed class PrometheusCanaryTests
         var model = new PrometheusModel(Desired, Hashes);
         while (!live.Shards[0].Replicas.Any(replica => replica.Server is { Version: "3.6.0", HasSettled: true }))
         {
-            live = PrometheusPlanner.Next(Desired, live) is Decision<ServerStep>.Act { Step: var step }
+            live = PrometheusPlanner.DecideNext(Desired, live) is Decision<ServerStep>.Act { Step: var step }
                 ? model.Apply(live, step)
                 : model.Advance(live);
         }
 
-        return live.With(0, 0, replica => replica with { Server = replica.Process()! with { Version = "3.5.3", Targets = before } })
-            .With(0, 1, replica => replica with { Server = replica.Process()! with { Targets = after } });
+        return live.With(0, 0, replica => replica with { Server = replica.GetProcess()! with { Version = "3.5.3", Targets = before } })
+            .With(0, 1, replica => replica with { Server = replica.GetProcess()! with { Targets = after } });
     }
 }

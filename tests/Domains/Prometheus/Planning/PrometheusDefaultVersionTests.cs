@@ -18,7 +18,7 @@ public sealed class PrometheusDefaultVersionTests
     {
         var desired = Desired(NoVersion);
 
-        Assert.Equal(SelectedObjects.DefaultVersion, PrometheusRendering.VersionOf(desired.For(Nothing(desired))));
+        Assert.Equal(SelectedObjects.DefaultVersion, PrometheusRendering.GetVersion(desired.AdjustTo(Nothing(desired))));
     }
 
     [Theory]
@@ -27,19 +27,19 @@ public sealed class PrometheusDefaultVersionTests
     public async Task Running_version_is_kept_if_the_manifest_omits_the_version(string version)
     {
         var live = await RunningAsync(Desired($"version: {version}"));
-        var desired = Desired(NoVersion).For(live);
+        var desired = Desired(NoVersion).AdjustTo(live);
 
-        Assert.Equal(version, $"v{PrometheusRendering.VersionOf(desired)}");
+        Assert.Equal(version, $"v{PrometheusRendering.GetVersion(desired)}");
         var (end, steps) = Walk(desired, await live.SeenByAsync(desired));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
 
         // The version is also kept while neither pods nor a StatefulSet exist.
-        var gone = live with
+        var deleted = live with
         {
             Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [] })],
         };
-        Assert.Equal(version, $"v{PrometheusRendering.VersionOf(Desired(NoVersion).For(gone))}");
+        Assert.Equal(version, $"v{PrometheusRendering.GetVersion(Desired(NoVersion).AdjustTo(deleted))}");
     }
 
     [Theory]
@@ -51,18 +51,18 @@ public sealed class PrometheusDefaultVersionTests
         var before = isAgent ? Agents(NoVersion) : Desired(NoVersion);
         var changed = isAgent ? Agents($"version: {version}") : Desired($"version: {version}");
         var reached = await RunningAsync(before);
-        var live = await (reached with { Kept = KeptHistory.Read(reached.Kept!.Write()) }).SeenByAsync(changed);
-        while (PrometheusPlanner.Next(changed, live) is Decision<ServerStep>.Act act)
+        var live = await (reached with { KeptHistory = KeptHistory.Read(reached.KeptHistory!.Write()) }).SeenByAsync(changed);
+        while (PrometheusPlanner.DecideNext(changed, live) is Decision<ServerStep>.Act act)
         {
             live = new PrometheusModel(changed, Hashes).Apply(live, act.Step);
         }
 
-        var (end, _) = Walk(before.For(live), await live.SeenByAsync(before));
+        var (end, _) = Walk(before.AdjustTo(live), await live.SeenByAsync(before));
 
-        Assert.Equal(version, $"v{live.Shard(0)!.Set!.Version}");
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(before.For(end), end));
-        Assert.Equal("3.5.3", end.Shard(0)!.Set!.Version);
-        Assert.All(end.Shard(0)!.Replicas, replica => Assert.Equal("3.5.3", replica.Server!.Version));
+        Assert.Equal(version, $"v{live.FindShard(0)!.Set!.Version}");
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(before.AdjustTo(end), end));
+        Assert.Equal("3.5.3", end.FindShard(0)!.Set!.Version);
+        Assert.All(end.FindShard(0)!.Replicas, replica => Assert.Equal("3.5.3", replica.Server!.Version));
         Assert.Equal(reached.Confirmed!.Digest, end.Confirmed!.Digest);
     }
 }

@@ -38,16 +38,16 @@ public sealed class PrometheusDriftTests
         var reporting = Reporting(Desired());
         var live = await RunningAsync(Desired()) with { Drifts = [Scaled] };
 
-        var left = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(reporting, live));
-        Assert.Equal("report-only", left.By.Rule);
-        Assert.Contains("revert StatefulSet/prometheus-main", left.By.Reason, StringComparison.Ordinal);
+        var left = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(reporting, live));
+        Assert.Equal("report-only", left.Cause.Rule);
+        Assert.Contains("revert StatefulSet/prometheus-main", left.Cause.Reason, StringComparison.Ordinal);
 
         // This commit leaves the configuration unchanged. The planner recognizes it as a Git change only by comparing it with the last
         // recorded desired state.
-        var asked = Reporting(Desired("resources: {requests: {memory: 1Gi}}"));
-        var (end, steps) = Walk(asked, await (await RunningAsync(Desired())).SeenByAsync(asked));
+        var requested = Reporting(Desired("resources: {requests: {memory: 1Gi}}"));
+        var (end, steps) = Walk(requested, await (await RunningAsync(Desired())).SeenByAsync(requested));
         Assert.Equal(2, steps.Count(step => step is PrometheusStep.RestartReplica));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(asked, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(requested, end));
     }
 
     /// <summary>
@@ -63,27 +63,27 @@ public sealed class PrometheusDriftTests
         var live = await (await RunningAsync(before)).SeenByAsync(faster);
         for (var step = 0; step < stepsDone; step++)
         {
-            var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(faster, live));
+            var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(faster, live));
             live = new PrometheusModel(faster, Hashes).Apply(live, act.Step);
         }
 
         var (end, _) = Walk(before, await live.SeenByAsync(before));
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(before, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(before, end));
         var deleted = end with { Shards = [.. end.Shards.Select(shard => shard with { ConfigurationDigest = null })] };
-        Assert.Equal("report-only", PrometheusPlanner.Next(before, deleted).Blocker?.Rule);
+        Assert.Equal("report-only", PrometheusPlanner.DecideNext(before, deleted).Blocker?.Rule);
     }
 
     [Fact]
     public async Task Report_mode_still_consumes_an_approval()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired("retention: 5d"));
-        var approved = Reporting(Desired("retention: 5d", PrometheusPlanner.Next(Desired("retention: 5d"), live).Blocker!.Approval!));
+        var approved = Reporting(Desired("retention: 5d", PrometheusPlanner.DecideNext(Desired("retention: 5d"), live).Blocker!.Approval!));
 
         var (end, _) = Walk(approved, live);
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(approved, end));
-        Assert.False(end.Approval.InForce);
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(approved, end));
+        Assert.False(end.Approval.IsActive);
     }
 
     /// <summary>
@@ -95,10 +95,12 @@ public sealed class PrometheusDriftTests
         var desired = Reporting(Desired("portName: http-web"));
         var live = await RunningAsync(desired) with { ServiceHash = PrometheusHashes.Rendered.Service(Desired(), null) };
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, live));
-        Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(desired, live with { ServiceHash = "of somebody" }));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, live));
+        Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(desired, live with { ServiceHash = "of somebody" }));
         Assert.IsType<ServerStep.ApplyService>(
-            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(desired with { RepositoryMode = DriftMode.Correct }, live)).Step
+            Assert
+                .IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(desired with { RepositoryMode = DriftMode.Correct }, live))
+                .Step
         );
     }
 
@@ -110,7 +112,7 @@ public sealed class PrometheusDriftTests
 
         Assert.Equal(
             "needs-approval",
-            Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(desired, AfterScaling(live, 3))).By.Rule
+            Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(desired, AfterScaling(live, 3))).Cause.Rule
         );
     }
 
@@ -131,7 +133,7 @@ public sealed class PrometheusDriftTests
             [typeof(ServerStep.Publish), typeof(ServerStep.Reload), typeof(ServerStep.Reload)],
             steps.Select(step => step.GetType())
         );
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), end));
     }
 
     [Fact]
@@ -140,8 +142,8 @@ public sealed class PrometheusDriftTests
         var policy = Scaled with { Path = AddedSettings.RetentionPolicy, Reverts = false, IsAddition = true };
         var live = await RunningAsync(Desired()) with { Drifts = [policy] };
 
-        Assert.Null(PrometheusPlanner.Next(Desired(), live).Blocker);
-        Assert.Equal("destructive-setting", PrometheusPlanner.Next(Desired("replicas: 1"), live).Blocker?.Rule);
+        Assert.Null(PrometheusPlanner.DecideNext(Desired(), live).Blocker);
+        Assert.Equal("destructive-setting", PrometheusPlanner.DecideNext(Desired("replicas: 1"), live).Blocker?.Rule);
     }
 
     [Fact]

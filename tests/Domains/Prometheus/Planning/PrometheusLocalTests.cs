@@ -25,7 +25,7 @@ public sealed class PrometheusLocalTests
             steps.Select(step => step.GetType().Name).Where(name => name != nameof(ServerStep.Begin))
         );
         Assert.Contains("unverified", steps[^1].Describe(end).Sentence, StringComparison.Ordinal);
-        var report = PrometheusReport.Create(after, end, PrometheusPlanner.Next(after, end), null);
+        var report = PrometheusReport.Create(after, end, PrometheusPlanner.DecideNext(after, end), null);
         var confirmed = Assert.Single(report.Conditions, condition => condition.Type == "Confirmed");
         Assert.Equal((null, "NotConfirmable"), (confirmed.Status, confirmed.Reason));
         Assert.All(report.Members, member => Assert.Contains("unverified", member.Detail, StringComparison.Ordinal));
@@ -35,13 +35,13 @@ public sealed class PrometheusLocalTests
     [InlineData(10, -60, false)]
     [InlineData(200, -60, true)]
     [InlineData(10, 5, true)]
-    public void Files_are_assumed_loaded_once_the_pod_has_had_time_to_reload(int ago, int madeAfter, bool hasLoaded)
+    public void Files_are_assumed_loaded_once_the_pod_has_had_time_to_reload(int ago, int createdAfter, bool hasLoaded)
     {
         var now = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
         var written = now.UtcDateTime.AddSeconds(-ago);
         var pod = new V1Pod
         {
-            Metadata = new() { CreationTimestamp = written.AddSeconds(madeAfter), Labels = new Dictionary<string, string>() },
+            Metadata = new() { CreationTimestamp = written.AddSeconds(createdAfter), Labels = new Dictionary<string, string>() },
             Status = new()
             {
                 Conditions =

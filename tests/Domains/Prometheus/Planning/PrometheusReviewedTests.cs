@@ -24,7 +24,7 @@ public sealed class PrometheusReviewedTests
 
         Assert.Equal(2, steps.Count(step => step is PrometheusStep.RestartReplica));
         Assert.DoesNotContain(steps, step => step is ServerStep.HoldBack);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired, end));
     }
 
     [Fact]
@@ -33,20 +33,28 @@ public sealed class PrometheusReviewedTests
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
         var reviewed = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { Restart = 1 } };
 
-        var hold = Assert.IsType<ServerStep.HoldBack>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(reviewed, live)).Step);
+        var hold = Assert.IsType<ServerStep.HoldBack>(
+            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(reviewed, live)).Step
+        );
         live = new PrometheusModel(reviewed, Hashes).Apply(live, hold);
-        var kept = HeldChange.Read(PrometheusRendering.Confirmed(reviewed, live).Metadata.Annotations[HeldChange.Annotation]);
-        Assert.Equal(live.Held, kept);
-        foreach (var who in new[] { reviewed, Desired })
+        var kept = HeldChange.Parse(PrometheusRendering.RenderConfirmed(reviewed, live).Metadata.Annotations[HeldChange.Annotation]);
+        Assert.Equal(live.HeldChange, kept);
+        foreach (var candidate in new[] { reviewed, Desired })
         {
-            var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(who, live));
-            Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, blocked.By.Rule);
-            Assert.Contains("2 restarts instead of 1", blocked.By.Reason, StringComparison.Ordinal);
-            Assert.Contains(Where, blocked.By.Reason, StringComparison.Ordinal);
+            var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(candidate, live));
+            Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, blocked.Cause.Rule);
+            Assert.Contains("2 restarts instead of 1", blocked.Cause.Reason, StringComparison.Ordinal);
+            Assert.Contains(Where, blocked.Cause.Reason, StringComparison.Ordinal);
         }
 
         // Simulate that the current plan matches the reviewed plan again.
-        var (_, steps) = Walk(Desired, live with { Held = live.Held! with { Reviewed = live.Held.Reviewed with { Restart = 2 } } });
+        var (_, steps) = Walk(
+            Desired,
+            live with
+            {
+                HeldChange = live.HeldChange! with { Reviewed = live.HeldChange.Reviewed with { Restart = 2 } },
+            }
+        );
         Assert.Equal(2, steps.Count(step => step is PrometheusStep.RestartReplica));
     }
 
@@ -64,35 +72,35 @@ public sealed class PrometheusReviewedTests
 
         var withoutMonitor = selecting with { Document = selecting.Document with { Objects = [] } };
         (live, _) = Walk(withoutMonitor, await live.SeenByAsync(withoutMonitor));
-        Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.Next(withoutMonitor, live).Blocker?.Rule);
+        Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.DecideNext(withoutMonitor, live).Blocker?.Rule);
 
         var again = withoutMonitor with { Commit = "c0ffee06" };
         var (end, _) = Walk(again, live);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(again, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(again, end));
     }
 
     [Fact]
     public async Task Hold_recorded_by_an_earlier_release_stays_in_force()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
-        var change = $"{ServerObjects.DesiredHash(Desired)}/{live.Rendered.Files!.Digest}";
+        var change = $"{ServerObjects.ComputeDesiredHash(Desired)}/{live.Rendered.Files!.Digest}";
 
-        var (end, _) = Walk(Desired, live with { Held = new(change, ReviewedOn(live).Reviewed! with { Restart = 0 }) });
+        var (end, _) = Walk(Desired, live with { HeldChange = new(change, ReviewedOn(live).Reviewed! with { Restart = 0 }) });
 
-        Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.Next(Desired, end).Blocker?.Rule);
-        Assert.Equal(Desired.Commit, end.Held!.Commit);
+        Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.DecideNext(Desired, end).Blocker?.Rule);
+        Assert.Equal(Desired.Commit, end.HeldChange!.Commit);
     }
 
     [Fact]
     public async Task Hold_for_a_different_change_is_cleared()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
-        live = live with { Held = new("another change", ReviewedOn(live).Reviewed! with { Restart = 0 }) };
+        live = live with { HeldChange = new("another change", ReviewedOn(live).Reviewed! with { Restart = 0 }) };
 
         var (end, steps) = Walk(Desired, live);
 
         Assert.Contains(steps, step => step is PrometheusStep.RestartReplica);
-        Assert.Null(end.Held);
+        Assert.Null(end.HeldChange);
     }
 
     [Fact]
@@ -102,12 +110,12 @@ public sealed class PrometheusReviewedTests
         var worse = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { Restart = 0 } };
         live = new PrometheusModel(Desired, Hashes).Apply(live, new ServerStep.Begin());
 
-        Assert.IsType<PrometheusStep.ApplyShard>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(worse, live)).Step);
+        Assert.IsType<PrometheusStep.ApplyShard>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(worse, live)).Step);
     }
 
     private static PrometheusDesired ReviewedOn(PrometheusLive live) =>
         Desired with
         {
-            Reviewed = PlanReview.Summarize(PrometheusForecast.Unfold(Desired, live), Where),
+            Reviewed = PlanReview.Summarize(PrometheusForecast.ComputeForecast(Desired, live), Where),
         };
 }

@@ -32,7 +32,7 @@ public sealed class PrometheusRolloutTests
 
         var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Decide(paused, live, Hashes).Decision);
 
-        Assert.Equal("paused", blocked.By.Rule);
+        Assert.Equal("paused", blocked.Cause.Rule);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class PrometheusRolloutTests
         var (end, steps) = Walk(changed, await (await RunningAsync(Desired())).SeenByAsync(changed));
 
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
-        var waits = Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.Next(changed, end));
+        var waits = Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.DecideNext(changed, end));
         Assert.Contains("prometheus-main-1 to be deleted manually", waits.Expected, StringComparison.Ordinal);
     }
 
@@ -68,14 +68,14 @@ public sealed class PrometheusRolloutTests
     public async Task Requested_restart_restarts_each_replica_once()
     {
         var live = await RunningAsync(Desired());
-        var asked = live.With(0, 0, replica => replica with { IsRestartDue = true })
+        var restartDue = live.With(0, 0, replica => replica with { IsRestartDue = true })
             .With(0, 1, replica => replica with { IsRestartDue = true });
 
-        var (end, steps) = Walk(Desired(), asked);
+        var (end, steps) = Walk(Desired(), restartDue);
 
         Assert.Equal(2, steps.OfType<PrometheusStep.RestartReplica>().Select(step => step.Ordinal).Distinct().Count());
         Assert.Equal(2, steps.Count(step => step is PrometheusStep.RestartReplica));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), end));
     }
 
     [Fact]
@@ -108,18 +108,21 @@ public sealed class PrometheusRolloutTests
     public async Task Rejected_initial_configuration_is_retried_with_a_new_version_image_or_argument(string mended)
     {
         var first = Desired("replicas: 1");
-        var refused = (await RunningAsync(first) with { Confirmed = null, Reached = null }).With(
+        var refused = (await RunningAsync(first) with { Confirmed = null, ReachedHash = null }).With(
             0,
             0,
-            replica => replica.Silent() with { Running = false, StartError = "error loading config: no", MadeAfterFiles = true }
+            replica => replica.AsUnresponsive() with { Running = false, StartError = "error loading config: no", CreatedAfterFiles = true }
         );
-        Assert.Equal("refused-by-prometheus", Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(first, refused)).By.Rule);
+        Assert.Equal(
+            "refused-by-prometheus",
+            Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(first, refused)).Cause.Rule
+        );
 
         var other = Desired($"replicas: 1\n{mended}");
         var (end, steps) = Walk(other, await refused.SeenByAsync(other));
 
         Assert.Contains(steps, step => step is PrometheusStep.RestartReplica);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(other, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(other, end));
     }
 
     [Fact]
@@ -129,16 +132,16 @@ public sealed class PrometheusRolloutTests
         var seen = await (await RunningAsync(Desired())).SeenByAsync(refused);
         var rejected = seen with
         {
-            Rejected = new(seen.Rendered.Files!.Digest, "no") { Template = Hashes.Template(refused.WithRoomFor(seen), 0) },
+            Rejected = new(seen.Rendered.Files!.Digest, "no") { TemplateHash = Hashes.Template(refused.WithMountsFor(seen), 0) },
         };
-        Assert.IsType<Decision<ServerStep>.Refused>(PrometheusPlanner.Next(refused, rejected));
+        Assert.IsType<Decision<ServerStep>.Refused>(PrometheusPlanner.DecideNext(refused, rejected));
 
         var other = Desired("scrapeInterval: 45s\nversion: v3.5.4");
         var (end, steps) = Walk(other, await rejected.SeenByAsync(other));
 
         Assert.Contains(steps, step => step is ServerStep.Publish { Reason: PublishReason.Change });
         Assert.Null(end.Rejected);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(other, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(other, end));
     }
 
     [Fact]
@@ -147,17 +150,19 @@ public sealed class PrometheusRolloutTests
         var mended = Desired("externalUrl: https://prometheus.example");
         var live = await (await RunningAsync(Desired())).SeenByAsync(mended);
         var model = new PrometheusModel(mended, Hashes);
-        live = live.With(0, 0, PrometheusScene.Silent).With(0, 1, PrometheusScene.Silent);
-        while (PrometheusPlanner.Next(mended, live) is Decision<ServerStep>.Act { Step: not PrometheusStep.RestartReplica and var step })
+        live = live.With(0, 0, PrometheusScene.AsUnresponsive).With(0, 1, PrometheusScene.AsUnresponsive);
+        while (
+            PrometheusPlanner.DecideNext(mended, live) is Decision<ServerStep>.Act { Step: not PrometheusStep.RestartReplica and var step }
+        )
         {
             live = model.Apply(live, step);
         }
 
         var first = Assert.IsType<PrometheusStep.RestartReplica>(
-            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(mended, live)).Step
+            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(mended, live)).Step
         );
         var second = Assert.IsType<PrometheusStep.RestartReplica>(
-            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(mended, model.Apply(live, first))).Step
+            Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(mended, model.Apply(live, first))).Step
         );
         Assert.Equal((1, 0), (first.Ordinal, second.Ordinal));
     }

@@ -50,7 +50,7 @@ internal static class PrometheusScene
         {
             var field = line.Split(':')[0];
             text =
-                string.Join('\n', text.Split('\n').Where(given => !given.StartsWith($"  {field}:", StringComparison.Ordinal)))
+                string.Join('\n', text.Split('\n').Where(entry => !entry.StartsWith($"  {field}:", StringComparison.Ordinal)))
                 + $"\n  {line}";
         }
 
@@ -115,7 +115,7 @@ internal static class PrometheusScene
     public static async Task<PrometheusLive> RunningAsync(PrometheusDesired desired)
     {
         var (end, _) = Walk(desired, await Nothing(desired).SeenByAsync(desired));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
         return end;
     }
 
@@ -123,14 +123,14 @@ internal static class PrometheusScene
     public static (PrometheusLive End, ImmutableArray<ServerStep> Steps) Walk(
         PrometheusDesired desired,
         PrometheusLive live,
-        int most = 200,
+        int maxSteps = 200,
         PrometheusHashes? hashes = null
     )
     {
         hashes ??= Hashes;
         var model = new PrometheusModel(desired, hashes);
         var steps = ImmutableArray.CreateBuilder<ServerStep>();
-        for (var turn = 0; turn < most; turn++)
+        for (var turn = 0; turn < maxSteps; turn++)
         {
             switch (PrometheusPlanner.Decide(desired, live, hashes).Decision)
             {
@@ -146,7 +146,7 @@ internal static class PrometheusScene
             }
         }
 
-        Assert.Fail($"no end after {most} turns; the last steps were {string.Join("; ", steps.TakeLast(5))}");
+        Assert.Fail($"no end after {maxSteps} turns; the last steps were {string.Join("; ", steps.TakeLast(5))}");
         throw new InvalidOperationException();
     }
 
@@ -155,22 +155,22 @@ internal static class PrometheusScene
         {
             Shards =
             [
-                .. live.Shards.Select(one =>
-                    one.Index != shard
-                        ? one
-                        : one with
+                .. live.Shards.Select(entry =>
+                    entry.Index != shard
+                        ? entry
+                        : entry with
                         {
-                            Replicas = [.. one.Replicas.Select(replica => replica.Ordinal == ordinal ? change(replica) : replica)],
+                            Replicas = [.. entry.Replicas.Select(replica => replica.Ordinal == ordinal ? change(replica) : replica)],
                         }
                 ),
             ],
         };
 
-    public static ReplicaLive Silent(this ReplicaLive replica) => replica with { Ready = false, Server = null };
+    public static ReplicaLive AsUnresponsive(this ReplicaLive replica) => replica with { Ready = false, Server = null };
 
     /// <summary>Returns the state that an operator leaves behind if it mounts no spare Secrets for jobs.</summary>
     public static PrometheusLive WithoutJobMounts(this PrometheusLive live, bool hasVolumes = true) =>
-        ServerModel.With(
+        ServerModel.WithShard(
             live,
             0,
             shard =>

@@ -20,7 +20,7 @@ public sealed class PrometheusStorageTests
 
         var (end, steps) = Walk(Desired(Larger), await live.SeenByAsync(Desired(Larger)));
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(Larger), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(Larger), end));
         Assert.Equal(
             [
                 nameof(ServerStep.GrowClaim),
@@ -46,7 +46,7 @@ public sealed class PrometheusStorageTests
 
         var (end, steps) = Walk(Desired(change), await kept.SeenByAsync(Desired(change)));
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(change), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(change), end));
         Assert.Equal([0, 1], steps.OfType<ServerStep.OrphanStatefulSet>().Select(step => step.Shard));
         Assert.Equal([(0, true), (1, true)], steps.OfType<ServerStep.ApplySet>().Select(step => (step.Shard, step.IsNew)));
     }
@@ -58,13 +58,13 @@ public sealed class PrometheusStorageTests
         var live = await (await RunningAsync(Desired())).SeenByAsync(desired);
         Assert.Contains(
             "delete StatefulSet prometheus-main with --cascade=orphan. Then delete the PVCs and their pods",
-            PrometheusPlanner.Next(desired, live).Blocker!.Remediation,
+            PrometheusPlanner.DecideNext(desired, live).Blocker!.Remediation,
             StringComparison.Ordinal
         );
 
         var (end, _) = Walk(desired, live with { Shards = [live.Shards[0] with { Set = null, Claims = [], Replicas = [] }] });
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class PrometheusStorageTests
     {
         var desired = Desired($"{storage}\nlogLevel: debug");
 
-        var plan = PrometheusForecast.Unfold(desired, await (await RunningAsync(Desired(storage))).SeenByAsync(desired));
+        var plan = PrometheusForecast.ComputeForecast(desired, await (await RunningAsync(Desired(storage))).SeenByAsync(desired));
 
         var restarts = plan.Steps.Where(step => step.Sentence.StartsWith("restart", StringComparison.Ordinal));
         Assert.Equal([risk, risk], restarts.Select(step => step.Risk));
@@ -93,7 +93,7 @@ public sealed class PrometheusStorageTests
                 .. end.Shards.Select(shard =>
                     shard with
                     {
-                        Claims = [.. shard.Claims.Select(claim => claim with { Capacity = before, GrowthFault = "no space" })],
+                        Claims = [.. shard.Claims.Select(claim => claim with { Capacity = before, ExpansionError = "no space" })],
                     }
                 ),
             ],
@@ -101,11 +101,11 @@ public sealed class PrometheusStorageTests
 
         Assert.Equal(
             "cannot expand prometheus-main-0's volume from 1Gi to 2Gi: no space",
-            PrometheusPlanner.Next(Desired(Larger), end).Blocker?.Reason
+            PrometheusPlanner.DecideNext(Desired(Larger), end).Blocker?.Reason
         );
 
         var (back, steps) = Walk(Desired(), await end.SeenByAsync(Desired()));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(), back));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), back));
         Assert.Contains(steps, step => step is ServerStep.OrphanStatefulSet);
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
     }
@@ -117,14 +117,14 @@ public sealed class PrometheusStorageTests
         var model = new PrometheusModel(desired, Hashes);
         var live = await (await RunningAsync(Desired())).SeenByAsync(desired);
         var taken = 0;
-        while (PrometheusPlanner.Next(desired, live) is Decision<ServerStep>.Act act)
+        while (PrometheusPlanner.DecideNext(desired, live) is Decision<ServerStep>.Act act)
         {
             live = model.Apply(live, act.Step);
             taken++;
 
             // An operator that starts at this point has only the live state to work from.
             var (end, _) = Walk(desired, live);
-            Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+            Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
             Assert.All(end.Shards[0].Claims, claim => Assert.Equal("2Gi", claim.Size.ToString()));
         }
 
@@ -136,15 +136,15 @@ public sealed class PrometheusStorageTests
     [InlineData("storage: {volumeClaimTemplate: {spec: {storageClassName: fast, resources: {requests: {storage: 1Gi}}}}}", "class fast")]
     [InlineData("storage: {volumeClaimTemplate: {metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}}", "named data")]
     [InlineData("storage: {emptyDir: {}}", "no PVCs")]
-    public async Task Storage_change_that_needs_new_volumes_rejects_the_whole_change(string storage, string why)
+    public async Task Storage_change_that_needs_new_volumes_rejects_the_whole_change(string storage, string reason)
     {
         var changed = Desired($"{storage}\nexternalUrl: https://prometheus.example");
         var live = await (await RunningAsync(Desired())).SeenByAsync(changed);
 
-        var refused = Assert.IsType<Decision<ServerStep>.Refused>(PrometheusPlanner.Next(changed, live));
+        var refused = Assert.IsType<Decision<ServerStep>.Refused>(PrometheusPlanner.DecideNext(changed, live));
 
-        Assert.Equal("storage-change", refused.By.Rule);
-        Assert.Contains(why, refused.By.Reason, StringComparison.Ordinal);
+        Assert.Equal("storage-change", refused.Cause.Rule);
+        Assert.Contains(reason, refused.Cause.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>
@@ -155,11 +155,11 @@ public sealed class PrometheusStorageTests
     {
         var before = await RunningAsync(Desired("storage: {emptyDir: {}}"));
         var asking = await before.SeenByAsync(Desired());
-        var digest = PrometheusPlanner.Next(Desired(), asking).Blocker!.Remediation.Split('"')[1];
+        var digest = PrometheusPlanner.DecideNext(Desired(), asking).Blocker!.Remediation.Split('"')[1];
 
         var (end, steps) = Walk(Desired("", digest), asking);
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired("", digest), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired("", digest), end));
         Assert.Equal([0, 1], steps.OfType<PrometheusStep.RestartReplica>().Select(step => step.Ordinal));
         Assert.Equal((2, false), (end.Shards[0].Claims.Length, end.Shards[0].Replicas.Any(replica => replica.DataInPod)));
     }
@@ -177,7 +177,7 @@ public sealed class PrometheusStorageTests
             ],
         };
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(), await live.SeenByAsync(Desired())));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), await live.SeenByAsync(Desired())));
         Assert.DoesNotContain(Walk(Desired(Larger), await live.SeenByAsync(Desired(Larger))).Steps, step => step is ServerStep.GrowClaim);
     }
 

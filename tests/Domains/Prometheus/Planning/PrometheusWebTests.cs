@@ -20,13 +20,19 @@ public sealed class PrometheusWebTests
     {
         var before = Desired();
         var after = Desired(Encrypted);
-        var live = Answering(await RunningAsync(before), before);
+        var live = WithResponses(await RunningAsync(before), before);
 
         var (_, steps) = Walk(after, await live.SeenByAsync(after));
 
         Assert.Equal([1, 0], steps.OfType<PrometheusStep.RestartReplica>().Select(step => step.Ordinal));
-        Assert.Contains(PrometheusForecast.Unfold(after, live).Warnings, line => line.Contains("scheme: https", StringComparison.Ordinal));
-        Assert.DoesNotContain(PrometheusForecast.Unfold(before, live).Warnings, line => line.Contains("scheme:", StringComparison.Ordinal));
+        Assert.Contains(
+            PrometheusForecast.ComputeForecast(after, live).Warnings,
+            line => line.Contains("scheme: https", StringComparison.Ordinal)
+        );
+        Assert.DoesNotContain(
+            PrometheusForecast.ComputeForecast(before, live).Warnings,
+            line => line.Contains("scheme:", StringComparison.Ordinal)
+        );
     }
 
     [Theory]
@@ -36,7 +42,7 @@ public sealed class PrometheusWebTests
     public void Server_address_and_certificate_are_derived_from_the_pod_spec(string spec, string root, string? certificate) =>
         Assert.Equal(
             new ServerAddress(new(root), certificate),
-            PrometheusServer.Container.AddressOf(PodOf(Desired(spec)))! with
+            PrometheusServer.Container.FindAddress(GetPod(Desired(spec)))! with
             {
                 Pod = null,
             }
@@ -53,18 +59,18 @@ public sealed class PrometheusWebTests
             MountedEntry.FindCertificateEntry(path)
         );
 
-    private static PrometheusLive Answering(PrometheusLive live, PrometheusDesired desired) =>
+    private static PrometheusLive WithResponses(PrometheusLive live, PrometheusDesired desired) =>
         Enumerable
             .Range(0, 2)
             .Aggregate(
                 live,
                 (world, ordinal) =>
-                    world.With(0, ordinal, replica => replica with { Address = PrometheusServer.Container.AddressOf(PodOf(desired)) })
+                    world.With(0, ordinal, replica => replica with { Address = PrometheusServer.Container.FindAddress(GetPod(desired)) })
             );
 
-    private static V1Pod PodOf(PrometheusDesired desired)
+    private static V1Pod GetPod(PrometheusDesired desired)
     {
-        var template = PrometheusRendering.StatefulSet(desired, 0, 1).Spec.Template;
+        var template = PrometheusRendering.RenderStatefulSet(desired, 0, 1).Spec.Template;
         return new()
         {
             Metadata = template.Metadata,

@@ -31,15 +31,15 @@ public sealed class RefusedPartTests
 
         var end = await FollowAsync(after, live);
 
-        AssertAtWork(end, bad, changed);
-        Assert.All(end.Rendered.Selection, item => Assert.Equal(bad.Split(' ').Contains(item.Name.Split('/')[^1]), item.Fault is not null));
+        AssertActive(end, bad, changed);
+        Assert.All(end.Rendered.Selection, item => Assert.Equal(bad.Split(' ').Contains(item.Name.Split('/')[^1]), item.Error is not null));
         Assert.All(
-            end.Rendered.Selection.Select(item => item.Fault).OfType<string>(),
-            fault => Assert.Contains("rejected this resource: prometheus-main-", fault, StringComparison.Ordinal)
+            end.Rendered.Selection.Select(item => item.Error).OfType<string>(),
+            error => Assert.Contains("rejected this resource: prometheus-main-", error, StringComparison.Ordinal)
         );
 
         // A rejected resource becomes active after its owner corrects it.
-        AssertAtWork(await FollowAsync(Team(Usual, "", changed), end), "", changed);
+        AssertActive(await FollowAsync(Team(Usual, "", changed), end), "", changed);
     }
 
     /// <summary>The same commit also contains a valid change to the Prometheus spec.</summary>
@@ -51,7 +51,7 @@ public sealed class RefusedPartTests
 
         var end = await FollowAsync(Team("scrapeInterval: 40s", "rule-b", "rule-a rule-b monitor-a"), live);
 
-        AssertAtWork(end, "rule-b", "rule-a rule-b monitor-a");
+        AssertActive(end, "rule-b", "rule-a rule-b monitor-a");
         Assert.Contains("scrape_interval: 40s", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
 
@@ -69,18 +69,18 @@ public sealed class RefusedPartTests
         var live = await FollowAsync(before, Nothing(before));
 
         live = await FollowAsync(Team(own, bad, first), live, Rejected);
-        AssertAtWork(live, bad, first);
+        AssertActive(live, bad, first);
 
         live = await FollowAsync(Team(own, bad, later), live, Rejected);
-        AssertAtWork(live, bad, later);
+        AssertActive(live, bad, later);
         Assert.False(IsRefused(live.Confirmed!));
         Assert.All(
-            SelectedResourceReports.Report(Team(own, bad, later), live),
+            SelectedResourceReports.CreateReports(Team(own, bad, later), live),
             part => Assert.Equal(!bad.Split(' ').Contains(part.Name.Split('/')[^1]), part.State == "active")
         );
 
         live = await FollowAsync(Team("scrapeInterval: 40s", "", later), live);
-        AssertAtWork(live, "", later);
+        AssertActive(live, "", later);
         Assert.Null(live.Rejected);
     }
 
@@ -93,7 +93,7 @@ public sealed class RefusedPartTests
 
         var end = await FollowAsync(Team($"externalLabels: {{a: {Refused}}}", "", "rule-a monitor-a", release: "b"), live, Rejected);
 
-        AssertAtWork(end, "", "rule-a monitor-a");
+        AssertActive(end, "", "rule-a monitor-a");
     }
 
     [Fact]
@@ -131,7 +131,7 @@ public sealed class RefusedPartTests
 
         var end = await FollowAsync(Team("enforcedSampleLimit: 77", "monitor-b", "monitor-a monitor-b"), live);
 
-        AssertAtWork(end, "monitor-b", "monitor-a monitor-b");
+        AssertActive(end, "monitor-b", "monitor-a monitor-b");
         Assert.Contains("sample_limit: 77", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
 
@@ -146,7 +146,7 @@ public sealed class RefusedPartTests
 
         var end = await FollowAsync(after, live, Rejected, files => files.Digest != live.Confirmed!.Digest);
 
-        Assert.NotNull(end.Rejected!.Fallback);
+        Assert.NotNull(end.Rejected!.FallbackDigest);
         Assert.Equal(live.Confirmed!.Digest, end.PublishedDigest);
     }
 
@@ -162,7 +162,7 @@ public sealed class RefusedPartTests
         Assert.Equal(4, end.Confirmed.Rules[0].Files.Count);
     }
 
-    private static void AssertAtWork(PrometheusLive end, string bad, string changed)
+    private static void AssertActive(PrometheusLive end, string bad, string changed)
     {
         Assert.Equal(end.PublishedDigest, end.Confirmed!.Digest);
         foreach (var name in new[] { "rule-a", "rule-b", "rule-c", "monitor-a", "monitor-b", "monitor-c" })
@@ -236,7 +236,7 @@ public sealed class RefusedPartTests
         for (var turn = 0; turn < 200; turn++)
         {
             live = await live.SeenByAsync(desired);
-            var decision = PrometheusPlanner.Next(desired, live);
+            var decision = PrometheusPlanner.DecideNext(desired, live);
             if (decision is Decision<ServerStep>.Act { Step: var step })
             {
                 published = step is ServerStep.Publish publish ? (PrometheusFiles)publish.Files : published;
@@ -262,7 +262,7 @@ public sealed class RefusedPartTests
             }
         }
 
-        throw new InvalidOperationException($"No end: {PrometheusPlanner.Next(desired, live)}");
+        throw new InvalidOperationException($"No end: {PrometheusPlanner.DecideNext(desired, live)}");
     }
 
     private static bool IsRefused(PrometheusFiles files) =>
@@ -286,7 +286,7 @@ public sealed class RefusedPartTests
                                         Running = false,
                                         Ready = false,
                                         Server = null,
-                                        MadeAfterFiles = true,
+                                        CreatedAfterFiles = true,
                                         StartError = "error loading config",
                                         NotReadyReason = "CrashLoopBackOff",
                                     }

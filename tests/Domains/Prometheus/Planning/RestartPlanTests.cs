@@ -23,7 +23,7 @@ public sealed class RestartPlanTests
         var live = await (await RunningAsync(WithAlert(spec, pending))).SeenByAsync(desired);
 
         var warning = PrometheusForecast
-            .Unfold(desired, live)
+            .ComputeForecast(desired, live)
             .Warnings.SingleOrDefault(line => line.Contains("firing alerts", StringComparison.Ordinal));
 
         Assert.Equal(remedy is null, warning is null);
@@ -41,13 +41,13 @@ public sealed class RestartPlanTests
             live = live.With(
                 0,
                 ordinal,
-                replica => replica.Silent() with { Running = false, HasNeverStarted = true, IsFailing = isFailing }
+                replica => replica.AsUnresponsive() with { Running = false, HasNeverStarted = true, IsFailing = isFailing }
             );
         }
 
         var desired = WithAlert("replicas: 2", "1m");
 
-        Assert.Equal(PlanVerdict.Changes, PrometheusForecast.Unfold(desired, await live.SeenByAsync(desired)).Verdict);
+        Assert.Equal(PlanVerdict.Changes, PrometheusForecast.ComputeForecast(desired, await live.SeenByAsync(desired)).Verdict);
     }
 
     [Theory]
@@ -57,10 +57,10 @@ public sealed class RestartPlanTests
     {
         var desired = WithAlert($"replicas: 1, {(change == Volumes ? "retention: 9d, " : "")}{change}", "1m");
         var live = await (await RunningAsync(WithAlert("replicas: 1, retention: 9d, image: missing", "1m"))).SeenByAsync(desired);
-        var pending = live.With(0, 0, replica => replica.Silent() with { Running = false, HasNeverStarted = true });
+        var pending = live.With(0, 0, replica => replica.AsUnresponsive() with { Running = false, HasNeverStarted = true });
 
-        Assert.Equal("needs-approval", PrometheusForecast.Unfold(desired, live).Stop?.Rule);
-        Assert.Null(PrometheusForecast.Unfold(desired, pending).Stop);
+        Assert.Equal("needs-approval", PrometheusForecast.ComputeForecast(desired, live).Stop?.Rule);
+        Assert.Null(PrometheusForecast.ComputeForecast(desired, pending).Stop);
     }
 
     [Fact]
@@ -70,12 +70,12 @@ public sealed class RestartPlanTests
         var live = await (await RunningAsync(Desired("replicas: 3\nimage: missing"))).SeenByAsync(desired);
         live = Enumerable
             .Range(0, 3)
-            .Aggregate(live, (state, ordinal) => state.With(0, ordinal, replica => replica.Silent() with { Running = false }));
+            .Aggregate(live, (state, ordinal) => state.With(0, ordinal, replica => replica.AsUnresponsive() with { Running = false }));
         var model = new PrometheusModel(desired, Hashes);
         var steps = new List<ServerStep>();
 
         // The model does not advance, so no replica recovers.
-        while (PrometheusPlanner.Next(desired, live) is Decision<ServerStep>.Act { Step: var step })
+        while (PrometheusPlanner.DecideNext(desired, live) is Decision<ServerStep>.Act { Step: var step })
         {
             steps.Add(step);
             live = model.Apply(live, step);
@@ -91,7 +91,7 @@ public sealed class RestartPlanTests
         var desired = Desired();
         var (live, _) = Walk(desired, await (await RunningAsync(Desired("shards: 2"))).SeenByAsync(desired));
 
-        var report = Prometheus.Reporting.PrometheusReport.Create(desired, live, PrometheusPlanner.Next(desired, live), null);
+        var report = Prometheus.Reporting.PrometheusReport.Create(desired, live, PrometheusPlanner.DecideNext(desired, live), null);
 
         Assert.Equal(4, report.Members.Length);
         Assert.StartsWith("2/2 ready", report.Summary, StringComparison.Ordinal);

@@ -38,8 +38,8 @@ public sealed class ShardRetentionTests
         Assert.Equal(0, ending.Replicas);
         Assert.True(steps.IndexOf(ending) > steps.IndexOf(steps.Last(step => step is ServerStep.Reload { Shard: 0 })));
         Assert.Contains("remains on its volumes", ending.Describe(live).ClientImpact.Text, StringComparison.Ordinal);
-        Assert.Empty(end.Shard(1)!.Replicas);
-        Assert.Equal(live.Shard(1)!.Claims.Length, end.Shard(1)!.Claims.Length);
+        Assert.Empty(end.FindShard(1)!.Replicas);
+        Assert.Equal(live.FindShard(1)!.Claims.Length, end.FindShard(1)!.Claims.Length);
     }
 
     [Theory]
@@ -48,11 +48,11 @@ public sealed class ShardRetentionTests
     public async Task Retained_shard_sends_no_alerts_until_it_is_restored(string policy)
     {
         var spec = $"{Selecting}\nruleSelector: {{}}\nalerting: {{alertmanagers: [{{name: am, port: web}}]}}\n{policy}";
-        var (two, one) = (Desired($"{spec}\nshards: 2"), Desired($"{spec}\nshards: 1"));
-        var live = await RunningAsync(two);
+        var (twoShards, oneShard) = (Desired($"{spec}\nshards: 2"), Desired($"{spec}\nshards: 1"));
+        var live = await RunningAsync(twoShards);
 
-        var (kept, steps) = Walk(one, await live.SeenByAsync(one));
-        var (restored, _) = Walk(two, await kept.SeenByAsync(two));
+        var (kept, steps) = Walk(oneShard, await live.SeenByAsync(oneShard));
+        var (restored, _) = Walk(twoShards, await kept.SeenByAsync(twoShards));
 
         Assert.Equal([true, false], SendsAlerts(kept));
         Assert.Contains(steps, step => step is ServerStep.Reload { Shard: 1 });
@@ -68,17 +68,17 @@ public sealed class ShardRetentionTests
         var live = await RunningAsync(Desired($"{Selecting}\nshards: 2"));
         var desired = Desired($"{Selecting}\nshards: 1\n{Retain}");
         var (kept, _) = Walk(desired, await live.SeenByAsync(desired));
-        Assert.NotEmpty(kept.Shard(1)!.Replicas);
+        Assert.NotEmpty(kept.FindShard(1)!.Replicas);
         Assert.Equal([1], kept.Removed.Keys);
 
         var over = kept with { Shards = [.. kept.Shards.Select(shard => shard with { IsRetentionOver = shard.Index == 1 })] };
         var (end, steps) = Walk(desired, over);
         Assert.Equal(0, Assert.Single(steps.OfType<PrometheusStep.ApplyShard>()).Replicas);
-        Assert.Empty(end.Shard(1)!.Replicas);
+        Assert.Empty(end.FindShard(1)!.Replicas);
 
         var again = Desired($"{Selecting}\nshards: 2\n{Retain}");
         var (back, _) = Walk(again, await end.SeenByAsync(again));
-        Assert.NotEmpty(back.Shard(1)!.Replicas);
+        Assert.NotEmpty(back.FindShard(1)!.Replicas);
         Assert.Empty(back.Removed);
     }
 

@@ -43,7 +43,7 @@ public sealed class TakeoverLossTests
     {
         var live = await RunningWithAsync(Git, Job(Api), Job("serviceMonitor/shop/cart/0"), Group("shop-cart", "slo", "Slow"));
 
-        var plan = PrometheusForecast.Unfold(Git, live with { OtherOperator = OtherOperatorState.Managed });
+        var plan = PrometheusForecast.ComputeForecast(Git, live with { OtherOperator = OtherOperatorState.Managed });
 
         Assert.Equal(["job removed: \"serviceMonitor/shop/cart/0\"", "rule group removed: \"slo\" in shop-cart"], plan.Change.Skip(1));
         Assert.Equal("needs-approval", plan.Stop?.Rule);
@@ -51,7 +51,7 @@ public sealed class TakeoverLossTests
         Assert.Contains("allow.namespaces", plan.Stop.Remediation, StringComparison.Ordinal);
         var (end, steps) = Walk(Git, live);
         Assert.All(steps, step => Assert.IsType<ServerStep.Publish>(step));
-        Assert.Equal(plan.Stop.Approval, PrometheusPlanner.Next(Git, end).Blocker?.Approval);
+        Assert.Equal(plan.Stop.Approval, PrometheusPlanner.DecideNext(Git, end).Blocker?.Approval);
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class TakeoverLossTests
         var annotation = $"name: main, annotations: {{{TakeoverComparison.RemoveJobsAnnotation}: '{jobs}'}},";
         var desired = Of(("clusters/main.yaml", Manifests.Replace("name: main,", annotation, StringComparison.Ordinal)));
 
-        var plan = PrometheusForecast.Unfold(desired, await RunningWithAsync(desired, Job(Api), Job("a"), Job("b")));
+        var plan = PrometheusForecast.ComputeForecast(desired, await RunningWithAsync(desired, Job(Api), Job("a"), Job("b")));
 
         Assert.Equal(rule, plan.Stop?.Rule);
         Assert.Equal(["job removed: \"a\"", "job removed: \"b\""], plan.Change.Skip(1));
@@ -76,7 +76,7 @@ public sealed class TakeoverLossTests
     {
         var live = await RunningWithAsync(Git, Job(Api), Job("scrapeconfig/monitoring/static"), Group(source, "alerts", rule));
 
-        var plan = PrometheusForecast.Unfold(Git, live);
+        var plan = PrometheusForecast.ComputeForecast(Git, live);
 
         Assert.Equal((PlanVerdict.Changes, 1), (plan.Verdict, plan.Change.Length));
     }
@@ -88,7 +88,7 @@ public sealed class TakeoverLossTests
     {
         ConfiguredItem[] own = isOwnGroupRunning ? [Group("monitoring-api", "alerts", "Down")] : [];
 
-        var plan = PrometheusForecast.Unfold(Git, await RunningWithAsync(Git, [Group("a-team", "alerts", rule), .. own]));
+        var plan = PrometheusForecast.ComputeForecast(Git, await RunningWithAsync(Git, [Group("a-team", "alerts", rule), .. own]));
 
         Assert.Equal(["rule group removed: \"alerts\" in a-team"], plan.Change.Skip(1));
     }
@@ -101,10 +101,10 @@ public sealed class TakeoverLossTests
         var agents = Agents(spec);
         var live = await RunningWithAsync(agents, Job("podMonitor/shop/cart/0"));
 
-        var stop = PrometheusForecast.Unfold(agents, live).Stop;
+        var stop = PrometheusForecast.ComputeForecast(agents, live).Stop;
 
         Assert.Equal("needs-approval", stop?.Rule);
-        Assert.Equal(PlanVerdict.Changes, PrometheusForecast.Unfold(Approving(agents, stop!), live).Verdict);
+        Assert.Equal(PlanVerdict.Changes, PrometheusForecast.ComputeForecast(Approving(agents, stop!), live).Verdict);
     }
 
     /// <summary>The stored approval is the only state that survives an operator restart.</summary>
@@ -112,19 +112,19 @@ public sealed class TakeoverLossTests
     public async Task Approval_lasts_until_the_takeover_ends_and_covers_no_further_loss()
     {
         var live = await RunningWithAsync(Git, Job("one"), Job("two"));
-        var approved = Approving(Git, PrometheusForecast.Unfold(Git, live).Stop!);
+        var approved = Approving(Git, PrometheusForecast.ComputeForecast(Git, live).Stop!);
         var model = new PrometheusModel(approved, Hashes);
-        while (PrometheusPlanner.Next(approved, live) is Decision<ServerStep>.Act act)
+        while (PrometheusPlanner.DecideNext(approved, live) is Decision<ServerStep>.Act act)
         {
             live = model.Apply(live, act.Step);
-            live = live with { Approval = ApprovalLive.Read(live.Approval.Write()) };
-            Assert.Equal(PlanVerdict.Changes, PrometheusForecast.Unfold(approved, live).Verdict);
+            live = live with { Approval = ApprovalLive.Parse(live.Approval.Serialize()) };
+            Assert.Equal(PlanVerdict.Changes, PrometheusForecast.ComputeForecast(approved, live).Verdict);
         }
 
         Assert.Null(live.OtherOperator);
         Assert.Equal(new ApprovalLive(1, []), Walk(Git, live).End.Approval);
-        Assert.Null(PrometheusForecast.Unfold(approved, WithItems(live, Job("two"))).Stop);
-        Assert.Equal("needs-approval", PrometheusForecast.Unfold(approved, WithItems(live, Job("three"))).Stop?.Rule);
+        Assert.Null(PrometheusForecast.ComputeForecast(approved, WithItems(live, Job("two"))).Stop);
+        Assert.Equal("needs-approval", PrometheusForecast.ComputeForecast(approved, WithItems(live, Job("three"))).Stop?.Rule);
     }
 
     [Fact]
@@ -132,9 +132,9 @@ public sealed class TakeoverLossTests
     {
         var live = await RunningWithAsync(Git, Job("one"));
 
-        var plan = PrometheusForecast.Unfold(Git, live.With(0, 0, replica => replica.Silent()));
+        var plan = PrometheusForecast.ComputeForecast(Git, live.With(0, 0, replica => replica.AsUnresponsive()));
 
-        Assert.Equal(PrometheusForecast.Unfold(Git, live).Stop!.Approval, plan.Stop?.Approval);
+        Assert.Equal(PrometheusForecast.ComputeForecast(Git, live).Stop!.Approval, plan.Stop?.Approval);
     }
 
     [Theory]
@@ -151,22 +151,22 @@ public sealed class TakeoverLossTests
                 {
                     "localhost" => replica with { Server = replica.Server! with { IsAssumed = true } },
                     "unreachable" => replica with { Server = null },
-                    _ => replica.Silent() with { IsFailing = state == "failing" },
+                    _ => replica.AsUnresponsive() with { IsFailing = state == "failing" },
                 }
         );
-        live = ServerModel.With(
+        live = ServerModel.WithShard(
             live,
             0,
             shard => shard with { Set = shard.Set! with { Arguments = ["--storage.tsdb.retention.time=1h"] } }
         );
 
-        var plan = PrometheusForecast.Unfold(Git, live);
+        var plan = PrometheusForecast.ComputeForecast(Git, live);
 
         Assert.Equal(rule, plan.Stop?.Rule);
         Assert.Contains(plan.Warnings, warning => warning.StartsWith("cannot check which jobs", StringComparison.Ordinal));
         if (plan.Stop is { Approval: not null } stop)
         {
-            Assert.Null(PrometheusForecast.Unfold(Approving(Git, stop), live).Stop);
+            Assert.Null(PrometheusForecast.ComputeForecast(Approving(Git, stop), live).Stop);
         }
     }
 
@@ -175,7 +175,7 @@ public sealed class TakeoverLossTests
     {
         var jobs = Enumerable.Range(0, 3000).Select(index => Job($"a\n\u001b[2J{index}{new string('x', 300)}"));
 
-        var plan = PrometheusForecast.Unfold(Git, await RunningWithAsync(Git, [.. jobs]));
+        var plan = PrometheusForecast.ComputeForecast(Git, await RunningWithAsync(Git, [.. jobs]));
 
         Assert.Equal(3001, plan.Change.Length);
         Assert.InRange(plan.Stop!.Reason.Length, 1, 1500);
@@ -199,7 +199,7 @@ public sealed class TakeoverLossTests
         PrometheusItems.CreateGroup($"/etc/prometheus/rules/main-0/{source}-2b1c7e0a-5d34-4f6b-9a21-0c8e4d7f3b65.yaml", name, [rule]);
 
     private static async Task<PrometheusLive> RunningWithAsync(PrometheusDesired desired, params ConfiguredItem[] items) =>
-        WithItems(await TakeoverTests.MadeByOtherAsync(desired, OtherOperatorState.Released), items);
+        WithItems(await TakeoverTests.CreateForeignAsync(desired, OtherOperatorState.Released), items);
 
     private static PrometheusLive WithItems(PrometheusLive live, params ConfiguredItem[] items) =>
         WithAll(live, replica => replica with { Server = replica.Server! with { Items = [.. items] } });

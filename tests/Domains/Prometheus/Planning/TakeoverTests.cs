@@ -21,9 +21,9 @@ public sealed class TakeoverTests
     [InlineData(OtherOperatorState.Unknown, "permission to get prometheuses")]
     public async Task Takeover_is_blocked_while_the_other_operator_is_active(OtherOperatorState hold, string remediation)
     {
-        var live = await MadeByOtherAsync(Desired(), hold);
+        var live = await CreateForeignAsync(Desired(), hold);
 
-        var blocker = PrometheusPlanner.Next(Desired(), live).Blocker;
+        var blocker = PrometheusPlanner.DecideNext(Desired(), live).Blocker;
 
         Assert.Equal("other-operator-active", blocker?.Rule);
         Assert.Contains(remediation, blocker!.Remediation, StringComparison.Ordinal);
@@ -32,9 +32,9 @@ public sealed class TakeoverTests
     [Fact]
     public async Task Takeover_adopts_running_pods_and_restarts_them_one_at_a_time()
     {
-        var (end, steps) = Walk(Desired(), await MadeByOtherAsync(Desired(), OtherOperatorState.Released));
+        var (end, steps) = Walk(Desired(), await CreateForeignAsync(Desired(), OtherOperatorState.Released));
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(), end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), end));
         Assert.Equal(
             [
                 nameof(ServerStep.Publish),
@@ -58,15 +58,15 @@ public sealed class TakeoverTests
     public async Task Agents_are_taken_over_once_the_other_operator_is_paused(string spec, string taken)
     {
         var agents = Agents(spec);
-        var live = await MadeByOtherAsync(agents, OtherOperatorState.Managed);
-        var blocker = PrometheusPlanner.Next(agents, live).Blocker;
+        var live = await CreateForeignAsync(agents, OtherOperatorState.Managed);
+        var blocker = PrometheusPlanner.DecideNext(agents, live).Blocker;
         Assert.Equal("other-operator-active", blocker?.Rule);
         Assert.Contains("prom-agent-edge, because PrometheusAgent monitoring/edge", blocker!.Reason, StringComparison.Ordinal);
         Assert.Contains("patch prometheusagent edge", blocker.Remediation, StringComparison.Ordinal);
 
         var (end, steps) = Walk(agents, live with { OtherOperator = OtherOperatorState.Released });
 
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(agents, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(agents, end));
         var take = Assert.Single(steps.OfType<ServerStep.TakeOver>());
         Assert.Equal(agents.OnEachNode, take.OnEachNode);
         Assert.Contains($"take over prom-agent-edge's {taken} from", take.Describe(live).Sentence, StringComparison.Ordinal);
@@ -83,11 +83,11 @@ public sealed class TakeoverTests
         var live = await Nothing(agents).SeenByAsync(agents) with
         {
             OtherOperator = hold,
-            OtherMode = [new("StatefulSet", "prom-agent-edge", "uid") { IsOthers = true }],
+            OtherMode = [new("StatefulSet", "prom-agent-edge", "uid") { IsUpstream = true }],
         };
 
         var (_, steps) = Walk(agents, live);
-        var blocker = PrometheusPlanner.Next(agents, live).Blocker;
+        var blocker = PrometheusPlanner.DecideNext(agents, live).Blocker;
 
         Assert.Empty(steps);
         Assert.Equal(rule, blocker?.Rule);
@@ -99,30 +99,34 @@ public sealed class TakeoverTests
     {
         var desired = Desired("serviceMonitorSelector: {}");
         var model = new PrometheusModel(desired, Hashes);
-        var live = model.Advance(await MadeByOtherAsync(desired, OtherOperatorState.Released));
-        while (PrometheusPlanner.Next(desired, live) is Decision<ServerStep>.Act act)
+        var live = model.Advance(await CreateForeignAsync(desired, OtherOperatorState.Released));
+        while (PrometheusPlanner.DecideNext(desired, live) is Decision<ServerStep>.Act act)
         {
             live = model.Apply(live, act.Step);
         }
 
         live = model
             .Advance(live)
-            .With(0, 1, replica => replica.Silent() with { Running = false, MadeAfterFiles = true, StartError = "no such file" });
+            .With(
+                0,
+                1,
+                replica => replica.AsUnresponsive() with { Running = false, CreatedAfterFiles = true, StartError = "no such file" }
+            );
 
-        Assert.Equal("refused-by-prometheus", PrometheusPlanner.Next(desired, live).Blocker?.Rule);
+        Assert.Equal("refused-by-prometheus", PrometheusPlanner.DecideNext(desired, live).Blocker?.Rule);
     }
 
     [Fact]
     public async Task Takeover_resumes_after_an_interruption_at_any_step()
     {
         var model = new PrometheusModel(Desired(), Hashes);
-        var live = await MadeByOtherAsync(Desired(), OtherOperatorState.Released);
+        var live = await CreateForeignAsync(Desired(), OtherOperatorState.Released);
         var taken = 0;
-        while (PrometheusPlanner.Next(Desired(), live) is Decision<ServerStep>.Act act)
+        while (PrometheusPlanner.DecideNext(Desired(), live) is Decision<ServerStep>.Act act)
         {
             live = model.Apply(live, act.Step);
             taken++;
-            Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(), Walk(Desired(), live).End));
+            Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), Walk(Desired(), live).End));
         }
 
         Assert.True(taken >= 3);
@@ -132,7 +136,7 @@ public sealed class TakeoverTests
     [Fact]
     public async Task Plan_shows_the_takeover_before_the_other_operator_is_paused()
     {
-        var plan = PrometheusForecast.Unfold(Desired(), await MadeByOtherAsync(Desired(), OtherOperatorState.Managed));
+        var plan = PrometheusForecast.ComputeForecast(Desired(), await CreateForeignAsync(Desired(), OtherOperatorState.Managed));
 
         Assert.Equal((PlanVerdict.Changes, 2), (plan.Verdict, plan.Summary.Restart));
         Assert.Contains(
@@ -155,15 +159,15 @@ public sealed class TakeoverTests
     public async Task Takeover_keeps_the_reported_retention_or_waits(string reported, string spec, bool waits)
     {
         var desired = Desired($"version: v3.11.0\nreplicas: 1\nretention: null\n{spec}");
-        var live = (await MadeByOtherAsync(desired, OtherOperatorState.Released) with { Kept = null }).With(
+        var live = (await CreateForeignAsync(desired, OtherOperatorState.Released) with { KeptHistory = null }).With(
             0,
             0,
-            replica => replica with { Server = replica.Process()! with { Retention = Retention.FromRuntimeInfo(reported) } }
+            replica => replica with { Server = replica.GetProcess()! with { Retention = Retention.FromRuntimeInfo(reported) } }
         );
 
         var (end, _) = Walk(desired, await live.SeenByAsync(desired));
 
-        Assert.Equal(waits ? "needs-approval" : null, PrometheusPlanner.Next(desired, end).Blocker?.Rule);
+        Assert.Equal(waits ? "needs-approval" : null, PrometheusPlanner.DecideNext(desired, end).Blocker?.Rule);
     }
 
     [Fact]
@@ -175,7 +179,7 @@ public sealed class TakeoverTests
         var (end, steps) = Walk(desired, await (await RunningAsync(Desired(Spec + "80"))).SeenByAsync(desired));
 
         Assert.Contains("retention:\n      percentage: 90.5\n", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
-        Assert.Equal(desired.Retention, KeptHistory.Read(end.Kept!.Write())?.Retention);
+        Assert.Equal(desired.Retention, KeptHistory.Read(end.KeptHistory!.Write())?.Retention);
         Assert.Empty(steps.OfType<ServerStep.Restart>());
     }
 
@@ -184,9 +188,9 @@ public sealed class TakeoverTests
     {
         var shorter = Desired("retention: 1d");
 
-        var (end, steps) = Walk(shorter, await (await MadeByOtherAsync(Desired(), OtherOperatorState.Released)).SeenByAsync(shorter));
+        var (end, steps) = Walk(shorter, await (await CreateForeignAsync(Desired(), OtherOperatorState.Released)).SeenByAsync(shorter));
 
-        Assert.Equal("needs-approval", PrometheusPlanner.Next(shorter, end).Blocker?.Rule);
+        Assert.Equal("needs-approval", PrometheusPlanner.DecideNext(shorter, end).Blocker?.Rule);
         Assert.DoesNotContain(steps, step => step is ServerStep.TakeOver);
     }
 
@@ -197,11 +201,11 @@ public sealed class TakeoverTests
     [Fact]
     public async Task Takeover_is_blocked_if_a_serving_pod_is_unreachable()
     {
-        var live = await MadeByOtherAsync(Desired(), OtherOperatorState.Released);
+        var live = await CreateForeignAsync(Desired(), OtherOperatorState.Released);
 
         var (end, steps) = Walk(Desired(), live.With(0, 1, replica => replica with { Server = null }));
 
-        Assert.Equal("replica-unreachable", PrometheusPlanner.Next(Desired(), end).Blocker?.Rule);
+        Assert.Equal("replica-unreachable", PrometheusPlanner.DecideNext(Desired(), end).Blocker?.Rule);
         Assert.DoesNotContain(steps, step => step is ServerStep.TakeOver);
     }
 
@@ -210,9 +214,9 @@ public sealed class TakeoverTests
     {
         var other = Desired("storage: {volumeClaimTemplate: {metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}}");
 
-        var (end, steps) = Walk(other, await (await MadeByOtherAsync(Desired(), OtherOperatorState.Released)).SeenByAsync(other));
+        var (end, steps) = Walk(other, await (await CreateForeignAsync(Desired(), OtherOperatorState.Released)).SeenByAsync(other));
 
-        Assert.Equal("storage-change", PrometheusPlanner.Next(other, end).Blocker?.Rule);
+        Assert.Equal("storage-change", PrometheusPlanner.DecideNext(other, end).Blocker?.Rule);
         Assert.All(steps, step => Assert.IsType<ServerStep.Publish>(step));
     }
 
@@ -259,7 +263,7 @@ public sealed class TakeoverTests
             Running: true,
             Ready: true,
             Terminating: false,
-            PrometheusServer.Container.AddressOf(pod)
+            PrometheusServer.Container.FindAddress(pod)
         );
 
         var server = AssumedServer.Infer(pod, replica, writtenAt: null, DateTimeOffset.UnixEpoch.AddHours(1));
@@ -277,44 +281,50 @@ public sealed class TakeoverTests
     public void Files_get_names_distinct_from_upstream_but_keep_the_rule_folder()
     {
         var own = new PrometheusNames(Desired().Cluster);
-        var apart = own with { FilesApart = true };
+        var separateFiles = own with { UsesSeparateFileNames = true };
 
-        Assert.NotEqual(own.Configuration(1), apart.Configuration(1));
-        Assert.NotEqual(own.Rules(2), apart.Rules(2));
-        Assert.Equal(own.RuleFolder(2), apart.RuleFolder(2));
-        Assert.Equal((1, 2), (apart.ConfigurationOf(apart.Configuration(1)), apart.RulesOf(apart.Rules(2))));
-        Assert.Equal((null, null), (apart.ConfigurationOf(own.Configuration(1)), apart.RulesOf(own.Rules(2))));
+        Assert.NotEqual(own.GetSecretName(1), separateFiles.GetSecretName(1));
+        Assert.NotEqual(own.GetRuleMap(2), separateFiles.GetRuleMap(2));
+        Assert.Equal(own.GetRuleFolder(2), separateFiles.GetRuleFolder(2));
+        Assert.Equal(
+            (1, 2),
+            (separateFiles.ParseSecretIndex(separateFiles.GetSecretName(1)), separateFiles.ParseRuleMapIndex(separateFiles.GetRuleMap(2)))
+        );
+        Assert.Equal(
+            (null, null),
+            (separateFiles.ParseSecretIndex(own.GetSecretName(1)), separateFiles.ParseRuleMapIndex(own.GetRuleMap(2)))
+        );
     }
 
     /// <summary>Returns the state that the Prometheus would have if prometheus-operator had created it.</summary>
-    internal static async Task<PrometheusLive> MadeByOtherAsync(PrometheusDesired desired, OtherOperatorState hold)
+    internal static async Task<PrometheusLive> CreateForeignAsync(PrometheusDesired desired, OtherOperatorState hold)
     {
         var running = await RunningAsync(desired);
         return running with
         {
             OtherOperator = hold,
-            FilesApart = true,
-            ServiceIsOthers = true,
+            UsesSeparateFileNames = true,
+            IsServiceUpstream = true,
             ServiceHash = null,
             Confirmed = null,
-            Reached = null,
-            Kept = null,
+            ReachedHash = null,
+            KeptHistory = null,
             RuleDigests = [.. running.RuleDigests.Select(_ => (string?)null)],
-            Shown = running.Shown.Clear(),
+            ReportedDigests = running.ReportedDigests.Clear(),
             Shards =
             [
                 .. running.Shards.Select(shard =>
                     shard with
                     {
                         ConfigurationDigest = null,
-                        Set = shard.Set! with { IsOthers = true, Hash = null, TemplateHash = SetReader.OthersTemplate },
+                        Set = shard.Set! with { IsUpstream = true, Hash = null, TemplateHash = SetReader.UpstreamTemplate },
                         Replicas =
                         [
                             .. shard.Replicas.Select(replica =>
                                 replica with
                                 {
                                     TemplateHash = null,
-                                    Server = replica.Process()! with { ConfigurationDigest = null, RuleMarks = [] },
+                                    Server = replica.GetProcess()! with { ConfigurationDigest = null, RuleMarks = [] },
                                 }
                             ),
                         ],

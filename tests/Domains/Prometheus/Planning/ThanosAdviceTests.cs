@@ -20,7 +20,7 @@ public sealed class ThanosAdviceTests
     {
         var spec = Desired($"version: v3.9.0\nthanos: {{{thanos}, objectStorageConfigFile: /bucket.yaml}}").Spec;
 
-        Assert.Equal(compacts ? Compaction.AfterUpload : Compaction.Never, ThanosBlocks.CompactionOf(spec));
+        Assert.Equal(compacts ? Compaction.AfterUpload : Compaction.Never, ThanosBlocks.GetCompaction(spec));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class ThanosAdviceTests
         Assert.Empty(Warnings(Desired(Uploading), live));
     }
 
-    private static IEnumerable<string> Warnings(PrometheusDesired desired, PrometheusLive live) => ThanosAdvice.List(desired, live);
+    private static IEnumerable<string> Warnings(PrometheusDesired desired, PrometheusLive live) => ThanosAdvice.ListWarnings(desired, live);
 
     private static PrometheusLive Uploads(PrometheusLive live) =>
         live.With(0, 0, replica => replica with { Arguments = ["--objstore.config=text"] });

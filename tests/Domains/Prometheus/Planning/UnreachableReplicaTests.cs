@@ -40,12 +40,12 @@ public sealed class UnreachableReplicaTests
         var live = (await RunningAsync(Desired())).With(
             0,
             1,
-            replica => replica with { Server = null, Ready = isReady, IsOutOfReach = isReady, DeniedWith = HttpStatusCode.Unauthorized }
+            replica => replica with { Server = null, Ready = isReady, IsUnreachable = isReady, DenialStatus = HttpStatusCode.Unauthorized }
         );
 
         var report = Report(live);
 
-        var decision = PrometheusPlanner.Next(Desired(), live);
+        var decision = PrometheusPlanner.DecideNext(Desired(), live);
         var waiting = isReady ? decision.Blocker!.Reason : Assert.IsType<Decision<ServerStep>.Progress>(decision).Expected;
         Assert.All(
             [report.Members[1].Detail, Find(report, "Degraded").Message, waiting],
@@ -63,7 +63,7 @@ public sealed class UnreachableReplicaTests
     [InlineData("container", "thanos-sidecar", HttpStatusCode.Forbidden, null, "spec.listenLocal")]
     [InlineData("container", "thanos-sidecar", null, null, "NetworkPolicy")]
     public async Task Blocker_names_the_likely_cause_and_its_fix(
-        string place,
+        string location,
         string name,
         HttpStatusCode? denial,
         string? mesh,
@@ -76,20 +76,20 @@ public sealed class UnreachableReplicaTests
             Spec = new() { Containers = [new() { Name = "prometheus" }], InitContainers = [] },
             Status = new() { PodIP = "192.0.2.1" },
         };
-        if (place == "annotation")
+        if (location == "annotation")
         {
             pod.SetAnnotation(name, "enabled");
         }
         else
         {
-            (place == "init" ? pod.Spec.InitContainers : pod.Spec.Containers).Add(new() { Name = name });
+            (location == "init" ? pod.Spec.InitContainers : pod.Spec.Containers).Add(new() { Name = name });
         }
 
         var blocker = await BlockAsync(replica =>
             replica with
             {
-                Address = PrometheusServer.Container.AddressOf(pod),
-                DeniedWith = denial,
+                Address = PrometheusServer.Container.FindAddress(pod),
+                DenialStatus = denial,
             }
         );
 
@@ -114,14 +114,14 @@ public sealed class UnreachableReplicaTests
 
     private static async Task<Blocker> BlockAsync(Func<ReplicaLive, ReplicaLive> change)
     {
-        var live = (await RunningAsync(Desired())).With(0, 1, replica => change(replica) with { Server = null, IsOutOfReach = true });
-        var blocker = PrometheusPlanner.Next(Desired(), live).Blocker;
+        var live = (await RunningAsync(Desired())).With(0, 1, replica => change(replica) with { Server = null, IsUnreachable = true });
+        var blocker = PrometheusPlanner.DecideNext(Desired(), live).Blocker;
         Assert.Equal(ReconcileBlockers.ReplicaUnreachable.Id, blocker?.Rule);
         return blocker!;
     }
 
     private static ClusterReport Report(PrometheusLive live) =>
-        PrometheusReport.Create(Desired(), live, PrometheusPlanner.Next(Desired(), live), null);
+        PrometheusReport.Create(Desired(), live, PrometheusPlanner.DecideNext(Desired(), live), null);
 
     private static Condition Find(ClusterReport report, string type) => report.Conditions.Single(condition => condition.Type == type);
 }

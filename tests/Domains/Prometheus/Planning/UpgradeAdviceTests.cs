@@ -97,7 +97,7 @@ public sealed class UpgradeAdviceTests
     {
         var before = Desired(from, documents);
         var after = Desired(to, documents);
-        var plan = PrometheusForecast.Unfold(after, await (await RunningAsync(before)).SeenByAsync(after));
+        var plan = PrometheusForecast.ComputeForecast(after, await (await RunningAsync(before)).SeenByAsync(after));
         return [.. plan.Warnings.Where(line => !line.Contains("promtool", StringComparison.Ordinal))];
     }
 

@@ -19,27 +19,27 @@ internal sealed class PrometheusMoves(ImmutableArray<PrometheusWish> wishes) : S
             PrometheusStep.ApplyShard apply => (apply.Shard, ((PrometheusDesired)world.Wish.Desired).Retention),
             PrometheusStep.RestartReplica restart => (
                 restart.Shard,
-                Retention.FromArguments(world.Live.Shard(restart.Shard)!.Set!.Arguments)
+                Retention.FromArguments(world.Live.FindShard(restart.Shard)!.Set!.Arguments)
             ),
             _ => (-1, null),
         };
         var isShorter = world
-            .Live.Shard(shard)
+            .Live.FindShard(shard)
             ?.Replicas.Any(replica => Keeps(replica) is { } longer && kept?.IsShorterThan(longer) == true);
         return isShorter == true ? ["no-history-goes-without-an-approval"] : [];
     }
 
-    protected override int WorkOf(ServerWorld world, ShardLive shard, ReplicaLive replica) =>
+    protected override int GetWork(ServerWorld world, ShardLive shard, ReplicaLive replica) =>
         wishes
-            .Select(wish => wish.TargetsOf(shard.Index, replica.Process()!.ConfigurationDigest!))
+            .Select(wish => wish.CountTargets(shard.Index, replica.GetProcess()!.ConfigurationDigest!))
             .FirstOrDefault(targets => targets is not null)
         ?? 0;
 
-    protected override ServerLive Answer(ServerWorld world, ServerWish made, ShardLive shard, ReplicaLive replica)
+    protected override ServerLive CreateResponse(ServerWorld world, ServerWish podWish, ShardLive shard, ReplicaLive replica)
     {
-        var desired = (PrometheusDesired)made.Desired;
+        var desired = (PrometheusDesired)podWish.Desired;
         return new PrometheusProcess(
-            PrometheusRendering.VersionOf(desired).ToString(),
+            PrometheusRendering.GetVersion(desired).ToString(),
             Ready: true,
             shard.ConfigurationDigest,
             [.. ((PrometheusLive)world.Live).RuleMarks],
@@ -48,13 +48,15 @@ internal sealed class PrometheusMoves(ImmutableArray<PrometheusWish> wishes) : S
         )
         {
             ConfigurationGeneration = shard.ConfigurationGeneration,
-            JobMarks = [.. shard.JobMarks()],
+            JobMarks = [.. shard.ListJobMarks()],
             Retention = desired.Retention,
             ScrapingShards =
-                wishes.Select(wish => wish.DivisionOf(shard.Index, shard.ConfigurationDigest!)).FirstOrDefault(count => count is not null)
+                wishes
+                    .Select(wish => wish.FindShardCount(shard.Index, shard.ConfigurationDigest!))
+                    .FirstOrDefault(count => count is not null)
                 ?? 0,
         };
     }
 
-    private static Retention? Keeps(ReplicaLive replica) => replica.Process()?.Retention;
+    private static Retention? Keeps(ReplicaLive replica) => replica.GetProcess()?.Retention;
 }

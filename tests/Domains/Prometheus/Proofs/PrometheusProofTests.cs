@@ -80,10 +80,10 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
     [InlineData(nameof(ServerMutants.RestartsWithoutWaiting), "ac", "no-work-is-let-go")]
     [InlineData(nameof(ReloadsWithoutWaiting), "12", "no-work-is-let-go")]
     [InlineData(nameof(ServerMutants.NeedsNoApproval), "ae", "no-history-goes-without-an-approval")]
-    [InlineData(nameof(ServerMutants.TriesWhatWasRefused), "ar", "what-was-refused-is-not-published-again")]
+    [InlineData(nameof(ServerMutants.RetriesRefusedChange), "ar", "what-was-refused-is-not-published-again")]
     [InlineData(nameof(ServerMutants.ConfirmsTooEarly), "ab", "only-what-is-at-work-is-confirmed")]
     [InlineData(nameof(ServerMutants.ForgetsToBegin), "ac", "converged-is-as-desired")]
-    [InlineData(nameof(ServerMutants.TakesSilentForDown), "ac", "one-restart-at-a-time")]
+    [InlineData(nameof(ServerMutants.TreatsUnresponsiveAsDown), "ac", "one-restart-at-a-time")]
     [InlineData(nameof(ServerMutants.TakesUnreadyForDown), "ac", "one-restart-at-a-time")]
     [InlineData(nameof(ServerMutants.HasFilesWaitForPods), "aq", "files-wait-for-no-pod")]
     public async Task Model_check_catches_each_mutated_planner(string mutant, string desired, string property)
@@ -112,7 +112,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
 
         var hasty = live.Shards.FirstOrDefault(shard =>
             shard.Replicas.Any(replica =>
-                replica.Process() is { HasSettled: true } server && server.ConfigurationDigest != shard.ConfigurationDigest
+                replica.GetProcess() is { HasSettled: true } server && server.ConfigurationDigest != shard.ConfigurationDigest
             )
         );
         return hasty is null

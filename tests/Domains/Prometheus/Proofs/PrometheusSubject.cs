@@ -72,12 +72,12 @@ internal sealed class PrometheusSubject : ServerSubject
         PrometheusPlanner.DecideInstead((PrometheusComparison)context, postponed, mayRun);
 
     public override PlanForecast Plan(ServersDesired desired, ServersLive live) =>
-        PrometheusForecast.Unfold(For(desired, live), (PrometheusLive)live, Hashes);
+        PrometheusForecast.ComputeForecast(For(desired, live), (PrometheusLive)live, Hashes);
 
     /// <summary>The observer counts targets only while the versions differ. A server that has just started has scraped no target.</summary>
     public override ReplicaLive Interact(ReplicaLive replica, ImmutableArray<ReplicaLive> all)
     {
-        if (replica.Process() is not { } server)
+        if (replica.GetProcess() is not { } server)
         {
             return replica;
         }
@@ -88,7 +88,7 @@ internal sealed class PrometheusSubject : ServerSubject
     }
 
     private static PrometheusDesired For(ServersDesired desired, ServersLive live) =>
-        ((PrometheusDesired)desired).For((PrometheusLive)live);
+        ((PrometheusDesired)desired).AdjustTo((PrometheusLive)live);
 
     private static Func<ServersDesired, T, string> Cache<T>(Func<ServersDesired, T, string> hash)
     {
@@ -98,7 +98,7 @@ internal sealed class PrometheusSubject : ServerSubject
             var prometheus = (PrometheusDesired)desired;
             return known
                 .GetOrCreateValue(prometheus.Document)
-                .GetOrAdd((desired.Layout, prometheus.Running, argument), _ => hash(desired, argument));
+                .GetOrAdd((desired.Layout, prometheus.RunningVersion, argument), _ => hash(desired, argument));
         };
     }
 }

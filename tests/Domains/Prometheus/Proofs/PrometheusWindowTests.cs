@@ -46,7 +46,7 @@ public sealed class PrometheusWindowTests
     public Task Fix_that_starts_inside_the_window_finishes() => Windows.AssertFixInsideTheWindowFinishesAsync();
 
     [Fact]
-    public Task Rollout_finishes_after_the_window_closes() => Windows.AssertBegunRolloutFinishesAsync("{replicas: 2, shards: 2}");
+    public Task Rollout_finishes_after_the_window_closes() => Windows.AssertStartedRolloutFinishesAsync("{replicas: 2, shards: 2}");
 
     [Theory]
     [InlineData("{version: v3.11.0}", false)]
@@ -110,7 +110,10 @@ public sealed class PrometheusWindowTests
     public async Task Replica_with_a_configuration_error_restarts_while_another_replica_serves()
     {
         var run = await Windows.StartAsync("{replicas: 2}");
-        run.Change((0, 1), replica => SimulatedShards.Fail(replica) with { StartError = "invalid configuration", MadeAfterFiles = false });
+        run.Change(
+            (0, 1),
+            replica => SimulatedShards.Fail(replica) with { StartError = "invalid configuration", CreatedAfterFiles = false }
+        );
 
         await run.PassAsync();
 
@@ -134,6 +137,6 @@ public sealed class PrometheusWindowTests
 
         Assert.StartsWith("closed-window-changes-no-replica", error?.Message, StringComparison.Ordinal);
 
-        static bool HasShardDown(ServersLive live) => live.Shards.Any(shard => !shard.Replicas.Any(ProcessComparison.Serves));
+        static bool HasShardDown(ServersLive live) => live.Shards.Any(shard => !shard.Replicas.Any(ProcessComparison.IsServing));
     }
 }

@@ -33,9 +33,9 @@ internal sealed class PrometheusWish : ServerWish
     private PrometheusWish(char name, PrometheusDesired desired, Dictionary<(int, int), RenderedFiles> rendered, bool isRefused)
         : base(name, isRefused)
     {
-        (_desired, _rendered, _hashes) = (desired, rendered, HashesOf(desired));
+        (_desired, _rendered, _hashes) = (desired, rendered, ComputeHashes(desired));
         _divisions = rendered
-            .Values.SelectMany(files => new[] { files.Files, files.ForWhatRuns })
+            .Values.SelectMany(files => new[] { files.Files, files.ForRunningPods })
             .OfType<PrometheusFiles>()
             .SelectMany(files => files.Shards.Select((text, shard) => (Shard: shard, Text: text)))
             .DistinctBy(entry => (entry.Shard, entry.Text.Digest))
@@ -65,7 +65,7 @@ internal sealed class PrometheusWish : ServerWish
                 var confirmed = live with
                 {
                     Confirmed = (await live.SeenByAsync(divided)).Rendered.Files,
-                    Kept = new(PrometheusRendering.VersionOf(desired), desired.Retention),
+                    KeptHistory = new(PrometheusRendering.GetVersion(desired), desired.Retention),
                 };
                 rendered[(shards, before)] = (await confirmed.SeenByAsync(desired)).Rendered;
             }
@@ -77,24 +77,24 @@ internal sealed class PrometheusWish : ServerWish
     public override ServersLive SeenIn(ServersLive live)
     {
         var seen = (PrometheusLive)live;
-        var before = seen.WaitsForShares(_desired.Shards) ? seen.Confirmed!.Shards[0].ScrapingShards : 0;
-        return seen with { Rendered = _rendered[(_desired.Shards > 1 || live.Shard(1) is null ? 1 : 2, before)] };
+        var before = seen.WaitsForTargets(_desired.Shards) ? seen.Confirmed!.Shards[0].ScrapingShards : 0;
+        return seen with { Rendered = _rendered[(_desired.Shards > 1 || live.FindShard(1) is null ? 1 : 2, before)] };
     }
 
     public override Decision<ServerStep> Decide(ServersLive live) =>
         PrometheusPlanner.Decide(_desired, (PrometheusLive)live, _hashes).Decision;
 
     public override bool HasWritten(ShardLive shard) =>
-        (TargetsOf(0, shard.ConfigurationDigest!) ?? TargetsOf(1, shard.ConfigurationDigest!)) is > 0;
+        (CountTargets(0, shard.ConfigurationDigest!) ?? CountTargets(1, shard.ConfigurationDigest!)) is > 0;
 
     /// <summary>Adds the retention flag, because the command-line flags determine how long a process keeps data.</summary>
     public override ShardSetLive Started(ShardSetLive set) =>
         _desired.Retention.TimeText is { } time ? set with { Arguments = [$"--storage.tsdb.retention.time={time}"] } : set;
 
-    public override string KeyOf(ServersLive live) =>
-        $"{((PrometheusLive)live).Kept?.Write()}{((PrometheusLive)live).RuleDigests.Count(digest => digest is not null)}";
+    public override string GetKey(ServersLive live) =>
+        $"{((PrometheusLive)live).KeptHistory?.Write()}{((PrometheusLive)live).RuleDigests.Count(digest => digest is not null)}";
 
-    public override string KeyOf(ServerLive server) =>
+    public override string GetKey(ServerLive server) =>
         ServerWorld.Short(((PrometheusProcess)server).ConfigurationDigest)
         + ServerWorld.Short(((PrometheusProcess)server).ConfigurationGeneration);
 
@@ -102,8 +102,8 @@ internal sealed class PrometheusWish : ServerWish
     /// Returns the targets that a shard scrapes with the given configuration, or null if the configuration belongs to another desired
     /// state.
     /// </summary>
-    public int? TargetsOf(int shard, string digest) =>
-        DivisionOf(shard, digest) switch
+    public int? CountTargets(int shard, string digest) =>
+        FindShardCount(shard, digest) switch
         {
             null => null,
             0 => 0,
@@ -115,9 +115,9 @@ internal sealed class PrometheusWish : ServerWish
     /// Returns the number of shards among which the configuration divides the targets, or null if the configuration belongs to another
     /// desired state.
     /// </summary>
-    public int? DivisionOf(int shard, string digest) => _divisions.TryGetValue((shard, digest), out var count) ? count : null;
+    public int? FindShardCount(int shard, string digest) => _divisions.TryGetValue((shard, digest), out var count) ? count : null;
 
-    private static PrometheusHashes HashesOf(PrometheusDesired desired)
+    private static PrometheusHashes ComputeHashes(PrometheusDesired desired)
     {
         var hashes = Enumerable
             .Range(0, 2)
@@ -126,7 +126,7 @@ internal sealed class PrometheusWish : ServerWish
             )
             .ToArray();
         var service = PrometheusHashes.Rendered.Service(desired, null);
-        var reached = ServerObjects.DesiredHash(desired);
+        var reached = ServerObjects.ComputeDesiredHash(desired);
         return new()
         {
             Service = (_, _) => service,

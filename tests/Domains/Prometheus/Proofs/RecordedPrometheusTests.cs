@@ -30,16 +30,16 @@ public sealed class RecordedPrometheusTests
     [InlineData("Publish", "0 configuration is '")]
     [InlineData("Confirm", "confirmed is '")]
     [InlineData("Begin", "reached, which was '")]
-    public async Task Recorded_run_with_an_unexplained_step_reports_a_disagreement(string leftOut, string named)
+    public async Task Recorded_run_with_an_unexplained_step_reports_a_disagreement(string skipped, string named)
     {
-        var run = await KeptAsync(await PassesAsync(step => step.GetType().Name == leftOut));
+        var run = await KeptAsync(await PassesAsync(step => step.GetType().Name == skipped));
 
         Assert.Contains(run.Disagreements(), disagreement => disagreement.Contains(named, StringComparison.Ordinal));
     }
 
     /// <summary>Records the passes that create a Prometheus and then upgrade it to another version.</summary>
-    /// <param name="leftOut">Selects the steps whose passes are omitted from the recording.</param>
-    private static async Task<List<RecordedPass<ServerFacts>>> PassesAsync(Func<ServerStep, bool> leftOut)
+    /// <param name="skipped">Selects the steps whose passes are omitted from the recording.</param>
+    private static async Task<List<RecordedPass<ServerFacts>>> PassesAsync(Func<ServerStep, bool> skipped)
     {
         var passes = new List<RecordedPass<ServerFacts>>();
         var first = PrometheusScene.Desired();
@@ -53,16 +53,16 @@ public sealed class RecordedPrometheusTests
             var model = new PrometheusModel(desired, PrometheusScene.Hashes);
             while (true)
             {
-                var decision = PrometheusPlanner.Next(desired, live);
+                var decision = PrometheusPlanner.DecideNext(desired, live);
                 var act = decision as Decision<ServerStep>.Act;
-                if (act is null || !leftOut(act.Step))
+                if (act is null || !skipped(act.Step))
                 {
                     passes.Add(
                         new(
                             default,
                             desired.Cluster.ToString(),
                             decision.ToString() ?? "",
-                            PrometheusForecast.Capture(desired, live, decision)
+                            PrometheusForecast.CaptureFacts(desired, live, decision)
                         )
                     );
                 }

@@ -53,7 +53,7 @@ public sealed class FieldsInEffectTests
     [InlineData("ScrapeConfig")]
     public async Task Every_field_affects_the_rendered_output_or_produces_a_finding(string kind)
     {
-        var silent = new List<string>();
+        var ignoredFields = new List<string>();
         var count = 0;
         foreach (
             var path in FieldPath
@@ -64,12 +64,12 @@ public sealed class FieldsInEffectTests
             count++;
             if (!await HasEffectAsync(kind, path))
             {
-                silent.Add(path.ToString());
+                ignoredFields.Add(path.ToString());
             }
         }
 
         TestContext.Current.TestOutputHelper?.WriteLine($"{count} fields of {kind}");
-        Assert.True(silent.Count == 0, $"These change nothing, and no finding says so:\n{string.Join('\n', silent)}");
+        Assert.True(ignoredFields.Count == 0, $"These change nothing, and no finding says so:\n{string.Join('\n', ignoredFields)}");
     }
 
     private static async Task<bool> HasEffectAsync(string kind, FieldPath path)
@@ -120,7 +120,8 @@ public sealed class FieldsInEffectTests
         if (
             path.IsRefusedAlone(state.Findings)
             || state.Findings.Any(finding =>
-                finding.Rule == PrometheusRules.UnsupportedField.Id || finding.Rule == PrometheusRules.RefusedByPrometheus.Id
+                finding.Rule == PrometheusValidationRules.UnsupportedField.Id
+                || finding.Rule == PrometheusValidationRules.RefusedByPrometheus.Id
             )
         )
         {
@@ -150,7 +151,7 @@ public sealed class FieldsInEffectTests
         );
         var objects = Enumerable
             .Range(0, desired.Shards)
-            .Select(shard => PrometheusRendering.StatefulSet(desired, shard, desired.Replicas));
+            .Select(shard => PrometheusRendering.RenderStatefulSet(desired, shard, desired.Replicas));
         if (rendered.Notes.Any(note => path.Steps.Any(step => note.Contains($"{step.Name} is ignored for", StringComparison.Ordinal))))
         {
             return null;
@@ -163,7 +164,7 @@ public sealed class FieldsInEffectTests
                 rendered.Refusal,
                 rendered.Selection,
                 rendered.Notes,
-                Objects = objects.Select(one => k8s.KubernetesJson.Serialize(one)),
+                Objects = objects.Select(item => k8s.KubernetesJson.Serialize(item)),
             }
         );
     }
@@ -173,9 +174,10 @@ public sealed class FieldsInEffectTests
     {
         var fields = MonitoringFieldTable.Table.GetFields("PrometheusAgentSpec").Select(field => field.Name).ToHashSet();
         var spec = ((JsonObject)server["spec"]!).Where(field => fields.Contains(field.Key));
-        return Document("v1alpha1", "PrometheusAgent", new JsonObject(spec.Select(One)).ToJsonString());
+        return Document("v1alpha1", "PrometheusAgent", new JsonObject(spec.Select(CloneField)).ToJsonString());
 
-        static KeyValuePair<string, JsonNode?> One(KeyValuePair<string, JsonNode?> field) => new(field.Key, field.Value?.DeepClone());
+        static KeyValuePair<string, JsonNode?> CloneField(KeyValuePair<string, JsonNode?> field) =>
+            new(field.Key, field.Value?.DeepClone());
     }
 
     private static Dictionary<string, JsonObject> Bases(string version) =>

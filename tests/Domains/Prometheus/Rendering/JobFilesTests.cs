@@ -40,10 +40,10 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
 
         Assert.Equal(PrometheusLayout.FirstJobSecrets, files.Jobs.Length);
         Assert.Equal(
-            Enumerable.Range(0, Many).Select(NameOf).Order(StringComparer.Ordinal),
-            files.Jobs.SelectMany(JobsOf).Order(StringComparer.Ordinal)
+            Enumerable.Range(0, Many).Select(GetName).Order(StringComparer.Ordinal),
+            files.Jobs.SelectMany(ListJobs).Order(StringComparer.Ordinal)
         );
-        Assert.All(files.Jobs.Zip(more.Jobs), pair => Assert.Subset(JobsOf(pair.Second).ToHashSet(), JobsOf(pair.First).ToHashSet()));
+        Assert.All(files.Jobs.Zip(more.Jobs), pair => Assert.Subset(ListJobs(pair.Second).ToHashSet(), ListJobs(pair.First).ToHashSet()));
         Assert.DoesNotContain("scrape_configs:", files.Shards[0].Text, StringComparison.Ordinal);
         Assert.All(
             files.Jobs,
@@ -61,15 +61,15 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     {
         var document = Desired(Many, name: "remembered").Document;
         using var promtool = new PromtoolCheck("none");
-        var before = await FilesOfAsync(document);
-        var same = await FilesOfAsync(document);
-        var without = await FilesOfAsync(document with { Objects = document.Objects.RemoveAt(Few) });
+        var before = await RenderFilesAsync(document);
+        var same = await RenderFilesAsync(document);
+        var without = await RenderFilesAsync(document with { Objects = document.Objects.RemoveAt(Few) });
 
         Assert.All(before.Jobs.Zip(same.Jobs), pair => Assert.Same(pair.First, pair.Second));
         var (was, becomes) = Assert.Single(before.Jobs.Zip(without.Jobs), pair => !ReferenceEquals(pair.First, pair.Second));
-        Assert.Single(JobsOf(was).Except(JobsOf(becomes)));
+        Assert.Single(ListJobs(was).Except(ListJobs(becomes)));
 
-        async Task<PrometheusFiles> FilesOfAsync(PrometheusDocument of) =>
+        async Task<PrometheusFiles> RenderFilesAsync(PrometheusDocument of) =>
             (await new PrometheusAssembly(promtool, referenced: null).RenderAsync(of, 1, TestContext.Current.CancellationToken)).Files!;
     }
 
@@ -79,7 +79,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         var desired = Desired(4000);
         var files = await FilesAsync(desired);
 
-        var kept = ConfirmedFiles.Data(files, null, ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty);
+        var kept = ConfirmedFiles.CreateSecretData(files, null, ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty);
 
         output.WriteLine(
             $"{files.Jobs.Sum(jobs => jobs.Text.Length) >> 10} KiB of jobs are kept in {kept[ConfirmedFiles.FilesKey].Length >> 10} KiB"
@@ -108,7 +108,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         var (_, then) = PrometheusScene.Walk(Desired(Many + 50), await many.SeenByAsync(Desired(Many + 50)));
 
         Assert.Equal((2, 0), (Restarts(first), Restarts(then)));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(Many), many));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(Many), many));
         Assert.Equal(2, then.Count(step => step is ServerStep.Reload));
 
         static int Restarts(IEnumerable<ServerStep> steps) => steps.Count(step => step is PrometheusStep.RestartReplica);
@@ -122,14 +122,14 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
 
         var live = UntilPodsChange(desired, await running.SeenByAsync(desired));
 
-        var stored = ConfirmedFiles.Data(live.Confirmed, null, live.Shown);
+        var stored = ConfirmedFiles.CreateSecretData(live.Confirmed, null, live.ReportedDigests);
         var files = ConfirmedFiles.Read(new() { Data = stored }, _ => null)!;
-        Assert.Contains(NameOf(Many), files.JobsOf(0).SelectMany(JobsOf));
-        Assert.All(files.JobsOf(0), jobs => Assert.Contains("modulus: 1\n", jobs.Text, StringComparison.Ordinal));
-        Assert.Equal(live.Rendered.Files!.Jobs, files.JobsOf(1));
-        var written = Encoding.UTF8.GetString(PrometheusRendering.Jobs(desired, files, 1, 0).Data.Single().Value);
+        Assert.Contains(GetName(Many), files.GetJobs(0).SelectMany(ListJobs));
+        Assert.All(files.GetJobs(0), jobs => Assert.Contains("modulus: 1\n", jobs.Text, StringComparison.Ordinal));
+        Assert.Equal(live.Rendered.Files!.Jobs, files.GetJobs(1));
+        var written = Encoding.UTF8.GetString(PrometheusRendering.RenderJobs(desired, files, 1, 0).Data.Single().Value);
         Assert.Contains("modulus: 2\n", written, StringComparison.Ordinal);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, PrometheusScene.Walk(desired, live).End));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, PrometheusScene.Walk(desired, live).End));
     }
 
     [Theory]
@@ -150,13 +150,13 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
 
         Assert.Contains("monitoring-pay.yaml", live.Confirmed!.Rules[0].Files.Keys);
         Assert.Equal(running.Confirmed!.Shards[0].Digest, live.Confirmed.Shards[0].Digest);
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, PrometheusScene.Walk(desired, live).End));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, PrometheusScene.Walk(desired, live).End));
     }
 
     private static PrometheusLive UntilPodsChange(PrometheusDesired desired, PrometheusLive live)
     {
         var model = new PrometheusModel(desired, PrometheusScene.Hashes);
-        while (PrometheusPlanner.Next(desired, live) is Decision<ServerStep>.Act { Step: not ServerStep.ApplySet and var step })
+        while (PrometheusPlanner.DecideNext(desired, live) is Decision<ServerStep>.Act { Step: not ServerStep.ApplySet and var step })
         {
             live = model.Apply(live, step);
         }
@@ -176,7 +176,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         var jobs = Directory.CreateDirectory(Path.Combine(folder, "jobs")).FullName;
         for (var index = 0; index < files.Jobs.Length; index++)
         {
-            foreach (var (name, text) in PrometheusRendering.Jobs(desired, files, 0, index, "1a2b").Data)
+            foreach (var (name, text) in PrometheusRendering.RenderJobs(desired, files, 0, index, "1a2b").Data)
             {
                 // Remove the Kubernetes service discovery, because this test has no cluster.
                 await File.WriteAllTextAsync(
@@ -210,7 +210,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         {
             using var endpoints = new PrometheusEndpoints(TimeProvider.System);
             var root = new ServerAddress(new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}/")), null);
-            await UntilMarksAsync(files.Jobs.Select((one, index) => PrometheusMarkers.Jobs(index, one.Digest, "1a2b")));
+            await UntilMarksAsync(files.Jobs.Select((jobFile, index) => PrometheusMarkers.FormatJobName(index, jobFile.Digest, "1a2b")));
 
             Directory.Delete(jobs, recursive: true);
             Assert.Null(await endpoints.ReloadAsync(root, cancellationToken));
@@ -222,7 +222,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
                 await Eventually.SucceedsAsync(
                     async () =>
                     {
-                        server = await endpoints.StatusAsync(root, cancellationToken);
+                        server = await endpoints.GetStatusAsync(root, cancellationToken);
                         Assert.Equal(marks.Order(StringComparer.Ordinal), server?.JobMarks.Order(StringComparer.Ordinal));
                     },
                     () => $"{server}",
@@ -245,13 +245,13 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     private static async Task<RenderedFiles> RenderAsync(PrometheusDesired desired, PrometheusFiles? before) =>
         (await (PrometheusScene.Nothing(desired) with { Confirmed = before }).SeenByAsync(desired)).Rendered;
 
-    private static IEnumerable<string> JobsOf(MarkedJobs jobs) =>
+    private static IEnumerable<string> ListJobs(MarkedJobs jobs) =>
         JobName()
             .Matches(jobs.Text)
             .Select(match => match.Groups[1].Value)
             .Where(job => !job.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal));
 
-    private static string NameOf(int number) =>
+    private static string GetName(int number) =>
         string.Create(CultureInfo.InvariantCulture, $"serviceMonitor/monitoring/team-{number * 7919 % 100003}-service-{number}/0");
 
     private static PrometheusDesired Desired(
@@ -285,7 +285,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: ServiceMonitor
-            metadata: {name: {{NameOf(number).Split('/')[2]}}, namespace: monitoring}
+            metadata: {name: {{GetName(number).Split('/')[2]}}, namespace: monitoring}
             spec:
               selector: {matchLabels: {app: service-{{number}} } }
               endpoints: [{port: web, interval: 30s}]

@@ -27,11 +27,11 @@ internal static class OwnCase
             state.Findings,
             finding => Assert.Equal(("unresolved-variable", "spec.externalLabels.cluster"), (finding.Rule, finding.Field))
         );
-        var whole = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
-        var prometheus = whole.Prometheus;
-        var others = whole.Objects;
+        var manifest = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
+        var prometheus = manifest.Prometheus;
+        var others = manifest.Objects;
         Assert.All(others, document => Assert.True(MonitorSelection.Evaluate(prometheus, document, namespaceLabels: null).IsSelected));
-        return SelectedObjects.InputOf(prometheus, others) with
+        return SelectedObjects.CreateInput(prometheus, others) with
         {
             Values = new(
                 ImmutableDictionary<ValueReference, string>

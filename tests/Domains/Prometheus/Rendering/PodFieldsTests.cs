@@ -117,8 +117,8 @@ public sealed class PodFieldsTests
     [InlineData("tsdb: {chunkEncoding: {floats: Xor2}}\nversion: v3.13.0", "--enable-feature=xor2-encoding", true)]
     [InlineData("query: {maxSamples: 0}", "--query.max-samples", false)]
     [InlineData("query: {maxSamples: 5}", "--query.max-samples=5", true)]
-    public void Flag_is_set_only_if_a_field_requires_it(string spec, string start, bool isGiven) =>
-        Assert.Equal(isGiven, Pod(spec).Containers[0].Args.Any(argument => argument.StartsWith(start, StringComparison.Ordinal)));
+    public void Flag_is_set_only_if_a_field_requires_it(string spec, string start, bool isSet) =>
+        Assert.Equal(isSet, Pod(spec).Containers[0].Args.Any(argument => argument.StartsWith(start, StringComparison.Ordinal)));
 
     [Theory]
     [InlineData("hostNetwork: true", "ClusterFirstWithHostNet")]
@@ -130,17 +130,17 @@ public sealed class PodFieldsTests
     [Fact]
     public void Secrets_and_ConfigMaps_of_any_name_get_valid_volume_names()
     {
-        var longest = string.Join('.', Enumerable.Repeat(new string('a', 50), 4));
-        var pod = Pod($"secrets: [client, ca.example.com, ca-example-com, {longest}, client]\nconfigMaps: [ca.example.com]");
+        var maxLengthName = string.Join('.', Enumerable.Repeat(new string('a', 50), 4));
+        var pod = Pod($"secrets: [client, ca.example.com, ca-example-com, {maxLengthName}, client]\nconfigMaps: [ca.example.com]");
 
         var volumes = pod.Volumes.Where(volume => volume.Name.StartsWith("secret-", StringComparison.Ordinal)).ToList();
-        Assert.Equal(["client", "ca.example.com", "ca-example-com", longest], volumes.Select(volume => volume.Secret.SecretName));
+        Assert.Equal(["client", "ca.example.com", "ca-example-com", maxLengthName], volumes.Select(volume => volume.Secret.SecretName));
         Assert.Equal(("secret-client", "secret-ca-example-com"), (volumes[0].Name, volumes[2].Name));
         Assert.Equal(pod.Volumes.Count, pod.Volumes.Select(volume => volume.Name).Distinct().Count());
         Assert.All(pod.Volumes, volume => Assert.Matches(@"\A[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?\z", volume.Name));
         var mounts = pod.Containers[0].VolumeMounts.ToDictionary(mount => mount.MountPath, mount => mount.Name);
         Assert.Equal(volumes[1].Name, mounts["/etc/prometheus/secrets/ca.example.com"]);
-        Assert.Equal(volumes[3].Name, mounts[$"/etc/prometheus/secrets/{longest}"]);
+        Assert.Equal(volumes[3].Name, mounts[$"/etc/prometheus/secrets/{maxLengthName}"]);
         Assert.Contains("/etc/prometheus/configmaps/ca.example.com", mounts.Keys);
     }
 
@@ -183,13 +183,13 @@ public sealed class PodFieldsTests
     {
         var plain = Desired();
         var uploading = Desired("thanos: {}");
-        var service = PrometheusRendering.GoverningService(uploading, there: null);
+        var service = PrometheusRendering.RenderGoverningService(uploading, liveHash: null);
 
         Assert.Equal(["web", "grpc"], service.Spec.Ports.Select(port => port.Name));
-        Assert.Equal(["web"], PrometheusRendering.GoverningService(plain, there: null).Spec.Ports.Select(port => port.Name));
+        Assert.Equal(["web"], PrometheusRendering.RenderGoverningService(plain, liveHash: null).Spec.Ports.Select(port => port.Name));
 
-        var there = PrometheusHashes.Rendered.Service(uploading, null);
-        Assert.Equal(there, PrometheusHashes.Rendered.Service(plain, there));
+        var liveService = PrometheusHashes.Rendered.Service(uploading, null);
+        Assert.Equal(liveService, PrometheusHashes.Rendered.Service(plain, liveService));
     }
 
     /// <summary>
@@ -203,19 +203,22 @@ public sealed class PodFieldsTests
         var renamed = Desired("portName: http-web");
         var uploading = Desired("thanos: {}");
         Assert.Equal("6e3835d816a7963a", PrometheusHashes.Rendered.Service(plain, null));
-        Assert.Equal("web", PrometheusRendering.GoverningService(plain, there: null).Spec.Ports[0].TargetPort);
+        Assert.Equal("web", PrometheusRendering.RenderGoverningService(plain, liveHash: null).Spec.Ports[0].TargetPort);
 
         var withSidecars = PrometheusHashes.Rendered.Service(uploading, null);
-        var both = PrometheusRendering.GoverningService(renamed, withSidecars);
+        var both = PrometheusRendering.RenderGoverningService(renamed, withSidecars);
         Assert.Equal(
             ["http-web 9090 9090", "web 19090 9090", "grpc 10901 grpc"],
             both.Spec.Ports.Select(port => $"{port.Name} {port.Port} {port.TargetPort.Value}")
         );
 
-        var there = PrometheusHashes.Rendered.Service(renamed, withSidecars);
-        Assert.All([plain, renamed, uploading], desired => Assert.Equal(there, PrometheusHashes.Rendered.Service(desired, there)));
-        Assert.True(PrometheusRendering.IsGoverningService(plain, there));
+        var liveService = PrometheusHashes.Rendered.Service(renamed, withSidecars);
+        Assert.All(
+            [plain, renamed, uploading],
+            desired => Assert.Equal(liveService, PrometheusHashes.Rendered.Service(desired, liveService))
+        );
+        Assert.True(PrometheusRendering.IsGoverningService(plain, liveService));
     }
 
-    private static V1PodSpec Pod(string spec) => PrometheusRendering.StatefulSet(Desired(spec), 0, 1).Spec.Template.Spec;
+    private static V1PodSpec Pod(string spec) => PrometheusRendering.RenderStatefulSet(Desired(spec), 0, 1).Spec.Template.Spec;
 }

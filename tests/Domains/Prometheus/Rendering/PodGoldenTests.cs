@@ -21,15 +21,15 @@ public sealed class PodGoldenTests
     {
         var desired = Read(name);
 
-        Golden.AssertMatches($"{name}.json", PrometheusRendering.StatefulSet(desired, 0, desired.Replicas));
+        Golden.AssertMatches($"{name}.json", PrometheusRendering.RenderStatefulSet(desired, 0, desired.Replicas));
     }
 
     [Fact]
     public void Second_shard_with_job_Secrets_and_alternative_names_matches_the_golden_file()
     {
-        var desired = Read("every-pod-field") with { Layout = new(2, 2) { FilesApart = true } };
+        var desired = Read("every-pod-field") with { Layout = new(2, 2) { UsesSeparateFileNames = true } };
 
-        Golden.AssertMatches("every-pod-field.shard-1.json", PrometheusRendering.StatefulSet(desired, 1, desired.Replicas));
+        Golden.AssertMatches("every-pod-field.shard-1.json", PrometheusRendering.RenderStatefulSet(desired, 1, desired.Replicas));
     }
 
     [Theory]
@@ -50,9 +50,11 @@ public sealed class PodGoldenTests
                 TemplateHash = Hashes.Template(desired, shard),
                 ServiceHash = Hashes.Service(desired, null),
                 DisruptionBudgetHash = Hashes.DisruptionBudget(desired, shard),
-                Service = PrometheusRendering.GoverningService(desired, null),
-                DisruptionBudget = PrometheusRendering.DisruptionBudget(desired, shard),
-                ConfirmedMetadata = PrometheusRendering.Confirmed(desired, Nothing(desired) with { Reached = "reached" }).Metadata,
+                Service = PrometheusRendering.RenderGoverningService(desired, null),
+                DisruptionBudget = PrometheusRendering.RenderDisruptionBudget(desired, shard),
+                ConfirmedMetadata = PrometheusRendering
+                    .RenderConfirmed(desired, Nothing(desired) with { ReachedHash = "reached" })
+                    .Metadata,
             }
         );
     }
@@ -61,7 +63,7 @@ public sealed class PodGoldenTests
     public void Pod_differs_from_that_of_prometheus_operator_only_as_intended() =>
         UpstreamPod.AssertOnlyIntendedDifferences(
             Golden.ReadManifest("upstream/plain"),
-            PrometheusRendering.StatefulSet(Read("plain"), 0, 1).Spec.Template
+            PrometheusRendering.RenderStatefulSet(Read("plain"), 0, 1).Spec.Template
         );
 
     private static PrometheusDesired Read(string name) => Of(("clusters/main.yaml", Golden.ReadManifest(name)));

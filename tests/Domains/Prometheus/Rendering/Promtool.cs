@@ -36,7 +36,7 @@ internal static class Promtool
     /// <summary>Returns null if promtool accepts the file. Otherwise, returns promtool's output as a single line.</summary>
     public static async Task<string?> CheckAsync(PrometheusVersion version, string file, bool isAgent, CancellationToken cancellationToken)
     {
-        var (exitCode, said) = await RunAsync(version, [file], isAgent, cancellationToken);
+        var (exitCode, output) = await RunAsync(version, [file], isAgent, cancellationToken);
         if (exitCode == 0)
         {
             return null;
@@ -44,7 +44,7 @@ internal static class Promtool
 
         return string.Join(
             ' ',
-            said.Replace(file, "FILE", StringComparison.Ordinal).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+            output.Replace(file, "FILE", StringComparison.Ordinal).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
         );
     }
 
@@ -58,11 +58,11 @@ internal static class Promtool
         CancellationToken cancellationToken
     )
     {
-        var (_, said) = await RunAsync(version, files, isAgent, cancellationToken);
-        return files.Where(file => said.Contains($"SUCCESS: {file} is valid", StringComparison.Ordinal));
+        var (_, output) = await RunAsync(version, files, isAgent, cancellationToken);
+        return files.Where(file => output.Contains($"SUCCESS: {file} is valid", StringComparison.Ordinal));
     }
 
-    private static async Task<(int ExitCode, string Said)> RunAsync(
+    private static async Task<(int ExitCode, string Output)> RunAsync(
         PrometheusVersion version,
         IReadOnlyCollection<string> files,
         bool isAgent,

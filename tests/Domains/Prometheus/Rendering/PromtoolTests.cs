@@ -64,7 +64,7 @@ public sealed partial class PromtoolTests(ITestOutputHelper output)
                 .ToList();
             foreach (var (_, input, file) in files)
             {
-                var text = ShardConfiguration.TextOf(PrometheusConfiguration.Render(input).Configuration!, 0, input.Spec);
+                var text = ShardConfiguration.RenderText(PrometheusConfiguration.Render(input).Configuration!, 0, input.Spec);
                 await File.WriteAllTextAsync(file, text, cancellationToken);
             }
 

@@ -18,7 +18,7 @@ public sealed class RenderingGoldenTests
         var result = PrometheusConfiguration.Render(input);
         for (var shard = 0; shard < Math.Max(1, input.Spec["shards"].WholeNumber ?? 1); shard++)
         {
-            Matches(Path.Combine(name, $"shard-{shard}.yml"), ShardConfiguration.TextOf(result.Configuration!, shard, input.Spec));
+            Matches(Path.Combine(name, $"shard-{shard}.yml"), ShardConfiguration.RenderText(result.Configuration!, shard, input.Spec));
         }
 
         Matches(Path.Combine(name, "notes.txt"), string.Concat(result.Notes.Select(note => $"{note.Job}: {note.Message}\n")));

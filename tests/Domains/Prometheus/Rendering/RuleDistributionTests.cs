@@ -52,7 +52,7 @@ public sealed class RuleDistributionTests
     {
         var files = Files(("a", 2 * Half), ("b", 2 * Half), ("c", 2 * Half), ("d", Half), ("e", Half), ("f", Half), ("g", 2 * Half));
 
-        Assert.Equal(["a d", "b e", "c f", "g"], Names(RuleFile.Distribute(files, [], mounted: 3)));
+        Assert.Equal(["a d", "b e", "c f", "g"], Names(RuleFile.Distribute(files, [], mountedCount: 3)));
     }
 
     /// <summary>Pods mount spare ConfigMaps. When the spares run out, a single restart mounts many more.</summary>
@@ -77,7 +77,7 @@ public sealed class RuleDistributionTests
     {
         var desired = Desired(maps);
         var (end, steps) = PrometheusScene.Walk(desired, await live.SeenByAsync(desired));
-        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
         Assert.Equal(maps, end.RuleDigests.OfType<string>().Count());
         return (end, steps);
     }
@@ -85,7 +85,7 @@ public sealed class RuleDistributionTests
     private static ImmutableArray<MarkedRules> Distribute(
         ImmutableSortedDictionary<string, string> files,
         ImmutableArray<MarkedRules> before
-    ) => RuleFile.Distribute(files, before, mounted: 12);
+    ) => RuleFile.Distribute(files, before, mountedCount: 12);
 
     /// <summary>Returns a Prometheus whose rules need the given number of ConfigMaps.</summary>
     private static PrometheusDesired Desired(int maps) =>

@@ -86,9 +86,9 @@ public sealed class ScopedExpressionTests
                 """
             )
         );
-        var input = SelectedObjects.InputOf(rule.Document.Prometheus, rule.Document.Objects);
+        var input = SelectedObjects.CreateInput(rule.Document.Prometheus, rule.Document.Objects);
 
-        var text = RuleFile.TextOf(Assert.Single(rule.Document.Objects), input);
+        var text = RuleFile.Render(Assert.Single(rule.Document.Objects), input);
 
         Assert.Contains(
             expression,

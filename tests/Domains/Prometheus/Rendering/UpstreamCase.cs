@@ -36,7 +36,7 @@ internal static class UpstreamCase
         {
             Namespace = Metadata(prometheus, "namespace"),
             Name = Metadata(prometheus, "name"),
-            Spec = SpecOf(prometheus, options),
+            Spec = GetSpec(prometheus, options),
             Version = PrometheusVersion.Parse(options.GetProperty("version").GetString()!),
             ServiceMonitors = Objects(root, "serviceMonitors"),
             PodMonitors = Objects(root, "podMonitors"),
@@ -59,7 +59,7 @@ internal static class UpstreamCase
     }
 
     /// <summary>Returns the spec. Like prometheus-operator, ignores <c>shardingStrategy</c> unless the feature gate is enabled.</summary>
-    private static SpecNode SpecOf(JsonElement prometheus, JsonElement options)
+    private static SpecNode GetSpec(JsonElement prometheus, JsonElement options)
     {
         var spec = new SpecNode(prometheus.GetProperty("spec").Clone());
         return Flag(options, "topologySharding") || !spec["shardingStrategy"].Exists

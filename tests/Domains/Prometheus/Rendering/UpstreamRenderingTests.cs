@@ -36,8 +36,8 @@ public sealed class UpstreamRenderingTests(ITestOutputHelper output)
         {
             var result = PrometheusConfiguration.Render(UpstreamCase.Read(file));
             Assert.True(result.Configuration is null, $"{file} was rendered");
-            Assert.Contains(result.Notes, note => note.Refuses);
-            output.WriteLine($"{Path.GetFileName(file)}: {result.Notes.First(note => note.Refuses)}");
+            Assert.Contains(result.Notes, note => note.IsError);
+            output.WriteLine($"{Path.GetFileName(file)}: {result.Notes.First(note => note.IsError)}");
         }
     }
 
@@ -72,6 +72,6 @@ public sealed class UpstreamRenderingTests(ITestOutputHelper output)
                 text,
                 inAnyOrder
             )
-            : $"refused: {string.Join("; ", result.Notes.Where(note => note.Refuses).Select(note => note.Message))}";
+            : $"refused: {string.Join("; ", result.Notes.Where(note => note.IsError).Select(note => note.Message))}";
     }
 }

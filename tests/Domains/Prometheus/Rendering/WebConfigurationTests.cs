@@ -13,7 +13,7 @@ public sealed class WebConfigurationTests
     [Fact]
     public void Web_configuration_file_matches_the_prometheus_operator_format()
     {
-        var web = PrometheusServer.Web(
+        var web = PrometheusServer.RenderWebConfig(
             Desired(
                 "web: {tlsConfig: {cert: {configMap: {name: shop-tls, key: tls.crt}}, keySecret: {name: shop-tls, key: tls.key}, "
                     + "client_ca: {secret: {name: clients, key: ca.crt}}, clientAuthType: VerifyClientCertIfGiven, minVersion: TLS12, "
@@ -57,7 +57,7 @@ public sealed class WebConfigurationTests
     [InlineData("web: {pageTitle: Shop}")]
     [InlineData("web: {tlsConfig: {}, httpConfig: {headers: {}}}")]
     public void Web_configuration_file_is_omitted_without_TLS_or_HTTP_settings(string spec) =>
-        Assert.Null(PrometheusServer.Web(Desired(spec).Spec));
+        Assert.Null(PrometheusServer.RenderWebConfig(Desired(spec).Spec));
 
     [Theory]
     [InlineData("keySecret: {name: a, key: k}", "spec.web.tlsConfig.keySecret", "without a certificate")]

@@ -44,7 +44,7 @@ internal static class YamlComparison
             case (YamlScalarNode desired, YamlScalarNode found) when Meaning(desired) == Meaning(found):
                 return null;
             default:
-                return $"{path}: {Shown(expected)}, but rendered {Shown(actual)}";
+                return $"{path}: {FormatNode(expected)}, but rendered {FormatNode(actual)}";
         }
     }
 
@@ -54,7 +54,7 @@ internal static class YamlComparison
         return [.. inAnyOrder ? keys.Order(StringComparer.Ordinal) : keys];
     }
 
-    private static string Shown(YamlNode node) => node is YamlScalarNode scalar ? $"{scalar.Style} {scalar.Value}" : node.ToString();
+    private static string FormatNode(YamlNode node) => node is YamlScalarNode scalar ? $"{scalar.Style} {scalar.Value}" : node.ToString();
 
     private static (bool IsText, string Value) Meaning(YamlScalarNode scalar)
     {

@@ -23,7 +23,7 @@ public sealed class ZoneShardsTests
                     zones * perZone,
                     Enumerable
                         .Range(0, zones * perZone)
-                        .Select(shard => (shards.ZoneOf(shard), shards.GetIndexInZone(shard)))
+                        .Select(shard => (shards.GetZone(shard), shards.GetIndexInZone(shard)))
                         .Distinct()
                         .Count()
                 );
@@ -38,12 +38,12 @@ public sealed class ZoneShardsTests
     [InlineData(2, 1, "spec.shards to a multiple of 2")]
     [InlineData(2, 3, "spec.shards to a multiple of 2")]
     [InlineData(0, 1, "topology.values is empty")]
-    public void Zone_and_shard_counts_that_would_miss_targets_are_reported(int zones, int shards, string? fault)
+    public void Zone_and_shard_counts_that_would_miss_targets_are_reported(int zones, int shards, string? error)
     {
-        var told = ZoneShards.FindError(Spec(zones, shards));
+        var message = ZoneShards.FindError(Spec(zones, shards));
 
-        Assert.Equal(fault is null, told is null);
-        Assert.Contains(fault ?? "", told ?? "", StringComparison.Ordinal);
+        Assert.Equal(error is null, message is null);
+        Assert.Contains(error ?? "", message ?? "", StringComparison.Ordinal);
     }
 
     [Fact]
@@ -53,12 +53,12 @@ public sealed class ZoneShardsTests
             "shards: 4\nnodeSelector: {disk: fast}\nshardingStrategy: {mode: Topology, topology: {values: [north, south]}}"
         );
 
-        var pod = PrometheusRendering.StatefulSet(desired, shard: 3, replicas: 1).Spec.Template.Spec;
+        var pod = PrometheusRendering.RenderStatefulSet(desired, shard: 3, replicas: 1).Spec.Template.Spec;
 
         Assert.Equal("south", pod.NodeSelector["topology.kubernetes.io/zone"]);
         Assert.Equal("fast", pod.NodeSelector["disk"]);
         var rules = new ConfigMapping { { "regex", "$(TOPOLOGY_ZONE);$(INZONE_SHARD);$(SHARD)" } };
-        Assert.Equal("regex: south;1;3\n", ShardConfiguration.TextOf(rules, 3, desired.Spec));
+        Assert.Equal("regex: south;1;3\n", ShardConfiguration.RenderText(rules, 3, desired.Spec));
     }
 
     [Theory]

@@ -30,7 +30,7 @@ public sealed class SelectedPartsTests
                 new SelectedResourceReport("ServiceMonitor monitoring/api", "objects.yaml:1", true, "active since 0123abcd"),
                 new("ServiceMonitor monitoring/web", "objects.yaml:6", true, "active since 0123abcd"),
             ],
-            SelectedResourceReports.Report(Before, live)
+            SelectedResourceReports.CreateReports(Before, live)
         );
     }
 
@@ -48,7 +48,7 @@ public sealed class SelectedPartsTests
                 "not loaded yet",
                 "active since 0123abcd",
             ],
-            SelectedResourceReports.Report(after, seen).Select(part => part.State)
+            SelectedResourceReports.CreateReports(after, seen).Select(part => part.State)
         );
     }
 
@@ -56,14 +56,14 @@ public sealed class SelectedPartsTests
     public async Task Invalid_resource_appears_in_the_conditions_with_file_and_line()
     {
         var live = await PrometheusScene.RunningAsync(Before);
-        var fault = live.Rendered.Selection[0] with { Reason = "using the last known good version: a slip", Fault = "a slip" };
-        live = live with { Rendered = live.Rendered with { Selection = live.Rendered.Selection.SetItem(0, fault) } };
+        var invalidResource = live.Rendered.Selection[0] with { Reason = "using the last known good version: a slip", Error = "a slip" };
+        live = live with { Rendered = live.Rendered with { Selection = live.Rendered.Selection.SetItem(0, invalidResource) } };
 
-        Assert.Equal("using the last known good version: a slip", SelectedResourceReports.Report(Before, live).First().State);
-        var report = PrometheusReport.Create(Before, live, PrometheusPlanner.Next(Before, live), null);
+        Assert.Equal("using the last known good version: a slip", SelectedResourceReports.CreateReports(Before, live).First().State);
+        var report = PrometheusReport.Create(Before, live, PrometheusPlanner.DecideNext(Before, live), null);
         foreach (var (type, status) in (ImmutableArray<(string, bool)>)[("Selected", false), ("Degraded", true), ("Ready", true)])
         {
-            var condition = Assert.Single(report.Conditions, one => one.Type == type);
+            var condition = Assert.Single(report.Conditions, item => item.Type == type);
             Assert.Equal(status, condition.Status);
             Assert.Equal(
                 type != "Ready",
@@ -78,7 +78,7 @@ public sealed class SelectedPartsTests
         var live = await PrometheusScene.RunningAsync(Before);
         live = live with { Rendered = live.Rendered with { Notes = [.. Enumerable.Range(0, 5000).Select(number => $"fault {number}")] } };
 
-        var findings = PrometheusReport.Create(Before, live, PrometheusPlanner.Next(Before, live), null).Findings;
+        var findings = PrometheusReport.Create(Before, live, PrometheusPlanner.DecideNext(Before, live), null).Findings;
 
         Assert.Equal((101, "and 4901 more (the explain command lists all warnings)"), (findings.Length, findings[^1]));
     }
@@ -86,7 +86,7 @@ public sealed class SelectedPartsTests
     private static PrometheusDesired Desired(string objects) =>
         PrometheusScene.Of(("main.yaml", Prometheus), ("objects.yaml", objects)) with
         {
-            PartCommits = ImmutableDictionary<string, string>.Empty.Add("objects.yaml", "0123abcd4567"),
+            ResourceCommits = ImmutableDictionary<string, string>.Empty.Add("objects.yaml", "0123abcd4567"),
         };
 
     private static string Monitor(string name, string interval) =>

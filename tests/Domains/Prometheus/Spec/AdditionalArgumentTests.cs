@@ -26,12 +26,12 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: web.page-title}", "version: v3.5.3", "has no value")]
     [InlineData("{name: storage.agent.path, value: /data}", "version: v3.5.3", "only in agent mode")]
     [InlineData("{name: --web.cors.origin, value: a}", "", "start with a dash")]
-    public void Flag_that_prevents_startup_is_an_error_at_its_location(string argument, string field, string why)
+    public void Flag_that_prevents_startup_is_an_error_at_its_location(string argument, string field, string reason)
     {
         var finding = Assert.Single(Findings(field, argument));
 
         Assert.Equal((FindingSeverity.Error, "spec.additionalArgs[0].name", 6), (finding.Severity, finding.Field, finding.Location.Line));
-        Assert.Contains(why, finding.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, finding.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: http-grace-perod, value: 1m}", "", "mean http-grace-period?")]
     [InlineData("{name: shipper.upload-concurrency, value: '2'}", "version: v0.38.0", "added in 0.41")]
     [InlineData("{name: http-grace-period, value: 1m}", "logLevel: warn", null)]
-    public void Flag_that_prevents_the_Thanos_sidecar_from_starting_is_reported(string arguments, string field, string? why)
+    public void Flag_that_prevents_the_Thanos_sidecar_from_starting_is_reported(string arguments, string field, string? reason)
     {
         var findings = Documents
             .Read(
@@ -75,8 +75,8 @@ public sealed class AdditionalArgumentTests
             )
             .Findings;
 
-        Assert.Equal(why is null ? 0 : 1, findings.Length);
-        Assert.All(findings, finding => Assert.Contains(why!, finding.Message, StringComparison.Ordinal));
+        Assert.Equal(reason is null ? 0 : 1, findings.Length);
+        Assert.All(findings, finding => Assert.Contains(reason!, finding.Message, StringComparison.Ordinal));
         Assert.All(findings, finding => Assert.StartsWith("spec.thanos.additionalArgs[", finding.Field, StringComparison.Ordinal));
     }
 
@@ -86,7 +86,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("no-storage.agent.wal-compression", "spec.walCompression instead")]
     [InlineData("agent", "already sets")]
     [InlineData("storage.agent.retention.max-time, value: 1h", null)]
-    public void Flag_that_prevents_an_agent_from_starting_is_reported(string argument, string? why)
+    public void Flag_that_prevents_an_agent_from_starting_is_reported(string argument, string? reason)
     {
         var findings = Documents
             .Read(
@@ -103,8 +103,8 @@ public sealed class AdditionalArgumentTests
             )
             .Findings;
 
-        Assert.Equal(why is null ? 0 : 1, findings.Length);
-        Assert.All(findings, finding => Assert.Contains(why!, finding.Message, StringComparison.Ordinal));
+        Assert.Equal(reason is null ? 0 : 1, findings.Length);
+        Assert.All(findings, finding => Assert.Contains(reason!, finding.Message, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -140,13 +140,13 @@ public sealed class AdditionalArgumentTests
             Uploading,
             $"{Uploading}\nversion: v3.9.0",
         ];
-        var given = documents
+        var renderedFlags = documents
             .SelectMany(document => PrometheusArguments.Render(PrometheusScene.Desired(document), "a", "b"))
-            .Select(argument => PrometheusFlags.Prometheus.NameOf(argument.Split('=')[0][2..]))
+            .Select(argument => PrometheusFlags.Prometheus.GetFlagName(argument.Split('=')[0][2..]))
             .ToHashSet();
 
-        Assert.Empty(given.Except(AdditionalArgsValidator.Names));
-        Assert.Empty(AdditionalArgsValidator.Names.Except(given));
+        Assert.Empty(renderedFlags.Except(AdditionalArgsValidator.Names));
+        Assert.Empty(AdditionalArgsValidator.Names.Except(renderedFlags));
     }
 
     [Fact]
@@ -162,14 +162,14 @@ public sealed class AdditionalArgumentTests
             "thanos: {objectStorageConfig: {name: bucket, key: a}, tracingConfig: {name: tracing, key: a}}",
         ];
 
-        var given = documents
-            .SelectMany(document => SidecarOf(document).Args.Skip(1))
+        var renderedFlags = documents
+            .SelectMany(document => GetSidecar(document).Args.Skip(1))
             .Select(argument => argument.Split('=')[0][2..])
             .ToHashSet();
 
-        Assert.Empty(given.Except(AdditionalArgsValidator.SidecarNames));
-        Assert.Equal(["prometheus.http-client-file"], AdditionalArgsValidator.SidecarNames.Except(given));
-        Assert.All(given, name => Assert.NotNull(PrometheusFlags.Sidecar.TypeOf(name)));
+        Assert.Empty(renderedFlags.Except(AdditionalArgsValidator.SidecarNames));
+        Assert.Equal(["prometheus.http-client-file"], AdditionalArgsValidator.SidecarNames.Except(renderedFlags));
+        Assert.All(renderedFlags, name => Assert.NotNull(PrometheusFlags.Sidecar.FindFlagType(name)));
     }
 
     /// <summary>
@@ -182,22 +182,22 @@ public sealed class AdditionalArgumentTests
     [InlineData("version: v3.9.0", ", version: v0.40.1", false)]
     [InlineData("version: v3.9.0\ndisableCompaction: true", "", false)]
     [InlineData("replicas: 1", "", false)]
-    public void Sidecar_flag_is_rejected_only_if_the_operator_also_sets_it(string spec, string thanos, bool isGiven)
+    public void Sidecar_flag_is_rejected_only_if_the_operator_also_sets_it(string spec, string thanos, bool isSet)
     {
         const string Flag = "shipper.ignore-unequal-block-size";
         var document = $"{spec}\nthanos: {{objectStorageConfigFile: /bucket{thanos}}}";
 
-        Assert.Equal(isGiven, SidecarOf(document).Args.Contains($"--{Flag}"));
+        Assert.Equal(isSet, GetSidecar(document).Args.Contains($"--{Flag}"));
         var added = document.Replace("/bucket", $"/bucket, additionalArgs: [{{name: {Flag}}}]", StringComparison.Ordinal);
         var findings = Findings(added.Replace("\n", "\n  ", StringComparison.Ordinal));
-        Assert.Equal(isGiven ? 1 : 0, findings.Count(finding => finding.Severity == FindingSeverity.Error));
+        Assert.Equal(isSet ? 1 : 0, findings.Count(finding => finding.Severity == FindingSeverity.Error));
     }
 
     /// <summary>Thanos expects one cipher per flag. It exits with "invalid cipher suite" if a flag lists several ciphers.</summary>
     [Fact]
     public void Sidecar_gets_one_flag_per_cipher_and_curve()
     {
-        var arguments = SidecarOf("thanos: {grpcServerTlsConfig: {certFile: /a, keyFile: /b, cipherSuites: [a, b], curves: [c, d]}}").Args;
+        var arguments = GetSidecar("thanos: {grpcServerTlsConfig: {certFile: /a, keyFile: /b, cipherSuites: [a, b], curves: [c, d]}}").Args;
 
         Assert.Equal(
             ["ciphers=a", "ciphers=b", "curves=c", "curves=d"],
@@ -220,20 +220,20 @@ public sealed class AdditionalArgumentTests
         var version = Binaries.Prometheus(role);
         var release = PrometheusVersion.Parse(version);
         var flags = PrometheusFlags
-            .Prometheus.Names.Where(name => name != except && PrometheusFlags.Prometheus.TypeOf(name) is not ("end" or "agent"))
+            .Prometheus.Names.Where(name => name != except && PrometheusFlags.Prometheus.FindFlagType(name) is not ("end" or "agent"))
             .ToArray();
-        var there = flags.Where(name => PrometheusFlags.Prometheus.IsIn(name, (release.Major, release.Minor))).ToArray();
-        Assert.True(there.Length > 40);
+        var supportedFlags = flags.Where(name => PrometheusFlags.Prometheus.IsSupportedIn(name, (release.Major, release.Minor))).ToArray();
+        Assert.True(supportedFlags.Length > 40);
 
-        Assert.DoesNotContain("unknown long flag", await SaysAsync(there), StringComparison.Ordinal);
-        foreach (var name in flags.Except(there))
+        Assert.DoesNotContain("unknown long flag", await RunWithFlagsAsync(supportedFlags), StringComparison.Ordinal);
+        foreach (var name in flags.Except(supportedFlags))
         {
-            Assert.Contains("unknown long flag", await SaysAsync([name]), StringComparison.Ordinal);
+            Assert.Contains("unknown long flag", await RunWithFlagsAsync([name]), StringComparison.Ordinal);
         }
 
-        async Task<string> SaysAsync(IEnumerable<string> names)
+        async Task<string> RunWithFlagsAsync(IEnumerable<string> names)
         {
-            var arguments = names.Select(name => PrometheusFlags.Prometheus.TypeOf(name) == "boolean" ? $"--{name}" : $"--{name}=1");
+            var arguments = names.Select(name => PrometheusFlags.Prometheus.FindFlagType(name) == "boolean" ? $"--{name}" : $"--{name}=1");
             using var process = Process.Start(
                 new ProcessStartInfo(Path.Combine(Binaries.Folder, "prometheus", version, "prometheus"), [.. arguments, "--version"])
                 {
@@ -246,9 +246,9 @@ public sealed class AdditionalArgumentTests
         }
     }
 
-    private static V1Container SidecarOf(string spec) =>
+    private static V1Container GetSidecar(string spec) =>
         PrometheusRendering
-            .StatefulSet(PrometheusScene.Desired(spec), 0, 1)
+            .RenderStatefulSet(PrometheusScene.Desired(spec), 0, 1)
             .Spec.Template.Spec.Containers.Single(container => container.Name == ThanosSidecar.ContainerName);
 
     private static ImmutableArray<Finding> Findings(string field, params string[] arguments) =>

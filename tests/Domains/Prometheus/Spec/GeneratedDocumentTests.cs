@@ -45,7 +45,7 @@ public sealed class GeneratedDocumentTests
             document =>
                 document.State.Findings.Any(finding => finding.Rule == DocumentRules.Name.Id)
                     ? null
-                    : Objects(Desired(document)).Select(FaultOf).FirstOrDefault(fault => fault is not null)
+                    : Objects(Desired(document)).Select(FindError).FirstOrDefault(error => error is not null)
         );
 
     [Theory]
@@ -84,12 +84,12 @@ public sealed class GeneratedDocumentTests
             document =>
             {
                 var desired = Desired(document);
-                var secret = PrometheusRendering.Confirmed(desired, new() { Cluster = desired.Cluster });
+                var secret = PrometheusRendering.RenderConfirmed(desired, new() { Cluster = desired.Cluster });
                 var followed = FollowedDocument.Read(secret, desired.Cluster, desired.Owner)!;
-                var read = Desired(PrometheusDomain.DocumentOf(desired.Cluster, followed));
+                var read = Desired(PrometheusDomain.RestoreDocument(desired.Cluster, followed));
                 var fromGit = Text(desired);
                 var fromKubernetes = Text(read);
-                return FaultOf(secret) ?? (fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}");
+                return FindError(secret) ?? (fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}");
             }
         );
 
@@ -104,14 +104,14 @@ public sealed class GeneratedDocumentTests
     /// Returns the hashes that identify outdated objects, and the digest of the files. These values do not depend on the order of map keys.
     /// </summary>
     private static string Text(PrometheusDesired desired) =>
-        $"{PrometheusHashes.Rendered.StatefulSet(desired, 0)} {PrometheusHashes.Rendered.Template(desired, 0)} {FilesOf(desired)}";
+        $"{PrometheusHashes.Rendered.StatefulSet(desired, 0)} {PrometheusHashes.Rendered.Template(desired, 0)} {GetFiles(desired)}";
 
     private static IEnumerable<IKubernetesObject> Objects(PrometheusDesired desired)
     {
-        yield return PrometheusRendering.GoverningService(desired, there: null);
+        yield return PrometheusRendering.RenderGoverningService(desired, liveHash: null);
         foreach (var shard in new[] { 0, desired.Shards - 1 }.Distinct())
         {
-            var set = PrometheusRendering.StatefulSet(desired, shard, desired.Replicas);
+            var set = PrometheusRendering.RenderStatefulSet(desired, shard, desired.Replicas);
             if (desired.OnEachNode)
             {
                 // A DaemonSet is derived from this StatefulSet and has no governing Service, so any serviceName is accepted.
@@ -121,15 +121,15 @@ public sealed class GeneratedDocumentTests
             yield return set;
         }
 
-        if (FilesOf(desired) is not { } files)
+        if (GetFiles(desired) is not { } files)
         {
             yield break;
         }
 
-        yield return PrometheusRendering.Configuration(desired, files, 0);
+        yield return PrometheusRendering.RenderConfiguration(desired, files, 0);
         for (var index = 0; index < files.Rules.Length; index++)
         {
-            yield return PrometheusRendering.Rules(desired, files, index);
+            yield return PrometheusRendering.RenderRules(desired, files, index);
         }
     }
 
@@ -137,7 +137,7 @@ public sealed class GeneratedDocumentTests
     /// Renders the files of at most two shards, because further shards differ only in their index. Returns null if the operator rejects the
     /// configuration.
     /// </summary>
-    private static PrometheusFiles? FilesOf(PrometheusDesired desired)
+    private static PrometheusFiles? GetFiles(PrometheusDesired desired)
     {
         using var promtool = new PromtoolCheck("/there/is/none");
         var rendering = new PrometheusAssembly(promtool, null).RenderAsync(
@@ -149,12 +149,12 @@ public sealed class GeneratedDocumentTests
         return rendering.Result.Files;
     }
 
-    private static string? FaultOf(IKubernetesObject item) =>
+    private static string? FindError(IKubernetesObject item) =>
         item switch
         {
-            k8s.Models.V1StatefulSet set => KubernetesLimits.FaultOf(set),
-            k8s.Models.V1Secret secret => KubernetesLimits.FaultOf(secret),
-            k8s.Models.V1ConfigMap map => KubernetesLimits.FaultOf(map),
+            k8s.Models.V1StatefulSet set => KubernetesLimits.FindError(set),
+            k8s.Models.V1Secret secret => KubernetesLimits.FindError(secret),
+            k8s.Models.V1ConfigMap map => KubernetesLimits.FindError(map),
             _ => null,
         };
 

@@ -66,14 +66,19 @@ public sealed class MonitorSelectionTests
         false,
         "serviceMonitorSelector is not set, so no resources are selected. Set it to {}"
     )]
-    public void Selection_follows_upstream_semantics_and_reports_its_reason(string selectors, string space, bool selected, string reason)
+    public void Selection_follows_upstream_semantics_and_reports_its_reason(
+        string selectors,
+        string namespaceName,
+        bool selected,
+        string reason
+    )
     {
         var prometheus = MonitoringDocumentTests.Valid(
             $"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main, namespace: monitoring}}\nspec: "
                 + $"{{serviceAccountName: prometheus, {selectors}}}"
         );
         var monitor = MonitoringDocumentTests.Valid(
-            $"apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {{name: etcd, namespace: {space}, labels: "
+            $"apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {{name: etcd, namespace: {namespaceName}, labels: "
                 + $"{{team: orders}}}}\nspec: {{selector: {{}}, endpoints: []}}"
         );
         var verdict = MonitorSelection.Evaluate(prometheus, monitor, OfNamespace);

@@ -51,7 +51,7 @@ public sealed class MonitoringDocumentTests
         Assert.Equal(finding, state.Findings.SingleOrDefault()?.Message);
         Assert.Equal(
             finding is null ? from == "GitAndCluster" : null,
-            (state.Documents.SingleOrDefault() as PrometheusDocument)?.TakesFromCluster
+            (state.Documents.SingleOrDefault() as PrometheusDocument)?.SelectsFromCluster
         );
     }
 
@@ -101,9 +101,9 @@ public sealed class MonitoringDocumentTests
     [InlineData("{serviceMonitorSelector: {}}", true)]
     [InlineData("{serviceMonitorSelector: {}, serviceAccountName: prometheus}", false)]
     [InlineData("{ruleSelector: {}}", false)]
-    public void Target_discovery_without_a_service_account_produces_a_finding(string spec, bool isTold) =>
+    public void Target_discovery_without_a_service_account_produces_a_finding(string spec, bool isReported) =>
         Assert.Equal(
-            isTold,
+            isReported,
             Documents
                 .Read($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec: {spec}")
                 .Findings.Any(finding => finding.Rule == "prometheus-service-account")
@@ -136,7 +136,7 @@ public sealed class MonitoringDocumentTests
             """
         );
         Assert.Empty(state.Findings);
-        Assert.Equal(["podmonitor", "probe", "prometheusrule", "scrapeconfig"], state.Parts.Select(document => document.Key.Domain));
+        Assert.Equal(["podmonitor", "probe", "prometheusrule", "scrapeconfig"], state.Resources.Select(document => document.Key.Domain));
     }
 
     [Fact]
@@ -265,7 +265,7 @@ public sealed class MonitoringDocumentTests
         var finding = Assert.Single(state.Findings);
         Assert.Equal((FindingSeverity.Error, field, rule), (finding.Severity, finding.Field, finding.Rule));
         Assert.Contains(detail, finding.Message, StringComparison.Ordinal);
-        Assert.Empty(state.Parts);
+        Assert.Empty(state.Resources);
     }
 
     [Theory]
@@ -277,7 +277,7 @@ public sealed class MonitoringDocumentTests
         var state = Read(Rules($"{{record: a, expr: vector(1), labels: {{{label}: x}}}}", count: 1));
 
         Assert.Equal(isRefused, state.Findings.Any(finding => finding.Message.Contains("is reserved", StringComparison.Ordinal)));
-        Assert.Equal(isRefused, state.Parts.IsEmpty);
+        Assert.Equal(isRefused, state.Resources.IsEmpty);
     }
 
     [Fact]
@@ -286,7 +286,7 @@ public sealed class MonitoringDocumentTests
         var state = Read(Rules("{alert: A, expr: up == 0, for: 5m, labels: {team: a}, annotations: {summary: down}}", count: 3000));
 
         Assert.Empty(state.Findings);
-        Assert.Single(state.Parts);
+        Assert.Single(state.Resources);
     }
 
     private static string Rules(string rule, int count) =>
@@ -314,10 +314,10 @@ public sealed class MonitoringDocumentTests
     [InlineData("monitoring.coreos.com/v1", "ThanosRuler", "other-operator")]
     [InlineData("monitoring.coreos.com/v1", "PrometheusRules", "unknown-kind")]
     [InlineData("apps/v1", "Prometheus", null)]
-    public void Unmanaged_kinds_are_ignored_and_reported_where_users_may_expect_support(string apiVersion, string kind, string? told)
+    public void Unmanaged_kinds_are_ignored_and_reported_where_users_may_expect_support(string apiVersion, string kind, string? message)
     {
         var state = Read($"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: main}}\nspec: {{whatever: 1}}");
-        Assert.Equal(told, state.Findings.SingleOrDefault()?.Rule);
+        Assert.Equal(message, state.Findings.SingleOrDefault()?.Rule);
         Assert.Empty(state.Documents);
     }
 
@@ -342,7 +342,7 @@ public sealed class MonitoringDocumentTests
         ]);
         Assert.Equal(["etcd", "prometheus"], state.Documents.Select(document => document.Key.Domain));
         var main = Assert.IsType<PrometheusDocument>(state.Documents[1]);
-        Assert.Equal(state.Parts, main.Objects);
+        Assert.Equal(state.Resources, main.Objects);
         Assert.Equal("servicemonitor", Assert.Single(main.Objects).Key.Domain);
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
     }
@@ -361,18 +361,18 @@ public sealed class MonitoringDocumentTests
     [Fact]
     public void Field_table_defines_every_referenced_type()
     {
-        Assert.All(MonitoringKind.All, kind => Assert.True(MonitoringFieldTable.Table.Has($"{kind.Name}Spec")));
+        Assert.All(MonitoringKind.All, kind => Assert.True(MonitoringFieldTable.Table.HasType($"{kind.Name}Spec")));
         var named = MonitoringFieldTable
             .Table.Names.SelectMany(name => MonitoringFieldTable.Table.GetFields(name))
             .Select(field => Innermost(field.Type))
             .OfType<FieldType.Structure>();
-        Assert.All(named, type => Assert.True(MonitoringFieldTable.Table.Has(type.Name), type.Name));
+        Assert.All(named, type => Assert.True(MonitoringFieldTable.Table.HasType(type.Name), type.Name));
 
         static FieldType Innermost(FieldType type) =>
             type switch
             {
-                FieldType.ListOf list => Innermost(list.Item),
-                FieldType.MapOf map => Innermost(map.Value),
+                FieldType.ListType list => Innermost(list.Item),
+                FieldType.MapType map => Innermost(map.Value),
                 _ => type,
             };
     }
@@ -395,7 +395,7 @@ public sealed class MonitoringDocumentTests
                             field => field.Name == step.Replace("[]", "", StringComparison.Ordinal)
                         );
                         type = step.EndsWith("[]", StringComparison.Ordinal)
-                            ? Assert.IsType<FieldType.ListOf>(field.Type).Item
+                            ? Assert.IsType<FieldType.ListType>(field.Type).Item
                             : field.Type;
                     }
                 }
@@ -417,9 +417,9 @@ public sealed class MonitoringDocumentTests
     {
         var state = Read(text);
         Assert.Empty(state.Findings);
-        return state.Documents is [PrometheusDocument whole]
-            ? whole.Prometheus
-            : Assert.IsType<MonitoringDocument>(Assert.Single(state.Parts));
+        return state.Documents is [PrometheusDocument manifest]
+            ? manifest.Prometheus
+            : Assert.IsType<MonitoringDocument>(Assert.Single(state.Resources));
     }
 
     private static DesiredState Read(string text) => new DocumentReader(DocumentKinds.All).Read([Documents.File("input.yaml", text)]);

@@ -108,13 +108,13 @@ public sealed class PodNameTests
     {
         var names = new PrometheusNames(new("prometheus", "monitoring", new string('a', 40)));
 
-        Assert.Equal(names.RuleFolder(9), names.RuleVolume(9));
-        Assert.Equal("rulefiles-10", names.RuleVolume(10));
-        Assert.All(Enumerable.Range(0, 200), index => Assert.True(names.IsRuleVolume(names.RuleVolume(index))));
+        Assert.Equal(names.GetRuleFolder(9), names.GetRuleVolume(9));
+        Assert.Equal("rulefiles-10", names.GetRuleVolume(10));
+        Assert.All(Enumerable.Range(0, 200), index => Assert.True(names.IsRuleVolume(names.GetRuleVolume(index))));
         var desired = Desired("") with { Layout = new(RuleMaps: 12, JobSecrets: 0) };
         Assert.Equal(
             12,
-            PrometheusLayout.FromPod(PrometheusRendering.StatefulSet(desired, 0, 1).Spec.Template.Spec, desired.Names).RuleMaps
+            PrometheusLayout.FromPod(PrometheusRendering.RenderStatefulSet(desired, 0, 1).Spec.Template.Spec, desired.Names).RuleMaps
         );
     }
 

@@ -44,8 +44,8 @@ public sealed class RulePlacesTests
         var version = PrometheusVersion.Parse(Binaries.Prometheus(release));
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
 
-        var fault = await promtool.RulesAsync(version, RuleFile.TextOf(rule, version), [], TestContext.Current.CancellationToken);
-        var finding = ExpressionCheck.Describe(rule, Assert.IsType<ToolResult.Invalid>(fault).Error);
+        var error = await promtool.CheckRulesAsync(version, RuleFile.Render(rule, version), [], TestContext.Current.CancellationToken);
+        var finding = ExpressionCheck.CreateFinding(rule, Assert.IsType<ToolResult.Invalid>(error).Error);
 
         Assert.Equal(new("rules.yaml", 17, 13), finding.Location);
         Assert.Equal("spec.groups[1].rules[1]", finding.Field);

@@ -117,7 +117,7 @@ public sealed class StartsForRealTests
             usual,
             number,
             async candidate =>
-                !candidate.State.Findings.Any(finding => finding.Rule == PrometheusRules.RefusedByPrometheus.Id)
+                !candidate.State.Findings.Any(finding => finding.Rule == PrometheusValidationRules.RefusedByPrometheus.Id)
                 // Prometheus needs three samples to evaluate the test's rule.
                 && $"{candidate.Root!["spec"]!["query"]?["maxSamples"]}" is not ("1" or "2")
                 // With such a short timeout, the test's rule cannot be evaluated on a busy machine.
@@ -165,18 +165,21 @@ public sealed class StartsForRealTests
         var cancellationToken = TestContext.Current.CancellationToken;
         var rendered = await RenderAsync(desired.Document, promtool);
         Assert.True(rendered.Files is not null, rendered.Refusal);
-        Assert.All(rendered.Selection, selected => Assert.True(selected.IsIn, $"{selected.Name}: {selected.Fault ?? selected.Reason}"));
+        Assert.All(
+            rendered.Selection,
+            selected => Assert.True(selected.IsIncluded, $"{selected.Name}: {selected.Error ?? selected.Reason}")
+        );
         await using var prometheus = new RenderedContainer(
-            PrometheusRendering.StatefulSet(desired, 0, 1),
+            PrometheusRendering.RenderStatefulSet(desired, 0, 1),
             "prometheus",
             Path.Combine(Binaries.Folder, "prometheus", version, "prometheus"),
             [
-                PrometheusRendering.Configuration(desired, rendered.Files, 0),
-                .. rendered.Files.Rules.Select((_, index) => PrometheusRendering.Rules(desired, rendered.Files, index)),
+                PrometheusRendering.RenderConfiguration(desired, rendered.Files, 0),
+                .. rendered.Files.Rules.Select((_, index) => PrometheusRendering.RenderRules(desired, rendered.Files, index)),
             ]
         );
 
-        var answer = "";
+        var response = "";
         await Eventually.SucceedsAsync(
             async () =>
             {
@@ -187,10 +190,10 @@ public sealed class StartsForRealTests
                 }
 
                 // A query would be subject to generated limits such as query.maxSamples.
-                answer = await GetAsync("/api/v1/series?match%5B%5D=alive");
-                Assert.Contains("\"__name__\":\"alive\"", answer, StringComparison.Ordinal);
+                response = await GetAsync("/api/v1/series?match%5B%5D=alive");
+                Assert.Contains("\"__name__\":\"alive\"", response, StringComparison.Ordinal);
             },
-            () => $"{answer}\n{prometheus.Log}",
+            () => $"{response}\n{prometheus.Log}",
             cancellationToken
         );
         Assert.False(prometheus.HasEnded, prometheus.Log);

@@ -43,8 +43,8 @@ public sealed partial class BackupTests
         await run.LoseNodeAsync(await NodeOfSnapshotsAsync(run), Token);
 
         await run.CommitAsync(3, version, Token, EveryMinute);
-        var failed = await run.UntilAsync("a backup that fails", status => Said(status) is { Status: "False" }, Token);
-        await run.CommitAsync(3, version, Token, EveryMinute, Annotation().Match(Said(failed)!.Message).Value);
+        var failed = await run.UntilAsync("a backup that fails", status => FindBackupCondition(status) is { Status: "False" }, Token);
+        await run.CommitAsync(3, version, Token, EveryMinute, Annotation().Match(FindBackupCondition(failed)!.Message).Value);
 
         await BackedUpAsync(run, first);
     }
@@ -65,8 +65,8 @@ public sealed partial class BackupTests
         await run.LoseNodeAsync(node, Token);
 
         // If the backup finishes just before the node is lost, the next backup fails because it cannot reach the volume.
-        var failed = await run.UntilAsync("a backup that fails", status => Said(status) is { Status: "False" }, Token);
-        Assert.Matches($"node {node} has not been ready|cannot be scheduled", Said(failed)!.Message);
+        var failed = await run.UntilAsync("a backup that fails", status => FindBackupCondition(status) is { Status: "False" }, Token);
+        Assert.Matches($"node {node} has not been ready|cannot be scheduled", FindBackupCondition(failed)!.Message);
     }
 
     [Fact]
@@ -79,7 +79,10 @@ public sealed partial class BackupTests
 
         using var walk = await run.WalkAsync(Token);
         await run.CommitAsync(1, version, Token, "  backup: {schedule: \"0 3 * * *\"}");
-        await walk.UntilAsync(token => run.UntilAsync("a backup", status => Said(status) is { Status: "True" }, token), Token);
+        await walk.UntilAsync(
+            token => run.UntilAsync("a backup", status => FindBackupCondition(status) is { Status: "True" }, token),
+            Token
+        );
 
         Assert.True(await run.RevisionOfSnapshotAsync("snapshot-1.db", version, Token) > 1, "the backup holds nothing");
         await run.KeptItsPlansAsync(Token);
@@ -90,8 +93,12 @@ public sealed partial class BackupTests
     /// </summary>
     private static async Task<string> BackedUpAsync(EtcdRun run, string before)
     {
-        var status = await run.UntilAsync("a backup", status => Said(status) is { Status: "True" } said && said.Message != before, Token);
-        return Said(status)!.Message;
+        var status = await run.UntilAsync(
+            "a backup",
+            status => FindBackupCondition(status) is { Status: "True" } backup && backup.Message != before,
+            Token
+        );
+        return FindBackupCondition(status)!.Message;
     }
 
     private static Task<string> NodeOfSnapshotsAsync(EtcdRun run) =>
@@ -106,7 +113,7 @@ public sealed partial class BackupTests
             Token
         );
 
-    private static StatusFile.Condition? Said(StatusFile status) =>
+    private static StatusFile.Condition? FindBackupCondition(StatusFile status) =>
         status.Conditions.FirstOrDefault(condition => condition.Type == "BackedUp");
 
     [GeneratedRegex("gitops-operator.dev/approve: \"[0-9a-f]{16}\"")]

@@ -21,10 +21,10 @@ public sealed partial class RestoreTests
 
         const string Restore = "  restore: {file: snapshot-1.db}";
         await run.CommitAsync(1, Version, Token, Restore);
-        var asked = await run.UntilAsync("the question", status => status.Blocked is { Rule: "needs-approval" }, Token);
+        var approvalStatus = await run.UntilAsync("the question", status => status.Blocked is { Rule: "needs-approval" }, Token);
         Assert.Equal("the snapshot", await ValueAsync(run, "after"));
 
-        await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, Restore, Approval(asked)), 1, Token);
+        await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, Restore, Approval(approvalStatus)), 1, Token);
 
         Assert.Equal(("the snapshot", ""), (await ValueAsync(run, "before"), await ValueAsync(run, "after")));
         Assert.Equal(["orders-1"], (await run.MembersAsync(Token)).Select(member => member.Name));
@@ -61,8 +61,8 @@ public sealed partial class RestoreTests
             await run.WipeAsync(member.Name, Token);
         }
 
-        var gone = await run.UntilAsync("nothing left", status => status.Blocked is { Rule: "nothing-left" }, Token);
-        await run.ConvergedAsync(await run.CommitAsync(3, Version, Token, annotation: Approval(gone)), 3, Token);
+        var lostStatus = await run.UntilAsync("nothing left", status => status.Blocked is { Rule: "nothing-left" }, Token);
+        await run.ConvergedAsync(await run.CommitAsync(3, Version, Token, annotation: Approval(lostStatus)), 3, Token);
 
         Assert.Equal(("the loss", ""), (await ValueAsync(run, "before"), await ValueAsync(run, "after")));
         await run.KeptItsPlansAsync(Token);
@@ -77,10 +77,10 @@ public sealed partial class RestoreTests
         await run.SnapshotAsync("etcd/orders", Token);
         const string Restore = "  restore: {file: snapshot-1.db}";
         await run.CommitAsync(1, Version, Token, Restore);
-        var asked = await run.UntilAsync("the question", status => status.Blocked is { Rule: "needs-approval" }, Token);
+        var approvalStatus = await run.UntilAsync("the question", status => status.Blocked is { Rule: "needs-approval" }, Token);
 
         using var walk = await run.WalkAsync(Token);
-        var commit = await run.CommitAsync(1, Version, Token, Restore, Approval(asked));
+        var commit = await run.CommitAsync(1, Version, Token, Restore, Approval(approvalStatus));
         await walk.UntilAsync(token => run.ConvergedAsync(commit, 1, token), Token);
 
         Assert.Equal("the snapshot", await ValueAsync(run, "before"));

@@ -20,14 +20,14 @@ public sealed class SnapshotTests
         await run.ConvergedAsync(commit, 1, cancellationToken);
         await run.StartWriterAsync(cancellationToken);
 
-        var said = await run.SnapshotAsync("etcd/orders", cancellationToken);
+        var output = await run.SnapshotAsync("etcd/orders", cancellationToken);
 
         Assert.Contains(
             " of etcd/orders was verified and stored on PVC orders-snapshots in namespace default",
-            said,
+            output,
             StringComparison.Ordinal
         );
-        var file = said.Trim().Split(' ')[1];
+        var file = output.Trim().Split(' ')[1];
         Assert.Equal("snapshot-1.db", file);
         Assert.True(await run.RevisionOfSnapshotAsync(file, version, cancellationToken) > 1, "the snapshot holds nothing");
         await run.UntilAsync(

@@ -14,7 +14,7 @@ public sealed class CrashAtBoundariesTests
     [MemberData(nameof(Changes))]
     public async Task Change_completes_after_a_crash_at_any_write(string change)
     {
-        var how = change is Replace or Encrypt ? ChangeUnderWay.All["idle"] : ChangeUnderWay.All[change];
+        var how = change is Replace or Encrypt ? ChangeInProgress.All["idle"] : ChangeInProgress.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
         await run.StartWriterAsync(Token);

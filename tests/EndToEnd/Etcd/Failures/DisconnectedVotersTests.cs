@@ -40,13 +40,13 @@ public sealed partial class DisconnectedVotersTests
         var pods = await PodsAsync(run);
         var growing = EtcdRun.Now();
         var commit = await run.CommitSizeAsync(5, Token);
-        var told = await run.UntilAsync(
+        var blockedStatus = await run.UntilAsync(
             "why no member is taken",
             status => status.CurrentStep?.Contains("voting members to reconnect", StringComparison.Ordinal) is true,
             Token
         );
-        TestContext.Current.TestOutputHelper?.WriteLine(told.CurrentStep!);
-        Assert.Contains("orders-0 has no connection to orders-1", told.CurrentStep, StringComparison.Ordinal);
+        TestContext.Current.TestOutputHelper?.WriteLine(blockedStatus.CurrentStep!);
+        Assert.Contains("orders-0 has no connection to orders-1", blockedStatus.CurrentStep, StringComparison.Ordinal);
 
         await run.ConvergedAsync(commit, 5, Token);
         Assert.Equal(2, (await PodsAsync(run)).Intersect(pods).Count());

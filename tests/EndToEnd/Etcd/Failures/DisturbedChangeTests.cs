@@ -11,17 +11,17 @@ public sealed class DisturbedChangeTests
 
     public static IEnumerable<TheoryDataRow<string, string, bool>> Cases =>
         (
-            from fault in (string[])["stop", "partition"]
-            from change in ChangeUnderWay.All.Keys
+            from injectedFault in (string[])["stop", "partition"]
+            from change in ChangeInProgress.All.Keys
             from leader in (bool[])[true, false]
-            select new TheoryDataRow<string, string, bool>(fault, change, leader)
+            select new TheoryDataRow<string, string, bool>(injectedFault, change, leader)
         ).SampleCovering(row => (row.Data.Item1, row.Data.Item3), row => row.Data.Item2);
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task Change_completes_after_a_disrupted_member_recovers(string fault, string change, bool leader)
+    public async Task Change_completes_after_a_disrupted_member_recovers(string injectedFault, string change, bool leader)
     {
-        var how = ChangeUnderWay.All[change];
+        var how = ChangeInProgress.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
         await run.StartWriterAsync(Token);
@@ -29,18 +29,18 @@ public sealed class DisturbedChangeTests
         // The fault never targets the member that the current step changes.
         var victim = how.Victim(before, leader);
 
-        var commit = await how.DisturbAsync(run, before.Revision, () => run.FaultAsync(fault, victim, Token), Token);
+        var commit = await how.DisturbAsync(run, before.Revision, () => run.FaultAsync(injectedFault, victim, Token), Token);
         var effective = EtcdRun.Now();
         await run.UntilAsync(
             $"{victim} does not answer",
             status => status.Members.Any(member => member.Name == victim && !member.Healthy),
             Token
         );
-        await run.FaultAsync(fault == "stop" ? "continue" : "heal", victim, Token);
+        await run.FaultAsync(injectedFault == "stop" ? "continue" : "heal", victim, Token);
         var healed = EtcdRun.Now();
         var after = await run.ConvergedAsync(commit, how.To, Token);
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{fault} of {victim} during {change}: in effect at {effective}, healed at {healed}, the change was over by {EtcdRun.Now()}"
+            $"{injectedFault} of {victim} during {change}: in effect at {effective}, healed at {healed}, the change was over by {EtcdRun.Now()}"
         );
 
         await how.IsDoneAsync(run, after, Token);
@@ -55,9 +55,9 @@ public sealed class DisturbedChangeTests
 
     public static IEnumerable<TheoryDataRow<string, string>> Losses =>
         (
-            from fault in (string[])["kill", "wipe"]
-            from change in ChangeUnderWay.All.Keys
-            select new TheoryDataRow<string, string>(fault, change)
+            from injectedFault in (string[])["kill", "wipe"]
+            from change in ChangeInProgress.All.Keys
+            select new TheoryDataRow<string, string>(injectedFault, change)
         ).SampleCovering(row => row.Data.Item1, row => row.Data.Item2);
 
     /// <summary>
@@ -66,36 +66,36 @@ public sealed class DisturbedChangeTests
     /// </summary>
     [Theory]
     [MemberData(nameof(Losses))]
-    public async Task Change_completes_when_a_member_is_killed_or_loses_its_data(string fault, string change)
+    public async Task Change_completes_when_a_member_is_killed_or_loses_its_data(string injectedFault, string change)
     {
-        var how = ChangeUnderWay.All[change];
+        var how = ChangeInProgress.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
         await run.StartWriterAsync(Token);
-        var victim = how.Victim(before, fault == "kill");
+        var victim = how.Victim(before, injectedFault == "kill");
 
         var effective = EtcdRun.Now();
-        var commit = await how.DisturbAsync(run, before.Revision, () => run.FaultAsync(fault, victim, Token), Token);
-        if (fault == "kill" && change == "idle")
+        var commit = await how.DisturbAsync(run, before.Revision, () => run.FaultAsync(injectedFault, victim, Token), Token);
+        if (injectedFault == "kill" && change == "idle")
         {
             await run.UntilRestartedAsync(victim, Token);
         }
 
         var after = await run.UntilAsync(
-            $"{how.To} voters, {fault} of {victim}",
+            $"{how.To} voters, {injectedFault} of {victim}",
             status =>
                 status.Phase == "Converged"
                 && status.Revision == commit
                 && status.HealthyVoters == how.To
                 && status.Members.Count == how.To
-                && (fault == "kill" || status.Members.All(member => member.Name != victim)),
+                && (injectedFault == "kill" || status.Members.All(member => member.Name != victim)),
             Token
         );
 
         await how.IsDoneAsync(run, after, Token);
         var account = await run.AccountAsync(Token);
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{fault} of {victim} during {change}: acknowledged {account.History.Acknowledged}, unknown "
+            $"{injectedFault} of {victim} during {change}: acknowledged {account.History.Acknowledged}, unknown "
                 + $"{account.History.Unknown}, longest pause {account.History.MaxPause()} ms"
         );
         Assert.Empty(account.History.Lost(account.Stored));

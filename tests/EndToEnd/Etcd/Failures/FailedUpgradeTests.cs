@@ -20,8 +20,8 @@ public sealed class FailedUpgradeTests
     [Theory]
     [InlineData(1, Mislabelled, "another-version-answers", "contains etcd 3.4.")]
     [InlineData(3, NowhereToBeFound, "version-does-not-start", "3.5.97")]
-    public Task Version_that_fails_to_start_is_rolled_out_to_no_member(int size, string version, string rule, string why) =>
-        StopsAsync(size, version, "", rule, why, reached: 0);
+    public Task Version_that_fails_to_start_is_rolled_out_to_no_member(int size, string version, string rule, string reason) =>
+        StopsAsync(size, version, "", rule, reason, reached: 0);
 
     /// <summary>The operator cannot detect an invalid flag until a member restarts with it.</summary>
     [Theory]
@@ -30,7 +30,7 @@ public sealed class FailedUpgradeTests
     public Task Invalid_flag_stops_the_rollout_at_the_first_member(int size) =>
         StopsAsync(size, Good, "  options: {extraFlags: {cipher-suites: NONE}}", "update-failed", "cipher suite", reached: 1);
 
-    private static async Task StopsAsync(int size, string version, string further, string rule, string why, int reached)
+    private static async Task StopsAsync(int size, string version, string further, string rule, string reason, int reached)
     {
         var folder = Directory.CreateTempSubdirectory("mislabelled-").FullName;
         try
@@ -48,11 +48,11 @@ public sealed class FailedUpgradeTests
             await run.CommitAsync(size, version, Token, further);
             var stopped = await run.UntilAsync("a change that has stopped", status => status.Blocked?.Rule == rule, Token);
 
-            Assert.Contains(why, stopped.Blocked!.Reason, StringComparison.Ordinal);
+            Assert.Contains(reason, stopped.Blocked!.Reason, StringComparison.Ordinal);
             var after = await run.IdentitiesAsync(Token);
             Assert.Equal(
                 reached,
-                names.Count(name => before.Except(after).Any(one => one.StartsWith($"Pod/{name}-0=", StringComparison.Ordinal)))
+                names.Count(name => before.Except(after).Any(item => item.StartsWith($"Pod/{name}-0=", StringComparison.Ordinal)))
             );
             if (size > reached)
             {

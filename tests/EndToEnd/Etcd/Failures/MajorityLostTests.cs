@@ -26,9 +26,9 @@ public sealed class MajorityLostTests
         var commit = await run.CommitSizeAsync(5, cancellationToken);
         await run.UntilAsync("the commit read, and nothing done", status => Lost(status) && status.Revision == commit, cancellationToken);
         await run.KillOperatorAsync();
-        var told = run.TimesOf("blocked by quorum-lost").Count;
+        var reportCount = run.FindLogTimes("blocked by quorum-lost").Count;
         run.StartOperator();
-        await run.UntilAsync("blocked again", _ => run.TimesOf("blocked by quorum-lost").Count > told, cancellationToken);
+        await run.UntilAsync("blocked again", _ => run.FindLogTimes("blocked by quorum-lost").Count > reportCount, cancellationToken);
         Assert.Equal(objects, await ObjectsAsync());
         Assert.Equal(
             "3",

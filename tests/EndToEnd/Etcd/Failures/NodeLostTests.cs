@@ -10,7 +10,7 @@ public sealed partial class NodeLostTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static TheoryData<string> Changes => [.. ChangeUnderWay.All.Keys];
+    public static TheoryData<string> Changes => [.. ChangeInProgress.All.Keys];
 
     [Fact]
     public async Task Members_are_spread_and_a_member_on_a_lost_node_rejoins_when_the_node_returns()
@@ -71,7 +71,7 @@ public sealed partial class NodeLostTests
     [MemberData(nameof(Changes))]
     public async Task Member_on_a_lost_node_is_replaced_after_approval(string change)
     {
-        var how = ChangeUnderWay.All[change];
+        var how = ChangeInProgress.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
         await run.StartWriterAsync(Token);
@@ -80,19 +80,19 @@ public sealed partial class NodeLostTests
 
         var commit = await how.DisturbAsync(run, before.Revision, () => run.LoseNodeAsync(node, Token), Token);
         var lost = EtcdRun.Now();
-        var told = await run.UntilAsync(
+        var blockedStatus = await run.UntilAsync(
             "what becomes of the member",
             status => status.Blocked?.Rule is "member-without-node" or "pod-does-not-end",
             Token
         );
-        if (told.Blocked!.Rule == "member-without-node")
+        if (blockedStatus.Blocked!.Rule == "member-without-node")
         {
             Assert.Contains($"data-{victim}-0", await run.VolumesAsync(Token), StringComparison.Ordinal);
             commit = await run.CommitAsync(
                 how.To,
                 Binaries.Etcd(how.Upgrades ? Binaries.Newest : Binaries.Newer),
                 Token,
-                annotation: Approval().Match(told.Blocked.Remediation).Value
+                annotation: Approval().Match(blockedStatus.Blocked.Remediation).Value
             );
         }
         else
@@ -100,7 +100,7 @@ public sealed partial class NodeLostTests
             // The scale-down already authorizes the removal of this member. The operator still waits for a user to confirm that the node is
             // permanently lost, by force-deleting the pod.
             Assert.Equal("shrink", change);
-            Assert.Contains($"node {node} is down or unreachable", told.Blocked!.Reason, StringComparison.Ordinal);
+            Assert.Contains($"node {node} is down or unreachable", blockedStatus.Blocked!.Reason, StringComparison.Ordinal);
             Assert.Contains($"data-{victim}-0", await run.VolumesAsync(Token), StringComparison.Ordinal);
             await run.KubectlAsync(["delete", "pod", $"{victim}-0", "--force", "--grace-period=0"], Token);
         }
@@ -136,9 +136,13 @@ public sealed partial class NodeLostTests
         var node = nodes.GroupBy(member => member.Node).First(members => members.Count() == 2);
 
         await run.LoseNodeAsync(node.Key, Token);
-        var told = await run.UntilAsync("two members without their node", status => status.Blocked?.Rule == "member-without-node", Token);
-        Assert.All(node, member => Assert.Contains(member.Name, told.Blocked!.Reason, StringComparison.Ordinal));
-        var approval = Approval().Match(told.Blocked!.Remediation).Value;
+        var blockedStatus = await run.UntilAsync(
+            "two members without their node",
+            status => status.Blocked?.Rule == "member-without-node",
+            Token
+        );
+        Assert.All(node, member => Assert.Contains(member.Name, blockedStatus.Blocked!.Reason, StringComparison.Ordinal));
+        var approval = Approval().Match(blockedStatus.Blocked!.Remediation).Value;
         var commit = await run.CommitAsync(5, Binaries.Etcd(Binaries.Newer), Token, annotation: approval);
 
         var after = await run.ConvergedAsync(commit, 5, Token);
@@ -154,7 +158,7 @@ public sealed partial class NodeLostTests
         EtcdRun run,
         IReadOnlyList<EtcdRun.ListedMember> listed,
         string volumes,
-        string what
+        string description
     )
     {
         await run.UntilAsync("orders-1 again", status => status.Phase == "Converged" && status.HealthyVoters == 3, Token);
@@ -162,7 +166,7 @@ public sealed partial class NodeLostTests
         Assert.Equal(volumes, await run.VolumesAsync(Token));
         var account = await run.AccountAsync(Token);
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"node of orders-1 {what}: acknowledged {account.History.Acknowledged}, unknown {account.History.Unknown}, longest "
+            $"node of orders-1 {description}: acknowledged {account.History.Acknowledged}, unknown {account.History.Unknown}, longest "
                 + $"pause {account.History.MaxPause()} ms"
         );
         Assert.Empty(account.History.Lost(account.Stored));

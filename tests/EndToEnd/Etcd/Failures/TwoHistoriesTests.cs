@@ -29,16 +29,20 @@ public sealed partial class TwoHistoriesTests
 
         // The forced member reports to its peers that they were removed, which makes them exit. The operator therefore sees either
         // conflicting member lists or unresponsive peers.
-        var told = await run.UntilAsync(
+        var blockedStatus = await run.UntilAsync(
             "a contradiction",
             status => status.Blocked?.Rule is "two-histories" or "departure-unconfirmed",
             Token
         );
-        TestContext.Current.TestOutputHelper?.WriteLine($"{told.Blocked!.Rule}: {told.Blocked.Reason}\n{told.Blocked.Remediation}");
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"{blockedStatus.Blocked!.Rule}: {blockedStatus.Blocked.Reason}\n{blockedStatus.Blocked.Remediation}"
+        );
         Assert.Equal(volumes, await run.VolumesAsync(Token));
 
         // Keep the side without the forced member. The operator deletes that member with its boot ConfigMap, which contains the force flag.
-        var keeping = Keeping().Matches(told.Blocked!.Remediation).Single(match => !match.Groups[2].Value.Split(", ").Contains(alone));
+        var keeping = Keeping()
+            .Matches(blockedStatus.Blocked!.Remediation)
+            .Single(match => !match.Groups[2].Value.Split(", ").Contains(alone));
         await run.CommitAsync(
             3,
             Binaries.Etcd(Binaries.Newer),

@@ -23,13 +23,13 @@ public sealed partial class DeletionTests
             "  deletionPolicy: Delete",
             annotation: "gitops-operator.dev/tombstone: \"some other life\""
         );
-        var asked = await run.UntilAsync(
+        var approvalStatus = await run.UntilAsync(
             "the question",
             status => status.Blocked is { Rule: "tombstone-of-another-uid" },
             cancellationToken
         );
-        Assert.Equal(3, asked.HealthyVoters);
-        var incarnation = Incarnation().Match(asked.Blocked!.Remediation).Groups[1].Value;
+        Assert.Equal(3, approvalStatus.HealthyVoters);
+        var incarnation = Incarnation().Match(approvalStatus.Blocked!.Remediation).Groups[1].Value;
 
         await run.CommitAsync(
             3,
@@ -64,11 +64,15 @@ public sealed partial class DeletionTests
         await half;
         await run.KillOperatorAsync();
         run.StartOperator();
-        var gone = await run.UntilAsync("deleted", status => status is { Phase: "Converged", Summary: "deleted" }, cancellationToken);
+        var deletedStatus = await run.UntilAsync(
+            "deleted",
+            status => status is { Phase: "Converged", Summary: "deleted" },
+            cancellationToken
+        );
         Assert.Equal("", await LeftAsync("statefulsets,pods,services,poddisruptionbudgets,persistentvolumeclaims"));
         Assert.Equal(
             "Deleted members: orders-0, orders-1, orders-2. Deleted volumes: data-orders-0-0, data-orders-1-0, data-orders-2-0",
-            Assert.Single(gone.Conditions, condition => condition.Type == "Deleted").Message
+            Assert.Single(deletedStatus.Conditions, condition => condition.Type == "Deleted").Message
         );
 
         await run.ResizeAsync(1, cancellationToken);

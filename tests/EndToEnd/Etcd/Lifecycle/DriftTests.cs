@@ -59,16 +59,16 @@ public sealed class DriftTests
         // The time at which the drift was first seen must survive an operator restart.
         await run.KillOperatorAsync();
         run.StartOperator();
-        await run.UntilAsync("report after the restart", _ => run.TimesOf($"revision {reporting}").Count == 2, cancellationToken);
+        await run.UntilAsync("report after the restart", _ => run.FindLogTimes($"revision {reporting}").Count == 2, cancellationToken);
 
         var correcting = await run.CommitAsync(3, version, cancellationToken);
-        var cured = await run.FileUntilAsync(
+        var repairedReport = await run.FileUntilAsync(
             Report,
             "all three cured",
             text => text.Split("curedAt: ").Length > 3 && !text.Contains("when: ", StringComparison.Ordinal),
             cancellationToken
         );
-        Assert.Equal(First(seen, "etcd/members"), First(cured, "etcd/members"));
+        Assert.Equal(First(seen, "etcd/members"), First(repairedReport, "etcd/members"));
         await run.ConvergedAsync(correcting, 3, cancellationToken);
         Assert.DoesNotContain("stray", await run.EtcdctlAsync(["member", "list"], cancellationToken), StringComparison.Ordinal);
         Assert.Contains(
@@ -146,7 +146,7 @@ public sealed class DriftTests
                     await run.Client.RunOnMemberAsync(member, ["member", .. change], token);
                     return true;
                 }
-                catch (DemoFailedException fault) when (fault.Message.Contains("unhealthy cluster", StringComparison.Ordinal))
+                catch (DemoFailedException exception) when (exception.Message.Contains("unhealthy cluster", StringComparison.Ordinal))
                 {
                     return false;
                 }

@@ -15,10 +15,10 @@ public sealed partial class EphemeralTests
         var before = await run.EtcdctlAsync(["put", "a", "1", "-w", "json"], Token);
 
         await run.KubectlAsync(["delete", "pod", "orders-1-0", "orders-2-0", "--force", "--grace-period=0"], Token);
-        var gone = await run.UntilAsync("what is gone", status => status.Blocked?.Rule == "ephemeral-data-gone", Token);
-        Assert.Contains("orders-1, orders-2 lost all data", gone.Blocked!.Reason, StringComparison.Ordinal);
+        var lostStatus = await run.UntilAsync("what is gone", status => status.Blocked?.Rule == "ephemeral-data-gone", Token);
+        Assert.Contains("orders-1, orders-2 lost all data", lostStatus.Blocked!.Reason, StringComparison.Ordinal);
 
-        var approved = await CommitAsync(run, $", annotations: {{{Approval().Match(gone.Blocked.Remediation).Value}}}");
+        var approved = await CommitAsync(run, $", annotations: {{{Approval().Match(lostStatus.Blocked.Remediation).Value}}}");
         await run.ConvergedAsync(approved, 3, Token);
         Assert.Equal("", (await run.EtcdctlAsync(["get", "a"], Token)).Trim());
         Assert.NotEqual(

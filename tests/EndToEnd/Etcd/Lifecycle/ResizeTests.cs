@@ -34,12 +34,12 @@ public sealed class ResizeTests
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
         Assert.All(
-            run.TimesOf("move leadership"),
+            run.FindLogTimes("move leadership"),
             at => Assert.True(account.History.InFlightBetween(at - MoveMilliseconds, at), "no write was in flight while leadership moved")
         );
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"acknowledged {account.History.Acknowledged}, unknown {account.History.Unknown}, longest pause "
-                + $"{account.History.MaxPause()} ms, leader moves {run.TimesOf("move leadership").Count}"
+                + $"{account.History.MaxPause()} ms, leader moves {run.FindLogTimes("move leadership").Count}"
         );
     }
 
@@ -77,7 +77,7 @@ public sealed class ResizeTests
         Assert.Empty(before.History.Lost(before.Stored));
 
         var victim = before.History.AcknowledgedNumbers.First();
-        await run.EtcdctlAsync(["del", Sandbox.History.PutHistory.KeyOf(victim)], cancellationToken);
+        await run.EtcdctlAsync(["del", Sandbox.History.PutHistory.FormatKey(victim)], cancellationToken);
         Assert.Equal([victim], before.History.Lost(await run.StoredAsync(cancellationToken)));
     }
 }

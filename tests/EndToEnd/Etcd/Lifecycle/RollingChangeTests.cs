@@ -59,7 +59,7 @@ public sealed class RollingChangeTests
         var before = await PodsAsync();
         Assert.Equal(3, before.Length);
 
-        await run.AskOperatorAsync(["restart", "etcd/orders"], cancellationToken);
+        await run.QueryOperatorAsync(["restart", "etcd/orders"], cancellationToken);
 
         await run.UntilAsync(
             "three members, each restarted once",

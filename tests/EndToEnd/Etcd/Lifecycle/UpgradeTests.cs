@@ -44,9 +44,9 @@ public sealed partial class UpgradeTests
         Assert.All(await run.VersionsAsync(names, cancellationToken), version => Assert.Equal(@new, version));
         Assert.Equal(listed, await run.MembersAsync(cancellationToken));
         Assert.Equal(names, after.Members.Select(member => member.Name).Order());
-        var said = Assert.Single(after.Conditions, condition => condition.Type == "SnapshotKept").Message;
-        Assert.Matches($"etcd {Regex.Escape(@new)} was ready after [0-9]+ s and reported [0-9]+ keys? at revision [0-9]+$", said);
-        var kept = said.Split(' ')[0];
+        var message = Assert.Single(after.Conditions, condition => condition.Type == "SnapshotKept").Message;
+        Assert.Matches($"etcd {Regex.Escape(@new)} was ready after [0-9]+ s and reported [0-9]+ keys? at revision [0-9]+$", message);
+        var kept = message.Split(' ')[0];
         Assert.True(await run.RevisionOfSnapshotAsync(kept, old, cancellationToken) > 1, "the snapshot holds nothing");
         Assert.Equal(names, Restarts(run).Order());
         await run.WritesAsync(size == 1 ? 20 : 200, cancellationToken);

@@ -116,9 +116,9 @@ public sealed class AuthTests
     private static async Task<int> CodeAsync(EtcdRun run, string secret, string[] arguments) =>
         (await run.EtcdctlWithAsync(secret, arguments, Token)).ExitCode;
 
-    private static async Task UntilAsync(EtcdRun run, string[] question, Predicate<string> holds)
+    private static async Task UntilAsync(EtcdRun run, string[] query, Predicate<string> holds)
     {
-        while (!holds(await run.EtcdctlAsync(question, Token)))
+        while (!holds(await run.EtcdctlAsync(query, Token)))
         {
             await Task.Delay(TimeSpan.FromSeconds(1), Token);
         }

@@ -45,8 +45,8 @@ internal sealed class CompanyAuthority : IDisposable
             request.CertificateExtensions.Add(alternative.Build());
         }
 
-        using var made = request.Create(_certificate, Now.AddMinutes(-1), Now.AddHours(12), RandomNumberGenerator.GetBytes(8));
-        return (made.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+        using var issuedCertificate = request.Create(_certificate, Now.AddMinutes(-1), Now.AddHours(12), RandomNumberGenerator.GetBytes(8));
+        return (issuedCertificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
     public void Dispose()

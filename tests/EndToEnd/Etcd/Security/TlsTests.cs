@@ -30,11 +30,11 @@ public sealed class TlsTests
         {
             Assert.NotEqual(
                 0,
-                (await run.AskWithoutCertificateAsync($"http://orders-0-0.orders-peers.default.svc:{port}", Token)).ExitCode
+                (await run.QueryWithoutCertificateAsync($"http://orders-0-0.orders-peers.default.svc:{port}", Token)).ExitCode
             );
             Assert.NotEqual(
                 0,
-                (await run.AskWithoutCertificateAsync($"https://orders-0-0.orders-peers.default.svc:{port}", Token)).ExitCode
+                (await run.QueryWithoutCertificateAsync($"https://orders-0-0.orders-peers.default.svc:{port}", Token)).ExitCode
             );
         }
 
@@ -52,7 +52,7 @@ public sealed class TlsTests
         await run.StartWriterAsync(Token);
         var before = await run.IdentitiesAsync(Token);
         var serial = await run.SerialAsync("orders-tls-0", Token);
-        await run.UntilShownAsync(serial, Token);
+        await run.UntilPresentedAsync(serial, Token);
 
         await run.KubectlAsync(["delete", "secret", "orders-tls-0"], Token);
         string after;
@@ -60,7 +60,7 @@ public sealed class TlsTests
         {
             after = await run.SerialAsync("orders-tls-0", Token);
         } while (after == serial || after == "");
-        await run.UntilShownAsync(after, Token);
+        await run.UntilPresentedAsync(after, Token);
 
         Assert.Equal(before, await run.IdentitiesAsync(Token));
         var account = await run.AccountAsync(Token);
@@ -120,9 +120,9 @@ public sealed class TlsTests
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
         var commit = await run.CommitAsync(1, version, Token, Own);
-        await SaysAsync(run, "Secret company-ca does not exist");
+        await WaitForBlockerAsync(run, "Secret company-ca does not exist");
         await run.PutSecretAsync("company-ca", "not a certificate", "not a key", Token);
-        await SaysAsync(run, "tls.crt and tls.key in Secret company-ca are not a valid key pair");
+        await WaitForBlockerAsync(run, "tls.crt and tls.key in Secret company-ca are not a valid key pair");
 
         var first = await PutAuthorityAsync(run, "company 1");
         await run.ConvergedAsync(commit, 1, Token);
@@ -148,7 +148,7 @@ public sealed class TlsTests
     [Fact]
     public async Task External_certificates_are_used_and_rotated_without_losing_writes()
     {
-        const string Given = "  tls: {certificates: {memberSecret: company-member, clientSecret: company-client}, overlap: 0s}";
+        const string ProvidedTls = "  tls: {certificates: {memberSecret: company-member, clientSecret: company-client}, overlap: 0s}";
         string[] names =
         [
             "*.orders-peers.default.svc",
@@ -159,20 +159,20 @@ public sealed class TlsTests
         using var company = new CompanyAuthority("company 1");
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
-        var commit = await run.CommitAsync(1, version, Token, Given);
-        await SaysAsync(run, "Secret company-member does not exist");
+        var commit = await run.CommitAsync(1, version, Token, ProvidedTls);
+        await WaitForBlockerAsync(run, "Secret company-member does not exist");
         await PutCertificatesAsync(run, company, "localhost");
-        await SaysAsync(run, "missing: orders-0-0.orders-peers.default.svc, orders-0-0");
+        await WaitForBlockerAsync(run, "missing: orders-0-0.orders-peers.default.svc, orders-0-0");
         await PutCertificatesAsync(run, company, names);
         await run.ConvergedAsync(commit, 1, Token);
         await run.TakeCertificatesAsync(Token);
         await run.StartWriterAsync(Token);
-        await run.ConvergedAsync(await run.CommitAsync(3, version, Token, Given), 3, Token);
+        await run.ConvergedAsync(await run.CommitAsync(3, version, Token, ProvidedTls), 3, Token);
 
         // Members load a new certificate from the same CA without a restart.
         var before = await run.IdentitiesAsync(Token);
         await PutCertificatesAsync(run, company, names);
-        await run.UntilShownAsync(await run.SerialAsync("company-member", Token), Token);
+        await run.UntilPresentedAsync(await run.SerialAsync("company-member", Token), Token);
         Assert.Equal(before, await run.IdentitiesAsync(Token));
 
         // Certificates from a different CA take effect only after all members trust that CA.
@@ -324,7 +324,7 @@ public sealed class TlsTests
         );
     }
 
-    private static async Task SaysAsync(EtcdRun run, string words) =>
+    private static async Task WaitForBlockerAsync(EtcdRun run, string words) =>
         await run.UntilAsync(words, status => status.Blocked?.Reason.Contains(words, StringComparison.Ordinal) == true, Token);
 
     /// <returns>The key identifier of the new CA.</returns>

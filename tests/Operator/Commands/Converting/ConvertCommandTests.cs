@@ -63,7 +63,7 @@ public sealed class ConvertCommandTests : IDisposable
             """,
             _sample.Read(PrometheusFile)
         );
-        Assert.Equal(ExitCode.Success, (await RunAsync("validate", _sample.PathOf("clusters"))).Code);
+        Assert.Equal(ExitCode.Success, (await RunAsync("validate", _sample.GetPath("clusters"))).Code);
         Assert.Equal(4, _sample.ListOutput().Count());
         Assert.DoesNotContain(Password, string.Concat([output, error, .. _sample.ListOutput().Select(File.ReadAllText)]));
     }
@@ -76,14 +76,14 @@ public sealed class ConvertCommandTests : IDisposable
         const string Context = @"'it'\''s prod'";
         Assert.Collection(
             output.Split('\n').Where(line => line is [' ', ' ', not '#', ..]).Select(line => line.Trim()),
-            git => Assert.StartsWith($"git add {_sample.PathOf(PrometheusFile)} {_sample.PathOf(AlertmanagerFile)} &&", git),
+            git => Assert.StartsWith($"git add {_sample.GetPath(PrometheusFile)} {_sample.GetPath(AlertmanagerFile)} &&", git),
             stack =>
                 Assert.Equal(
                     "helm upgrade obs prometheus-community/kube-prometheus-stack --version 70.1.2 --namespace metrics --reuse-values "
-                        + $"--values {_sample.PathOf(StackValues)} --kube-context {Context}",
+                        + $"--values {_sample.GetPath(StackValues)} --kube-context {Context}",
                     stack
                 ),
-            install => Assert.EndsWith($"--values {_sample.PathOf(OperatorValues)} --wait --kube-context {Context}", install),
+            install => Assert.EndsWith($"--values {_sample.GetPath(OperatorValues)} --wait --kube-context {Context}", install),
             wait =>
                 Assert.Equal(
                     "gitops-operator wait prometheus/metrics/obs-prometheus alertmanager/metrics/obs-alertmanager --timeout 30m "
@@ -98,15 +98,15 @@ public sealed class ConvertCommandTests : IDisposable
     {
         await _sample.ConvertAsync(Release);
         Assert.Equal(ExitCode.Success, (await _sample.ConvertAsync(Release)).Code);
-        await File.WriteAllTextAsync(_sample.PathOf(OperatorValues), "edited: true", Token);
-        File.Delete(_sample.PathOf(PrometheusFile));
+        await File.WriteAllTextAsync(_sample.GetPath(OperatorValues), "edited: true", Token);
+        File.Delete(_sample.GetPath(PrometheusFile));
 
         var (code, _, error) = await _sample.ConvertAsync(Release);
 
         Assert.Equal(ExitCode.Error, code);
         Assert.Contains(OperatorValues, error);
         AssertYaml("edited: true", _sample.Read(OperatorValues));
-        Assert.False(File.Exists(_sample.PathOf(PrometheusFile)));
+        Assert.False(File.Exists(_sample.GetPath(PrometheusFile)));
         Assert.Equal(ExitCode.Success, (await _sample.ConvertAsync(Release, "--force")).Code);
         Assert.NotNull(_sample.Read(OperatorValues)["config"]);
     }
@@ -257,7 +257,7 @@ public sealed class ConvertCommandTests : IDisposable
         var (code, _, error) = await _sample.ConvertAsync(Prometheus("retention: soon"));
 
         Assert.Equal(ExitCode.Blocked, code);
-        var line = Array.IndexOf(await File.ReadAllLinesAsync(_sample.PathOf(PrometheusFile), Token), "  retention: soon") + 1;
+        var line = Array.IndexOf(await File.ReadAllLinesAsync(_sample.GetPath(PrometheusFile), Token), "  retention: soon") + 1;
         Assert.Contains($"{PrometheusFile}:{line}:", error);
     }
 
@@ -312,6 +312,6 @@ public sealed class ConvertCommandTests : IDisposable
         AssertYaml("{gitops-operator.dev/spec-from: Cluster}", _sample.Read(PrometheusFile)["metadata"]!["annotations"]);
         Assert.Null(_sample.Read(StackValues)["prometheusOperator"]);
         AssertYaml("{image: 'mirror/thanos:v0.39.0'}", _sample.Read(StackValues)["prometheus"]!["prometheusSpec"]!["thanos"]);
-        Assert.Contains("Not checked: the spec", (await RunAsync("validate", _sample.PathOf("clusters"))).Output);
+        Assert.Contains("Not checked: the spec", (await RunAsync("validate", _sample.GetPath("clusters"))).Output);
     }
 }

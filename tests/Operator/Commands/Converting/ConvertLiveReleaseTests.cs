@@ -109,7 +109,7 @@ public sealed class ConvertLiveReleaseTests : IDisposable
         );
 
         var chart = TestKit.Checkout.File("deploy", "chart");
-        var rendered = await Helm.RunAsync(Token, "template", "gitops-operator", chart, "--values", _sample.PathOf(OperatorValues));
+        var rendered = await Helm.RunAsync(Token, "template", "gitops-operator", chart, "--values", _sample.GetPath(OperatorValues));
 
         Assert.Contains("obs-kubelet", Manifests.Text(Manifests.Read(rendered)["Role kube-system/gitops-operator-kubelet-service"]));
     }

@@ -18,8 +18,8 @@ internal sealed class StackSample : IDisposable
 
     public StackSample()
     {
-        Directory.CreateDirectory(PathOf(".git"));
-        File.WriteAllText(PathOf(".git/HEAD"), "ref: refs/heads/trunk\n");
+        Directory.CreateDirectory(GetPath(".git"));
+        File.WriteAllText(GetPath(".git/HEAD"), "ref: refs/heads/trunk\n");
     }
 
     public static string Secret => Object("v1", "Secret", "alertmanager-obs-alertmanager", $"data: {{alertmanager.yaml: {Password}}}");
@@ -63,9 +63,9 @@ internal sealed class StackSample : IDisposable
 
             """;
 
-    public string PathOf(string file) => Path.Combine(_folder.FullName, file);
+    public string GetPath(string file) => Path.Combine(_folder.FullName, file);
 
-    public JsonNode Read(string file) => Manifests.Parse(File.ReadAllText(PathOf(file)))!;
+    public JsonNode Read(string file) => Manifests.Parse(File.ReadAllText(GetPath(file)))!;
 
     public IEnumerable<string> ListOutput() =>
         _folder
@@ -78,11 +78,11 @@ internal sealed class StackSample : IDisposable
     {
         if (input is not null)
         {
-            await File.WriteAllTextAsync(PathOf("input.yaml"), input, TestContext.Current.CancellationToken);
+            await File.WriteAllTextAsync(GetPath("input.yaml"), input, TestContext.Current.CancellationToken);
         }
 
-        string[] file = input is null ? [] : [PathOf("input.yaml")];
-        return await RunAsync(["convert", .. file, "--manifests", PathOf("clusters"), "--values-dir", PathOf("migration"), .. options]);
+        string[] file = input is null ? [] : [GetPath("input.yaml")];
+        return await RunAsync(["convert", .. file, "--manifests", GetPath("clusters"), "--values-dir", GetPath("migration"), .. options]);
     }
 
     public static async Task<(ExitCode Code, string Output, string Error)> RunAsync(params string[] arguments)

@@ -45,7 +45,7 @@ internal sealed class AdmissionPolicies(string privileges = "[]")
         environment.RegisterFunction(
             "join",
             [typeof(object[]), typeof(string)],
-            given => string.Join((string)given[1]!, (object[])given[0]!)
+            arguments => string.Join((string)arguments[1]!, (object[])arguments[0]!)
         );
         return environment;
     }
@@ -55,7 +55,7 @@ internal sealed class AdmissionPolicies(string privileges = "[]")
     {
         var item = request.Object ?? request.OldObject!;
         var metadata = item["metadata"]!;
-        var (group, resource) = ResourceOf(item);
+        var (group, resource) = GetResource(item);
         var known = new Dictionary<string, object?>
         {
             ["request"] = new Dictionary<string, object?>
@@ -113,7 +113,7 @@ internal sealed class AdmissionPolicies(string privileges = "[]")
         bool Has(string field, string value) => rule[field]!.AsArray().Any(entry => entry!.ToString() == value);
     }
 
-    private static (string Group, string Resource) ResourceOf(JsonObject item)
+    private static (string Group, string Resource) GetResource(JsonObject item)
     {
         var version = item["apiVersion"]!.ToString();
         return (version.Contains('/', StringComparison.Ordinal) ? version.Split('/')[0] : "", Plural($"{item["kind"]}".ToLowerInvariant()));

@@ -59,22 +59,25 @@ public sealed class AdmissionPoliciesTests
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("first", world.Kubeconfig, "default");
         await OperatorWorld.UntilReadyAsync(host);
-        List<JsonObject> made = [];
+        List<JsonObject> created = [];
         await OperatorWorld.UntilAsync(
             async () =>
             {
                 var list = JsonNode.Parse(
                     await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "-n", "default", "get", Kinds, "-o", "json")
                 )!;
-                made = [.. list["items"]!.AsArray().Select(item => item!.AsObject())];
-                return made.Any(item => $"{item["kind"]}" == "StatefulSet");
+                created = [.. list["items"]!.AsArray().Select(item => item!.AsObject())];
+                return created.Any(item => $"{item["kind"]}" == "StatefulSet");
             },
             "the first member is started"
         );
 
-        Assert.True(made.Count >= 5, $"only {made.Count} objects were made");
+        Assert.True(created.Count >= 5, $"only {created.Count} objects were made");
         // The operator's state objects are excluded, because deploy/ stores them in the operator's own namespace.
-        Assert.All(made.Where(item => !$"{item["metadata"]!["name"]}".StartsWith("gitops-operator-", StringComparison.Ordinal)), Allowed);
+        Assert.All(
+            created.Where(item => !$"{item["metadata"]!["name"]}".StartsWith("gitops-operator-", StringComparison.Ordinal)),
+            Allowed
+        );
     }
 
     [Theory]
@@ -82,10 +85,10 @@ public sealed class AdmissionPoliciesTests
     [InlineData("DELETE")]
     public void Operator_cannot_modify_objects_without_its_owner_label(string operation)
     {
-        var theirs = Item("ConfigMap", """{"data": {"a": "b"}}""", labels: "{}");
+        var foreign = Item("ConfigMap", """{"data": {"a": "b"}}""", labels: "{}");
 
         // Adding the owner label in the same request does not grant access.
-        var request = new AdmissionRequest(operation, operation == "DELETE" ? null : Item("ConfigMap", "{}"), theirs);
+        var request = new AdmissionRequest(operation, operation == "DELETE" ? null : Item("ConfigMap", "{}"), foreign);
 
         Assert.Contains("gitops-operator.dev/owner", Assert.Single(_policies.Refusals(request)), StringComparison.Ordinal);
         Assert.Empty(_policies.Refusals(request with { User = "somebody" }));

@@ -115,7 +115,7 @@ public sealed partial class ChartTests : IDisposable
             .SelectMany(group => group!["rules"]!.AsArray())
             .ToDictionary(rule => $"{rule!["alert"]}", rule => $"{rule!["annotations"]!["runbook_url"]}");
         Assert.Equal(AlertReference.Alerts.Order(), links.Keys.Order());
-        Assert.All(links, link => Assert.Equal($"{Page}#{AlertReference.AnchorOf(link.Key)}", link.Value));
+        Assert.All(links, link => Assert.Equal($"{Page}#{AlertReference.GetAnchor(link.Key)}", link.Value));
     }
 
     [Theory]

@@ -79,10 +79,10 @@ public sealed class ChartValuesTests : IDisposable
     {
         var chart = Manifests.Read(await RenderAsync($"config: {settings}\nadmissionPolicy: {{enabled: true}}"));
         var configuration = await ReadAsync(chart);
-        var (home, lease) = configuration.SharedObject;
-        var common = configuration.LeaderElection.SharedObject(configuration.OperatorId, "").Name;
+        var (home, lease) = configuration.LeaseKey;
+        var common = configuration.LeaderElection.GetLeaseKey(configuration.OperatorId, "").Name;
 
-        Assert.Equal([.. new[] { lease, common }.Distinct()], NamesOf(chart[$"Role {home}/gitops-operator-election"], "leases"));
+        Assert.Equal([.. new[] { lease, common }.Distinct()], ListNames(chart[$"Role {home}/gitops-operator-election"], "leases"));
         if (configuration.Namespaces.Count > 0)
         {
             // The operator reads its own pod to find its image, even if the Lease is in another namespace.
@@ -91,7 +91,7 @@ public sealed class ChartValuesTests : IDisposable
             Assert.Contains($"RoleBinding {Release}/gitops-operator-own-pod", chart.Keys);
             Assert.Equal(
                 [.. new[] { lease, common }.Distinct(), $"{lease}-revisions"],
-                NamesOf(chart[$"Role {home}/gitops-operator-stop-switch"], "configmaps")
+                ListNames(chart[$"Role {home}/gitops-operator-stop-switch"], "configmaps")
             );
         }
 
@@ -112,12 +112,12 @@ public sealed class ChartValuesTests : IDisposable
     [InlineData("{http: }", "config.http.listen")]
     [InlineData("{leaderElection: {enabled: false}}", "replicas")]
     [InlineData("{recording: /var/log/recording}", "config.recording")]
-    public async Task Unusable_configuration_is_rejected_at_render_time(string settings, string said)
+    public async Task Unusable_configuration_is_rejected_at_render_time(string settings, string expected)
     {
         var (code, text) = await Helm.TryAsync(Token, await ArgumentsAsync($"config: {settings}"));
 
         Assert.NotEqual(0, code);
-        Assert.Contains(said, text, StringComparison.Ordinal);
+        Assert.Contains(expected, text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -208,10 +208,10 @@ public sealed class ChartValuesTests : IDisposable
         var newest = await Helm.TryAsync(Helm.Newest, Token, arguments);
 
         Assert.True(oldest.Code == newest.Code, $"{oldest}\n{newest}");
-        Assert.Equal(ObjectsOf(newest), ObjectsOf(oldest));
+        Assert.Equal(ListObjects(newest), ListObjects(oldest));
 
         // Only one of the two Helm versions prints an empty line before each separator.
-        static string[] ObjectsOf((int Code, string Text) rendered) =>
+        static string[] ListObjects((int Code, string Text) rendered) =>
             rendered.Code == 0 ? [.. Manifests.Read(rendered.Text.Replace("\n---\n", "\n\n---\n")).Values.Select(Manifests.Text)] : [];
     }
 
@@ -222,7 +222,7 @@ public sealed class ChartValuesTests : IDisposable
             entry.Value is JsonObject { Count: > 0 } section ? Leaves(section, $"{path}{entry.Key}.") : [$"{path}{entry.Key}"]
         );
 
-    private static string[] NamesOf(JsonObject role, string resource) =>
+    private static string[] ListNames(JsonObject role, string resource) =>
         [
             .. role["rules"]!
                 .AsArray()

@@ -25,20 +25,20 @@ public sealed class CustomResourceTests
     {
         await using var world = await DefinedAsync();
         await world.StartOperatorAsync("shown");
-        await UntilShownAsync(world, shown => shown["status"]?["phase"]?.GetValue<string>() == "Progressing");
+        await WaitForResourceAsync(world, resource => resource["status"]?["phase"]?.GetValue<string>() == "Progressing");
 
-        var shown = await ReadAsync(world);
+        var resource = await ReadAsync(world);
         Assert.Equal(
             (3, "3.5.16", "1Gi"),
             (
-                shown["spec"]!["size"]!.GetValue<int>(),
-                shown["spec"]!["version"]!.GetValue<string>(),
-                shown["spec"]!["storage"]!["size"]!.GetValue<string>()
+                resource["spec"]!["size"]!.GetValue<int>(),
+                resource["spec"]!["version"]!.GetValue<string>(),
+                resource["spec"]!["storage"]!["size"]!.GetValue<string>()
             )
         );
-        Assert.Equal(world.Head, shown["status"]!["revision"]!.GetValue<string>());
-        Assert.Null(shown["metadata"]!["ownerReferences"]);
-        var conditions = shown["status"]!["conditions"]!
+        Assert.Equal(world.Head, resource["status"]!["revision"]!.GetValue<string>());
+        Assert.Null(resource["metadata"]!["ownerReferences"]);
+        var conditions = resource["status"]!["conditions"]!
             .AsArray()
             .Select(condition => condition!.AsObject())
             .ToDictionary(condition => condition["type"]!.GetValue<string>());
@@ -70,7 +70,7 @@ public sealed class CustomResourceTests
     {
         await using var world = await DefinedAsync();
         var host = await world.StartOperatorAsync("gone");
-        await UntilShownAsync(world, shown => shown["status"]?["phase"]?.GetValue<string>() == "Progressing");
+        await WaitForResourceAsync(world, resource => resource["status"]?["phase"]?.GetValue<string>() == "Progressing");
         await world.StopOperatorAsync(host);
 
         var (code, text) = await Programs.RunAsync(
@@ -88,30 +88,30 @@ public sealed class CustomResourceTests
     [Fact]
     public async Task Rejected_manifest_is_reported_in_the_resource_Events_status_branch_and_web_UI()
     {
-        const string Place = "orders.yaml:7:12";
+        const string Location = "orders.yaml:7:12";
         await using var world = await DefinedAsync();
         var host = await world.StartOperatorAsync("refusing", writeBack: true);
-        await UntilShownAsync(world, shown => $"{Accepted(shown)?["status"]}" == "True");
+        await WaitForResourceAsync(world, resource => $"{Accepted(resource)?["status"]}" == "True");
 
         world.Commit("orders.yaml", text => text.Replace("3.5.16", "banana", StringComparison.Ordinal));
 
-        await UntilShownAsync(world, shown => $"{Accepted(shown)?["status"]}" == "False");
-        Assert.Contains(Place, $"{Accepted(await ReadAsync(world))!["message"]}", StringComparison.Ordinal);
-        await Eventually.AnswersAsync(
+        await WaitForResourceAsync(world, resource => $"{Accepted(resource)?["status"]}" == "False");
+        Assert.Contains(Location, $"{Accepted(await ReadAsync(world))!["message"]}", StringComparison.Ordinal);
+        await Eventually.ReturnsAsync(
             () => KubectlAsync(world, "get", "events"),
-            events => Regex.IsMatch(events, $"Warning +DocumentUnusable .+{Place}"),
+            events => Regex.IsMatch(events, $"Warning +DocumentUnusable .+{Location}"),
             events => events,
             Token
         );
         await Eventually.TrueAsync(
-            () => world.StatusFile("status/default/orders.yaml")?.Contains(Place, StringComparison.Ordinal) == true,
+            () => world.StatusFile("status/default/orders.yaml")?.Contains(Location, StringComparison.Ordinal) == true,
             "the status in git has the finding",
             Token
         );
-        Assert.Contains(Place, (await OperatorWorld.AskAsync(host, "/clusters/etcd/default/orders")).Text, StringComparison.Ordinal);
+        Assert.Contains(Location, (await OperatorWorld.QueryAsync(host, "/clusters/etcd/default/orders")).Text, StringComparison.Ordinal);
 
-        static JsonNode? Accepted(JsonNode shown) =>
-            shown["status"]?["conditions"]?.AsArray().FirstOrDefault(condition => $"{condition!["type"]}" == "Accepted");
+        static JsonNode? Accepted(JsonNode resource) =>
+            resource["status"]?["conditions"]?.AsArray().FirstOrDefault(condition => $"{condition!["type"]}" == "Accepted");
     }
 
     [Fact]
@@ -119,10 +119,10 @@ public sealed class CustomResourceTests
     {
         await using var world = await DefinedAsync();
         await world.StartOperatorAsync("edited", writeBack: true);
-        await UntilShownAsync(world, shown => shown["status"] is not null);
+        await WaitForResourceAsync(world, resource => resource["status"] is not null);
 
         await KubectlAsync(world, "patch", Cluster, "--type=merge", "-p", """{"spec": {"size": 7}}""");
-        await UntilShownAsync(world, shown => shown["spec"]!["size"]!.GetValue<int>() == 3);
+        await WaitForResourceAsync(world, resource => resource["spec"]!["size"]!.GetValue<int>() == 3);
         await OperatorWorld.UntilAsync(
             async () =>
                 (await KubectlAsync(world, "get", "events", "-o", "jsonpath={.items[*].message}")).Contains(
@@ -142,7 +142,7 @@ public sealed class CustomResourceTests
 
         // Removing a field must also be reverted, although the removal leaves no field manager to report.
         await KubectlAsync(world, "patch", Cluster, "--type=json", "-p", """[{"op": "remove", "path": "/spec/image"}]""");
-        await UntilShownAsync(world, shown => shown["spec"]!["image"] is not null);
+        await WaitForResourceAsync(world, resource => resource["spec"]!["image"] is not null);
         Assert.Equal("3.5.16", (await ReadAsync(world))["spec"]!["version"]!.GetValue<string>());
     }
 
@@ -151,14 +151,14 @@ public sealed class CustomResourceTests
     {
         await using var world = await DefinedAsync();
         await world.StartOperatorAsync("moved");
-        await UntilShownAsync(world, shown => shown["status"] is not null);
+        await WaitForResourceAsync(world, resource => resource["status"] is not null);
         world.Commit("orders.yaml", text => text.Replace("size: 3", "size: 5", StringComparison.Ordinal));
-        await UntilShownAsync(
+        await WaitForResourceAsync(
             world,
-            shown =>
-                shown["spec"]!["size"]!.GetValue<int>() == 5
-                && shown["status"]!["revision"]!.GetValue<string>() == world.Head
-                && shown["status"]!["observedGeneration"]!.GetValue<int>() == 2
+            resource =>
+                resource["spec"]!["size"]!.GetValue<int>() == 5
+                && resource["status"]!["revision"]!.GetValue<string>() == world.Head
+                && resource["status"]!["observedGeneration"]!.GetValue<int>() == 2
         );
         Assert.DoesNotContain(
             "reverted",
@@ -178,9 +178,9 @@ public sealed class CustomResourceTests
             async () => (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token)).Items.Count == 1,
             "the first member is started"
         );
-        await UntilShownAsync(world, shown => shown["status"] is not null);
+        await WaitForResourceAsync(world, resource => resource["status"] is not null);
         world.Commit("orders.yaml", _ => "");
-        await UntilShownAsync(world, shown => shown["status"]!["phase"]!.GetValue<string>() == "Orphaned");
+        await WaitForResourceAsync(world, resource => resource["status"]!["phase"]!.GetValue<string>() == "Orphaned");
         Assert.Equal(3, (await ReadAsync(world))["spec"]!["size"]!.GetValue<int>());
 
         await client.AppsV1.DeleteNamespacedStatefulSetAsync("orders-0", "default", cancellationToken: Token);
@@ -196,7 +196,7 @@ public sealed class CustomResourceTests
         await using var world = await DefinedAsync();
         var host = await world.StartOperatorAsync("undefined");
         using var client = new Kubernetes(world.Api.ClientConfiguration());
-        await UntilShownAsync(world, shown => shown["status"] is not null);
+        await WaitForResourceAsync(world, resource => resource["status"] is not null);
         await OperatorWorld.UntilAsync(
             async () => (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token)).Items.Count == 1,
             "the first member is started"
@@ -224,7 +224,7 @@ public sealed class CustomResourceTests
         await world.StopOperatorAsync(host);
         await KubectlAsync(world, "apply", "-f", Checkout.File("deploy", "definitions.yaml"));
         await world.StartOperatorAsync("defined-again");
-        await UntilShownAsync(world, shown => shown["spec"]!["size"]!.GetValue<int>() == 5);
+        await WaitForResourceAsync(world, resource => resource["spec"]!["size"]!.GetValue<int>() == 5);
     }
 
     [Fact]
@@ -262,7 +262,7 @@ public sealed class CustomResourceTests
         const string Payments = "etcdcluster/payments";
         await using var world = await DefinedAsync();
         await world.StartOperatorAsync("by-hand");
-        await UntilShownAsync(world, shown => shown["status"] is not null);
+        await WaitForResourceAsync(world, resource => resource["status"] is not null);
 
         // Users often start by copying an existing resource, including its labels and annotations.
         var copy = await ReadAsync(world);
@@ -288,9 +288,9 @@ public sealed class CustomResourceTests
 
         world.Commit("payments.yaml", _ => world.Document.Replace("orders", "payments", StringComparison.Ordinal));
         await KubectlAsync(world, "wait", "--for=jsonpath={.status.phase}=Progressing", Patience.Argument, Payments);
-        var shown = JsonNode.Parse(await KubectlAsync(world, "get", Payments, "-o", "json"))!;
-        Assert.Equal((3, null), (shown["spec"]!["size"]!.GetValue<int>(), shown["spec"]!["grace"]));
-        Assert.Equal(rejected["metadata"]!["uid"]!.GetValue<string>(), shown["metadata"]!["uid"]!.GetValue<string>());
+        var resource = JsonNode.Parse(await KubectlAsync(world, "get", Payments, "-o", "json"))!;
+        Assert.Equal((3, null), (resource["spec"]!["size"]!.GetValue<int>(), resource["spec"]!["grace"]));
+        Assert.Equal(rejected["metadata"]!["uid"]!.GetValue<string>(), resource["metadata"]!["uid"]!.GetValue<string>());
         Assert.DoesNotContain(
             "reverted",
             await KubectlAsync(world, "get", "events", "-o", "jsonpath={.items[*].message}"),
@@ -333,7 +333,7 @@ public sealed class CustomResourceTests
     private static async Task<JsonNode> ReadAsync(OperatorWorld world) =>
         JsonNode.Parse(await KubectlAsync(world, "get", Cluster, "-o", "json"))!;
 
-    private static async Task UntilShownAsync(OperatorWorld world, Func<JsonNode, bool> condition)
+    private static async Task WaitForResourceAsync(OperatorWorld world, Func<JsonNode, bool> condition)
     {
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var last = "not there";
@@ -342,7 +342,7 @@ public sealed class CustomResourceTests
             {
                 try
                 {
-                    var shown = JsonNode.Parse(
+                    var resource = JsonNode.Parse(
                         (
                             (System.Text.Json.JsonElement)
                                 await client.CustomObjects.GetNamespacedCustomObjectAsync(
@@ -355,8 +355,8 @@ public sealed class CustomResourceTests
                                 )
                         ).GetRawText()
                     )!;
-                    last = shown.ToJsonString();
-                    return condition(shown);
+                    last = resource.ToJsonString();
+                    return condition(resource);
                 }
                 catch (k8s.Autorest.HttpOperationException absent) when (absent.Response.StatusCode == System.Net.HttpStatusCode.NotFound)
                 {

@@ -26,30 +26,35 @@ public sealed class EventWriterTests
         await world.StartOperatorAsync("telling");
 
         await OperatorWorld.UntilAsync(
-            async () => (await EventsAsync(client)).Any(told => told.Reason == "StartSeed"),
+            async () => (await EventsAsync(client)).Any(published => published.Reason == "StartSeed"),
             "the seed's start is told"
         );
-        var told = (await EventsAsync(client)).Single(told => told.Reason == "StartSeed");
+        var published = (await EventsAsync(client)).Single(published => published.Reason == "StartSeed");
         Assert.Equal(
             ("gitops-operator.dev/v1alpha1", "EtcdCluster", "default", "orders"),
-            (told.InvolvedObject.ApiVersion, told.InvolvedObject.Kind, told.InvolvedObject.NamespaceProperty, told.InvolvedObject.Name)
+            (
+                published.InvolvedObject.ApiVersion,
+                published.InvolvedObject.Kind,
+                published.InvolvedObject.NamespaceProperty,
+                published.InvolvedObject.Name
+            )
         );
-        Assert.Equal("start orders-0 as the seed of a new cluster", told.Message);
-        Assert.Equal(("Normal", "gitops-operator"), (told.Type, told.ReportingComponent));
+        Assert.Equal("start orders-0 as the seed of a new cluster", published.Message);
+        Assert.Equal(("Normal", "gitops-operator"), (published.Type, published.ReportingComponent));
     }
 
     [Fact]
     public async Task Blocked_and_refused_events_are_warnings_and_long_messages_are_truncated()
     {
-        var told = await WriteAsync(
+        var published = await WriteAsync(
             Leadership.Unconditional,
             new(Orders, ClusterEventKind.Converged, "Converged", "converged at 2"),
             new(Orders, ClusterEventKind.Blocked, "NeedsApproval", new string('x', 3000)),
             new(Orders, ClusterEventKind.Refused, "VersionOutOfReach", "refused")
         );
 
-        Assert.Equal(["converged at 2", new string('x', 1023) + "…", "refused"], told.Select(one => one.Message));
-        Assert.Equal(["Normal", "Warning", "Warning"], told.Select(one => one.Type));
+        Assert.Equal(["converged at 2", new string('x', 1023) + "…", "refused"], published.Select(entry => entry.Message));
+        Assert.Equal(["Normal", "Warning", "Warning"], published.Select(entry => entry.Type));
     }
 
     [Fact]
@@ -79,7 +84,7 @@ public sealed class EventWriterTests
         }
 
         await OperatorWorld.UntilAsync(async () => (await EventsAsync(client)).Count == 2, "the later ones are there");
-        Assert.Equal(["add 2", "add 3"], (await EventsAsync(client)).Select(told => told.Message).Order());
+        Assert.Equal(["add 2", "add 3"], (await EventsAsync(client)).Select(published => published.Message).Order());
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
     }
@@ -105,8 +110,8 @@ public sealed class EventWriterTests
         await writer.RunAsync(Token);
         return
         [
-            .. (await EventsAsync(client)).OrderBy(told =>
-                long.Parse(told.Metadata.ResourceVersion, System.Globalization.CultureInfo.InvariantCulture)
+            .. (await EventsAsync(client)).OrderBy(published =>
+                long.Parse(published.Metadata.ResourceVersion, System.Globalization.CultureInfo.InvariantCulture)
             ),
         ];
     }

@@ -30,14 +30,14 @@ public sealed class BusyPortTests
         var host = await world.StartOperatorAsync("operator");
         await OperatorWorld.UntilAsync(
             async () =>
-                (await OperatorWorld.AskAsync(host, "/readyz")).Text.Contains("[+]repository/platform ok", StringComparison.Ordinal),
+                (await OperatorWorld.QueryAsync(host, "/readyz")).Text.Contains("[+]repository/platform ok", StringComparison.Ordinal),
             "the replica is active"
         );
         var endpoint = host.Services.GetRequiredService<HttpEndpoint>();
         var idle = await Task.WhenAll(Enumerable.Range(0, count).Select(_ => ConnectAsync(endpoint.Address!)));
         try
         {
-            Assert.False(await IsAnsweredAsync(endpoint.Address!, "/healthz"), "the page's port still has room, so that nothing is proved");
+            Assert.False(await RespondsAsync(endpoint.Address!, "/healthz"), "the page's port still has room, so that nothing is proved");
             for (var probe = 0; probe < 10; probe++)
             {
                 Assert.True(await IsHealthyAsync(endpoint.HealthAddress!, "/healthz"), $"liveness fails at probe {probe + 1} of 10");
@@ -61,10 +61,10 @@ public sealed class BusyPortTests
         var endpoint = (await world.StartOperatorAsync("operator")).Services.GetRequiredService<HttpEndpoint>();
         Uri[] ports = [endpoint.Address!, endpoint.HealthAddress!];
         var slow = ports.Select(port => UntilDroppedAsync(port, "GET / HTTP/1.1\r\nHost: operator\r\nX-Slow: ", "a")).ToList();
-        var silent = ports.Select(port => UntilDroppedAsync(port, "", "")).ToList();
+        var idleConnections = ports.Select(port => UntilDroppedAsync(port, "", "")).ToList();
 
         Assert.All(await Task.WhenAll(slow), took => Assert.True(took >= HttpServer.HeadersTimeout - Slack, $"{took}"));
-        Assert.All(await Task.WhenAll(silent), took => Assert.True(took >= HttpServer.KeepAlive - Slack, $"{took}"));
+        Assert.All(await Task.WhenAll(idleConnections), took => Assert.True(took >= HttpServer.KeepAlive - Slack, $"{took}"));
     }
 
     /// <summary>
@@ -123,7 +123,7 @@ public sealed class BusyPortTests
     {
         for (var probe = 0; probe < FailureThreshold; probe++)
         {
-            if (await IsAnsweredAsync(address, path))
+            if (await RespondsAsync(address, path))
             {
                 return true;
             }
@@ -133,7 +133,7 @@ public sealed class BusyPortTests
     }
 
     /// <summary>Probes like the kubelet, with a new connection and the probe timeout.</summary>
-    private static async Task<bool> IsAnsweredAsync(Uri address, string path)
+    private static async Task<bool> RespondsAsync(Uri address, string path)
     {
         using var client = new HttpClient { BaseAddress = address, Timeout = ProbeTimeout };
         try

@@ -24,7 +24,7 @@ public sealed class ForwardedNamesTests
             _ => { },
             web =>
             {
-                ForwardedNames.Refuse(web, "gitops.example.com");
+                ForwardedNames.RejectUnknownHosts(web, "gitops.example.com");
                 web.MapGet("/", () => "clusters");
             },
             Token
@@ -33,9 +33,9 @@ public sealed class ForwardedNamesTests
         using var request = new HttpRequestMessage(HttpMethod.Get, server.Address);
         request.Headers.Host = $"{host}:{server.Address.Port}";
 
-        using var answer = await client.SendAsync(request, Token);
+        using var response = await client.SendAsync(request, Token);
 
-        Assert.Equal(expected, answer.StatusCode);
-        Assert.Equal(expected == HttpStatusCode.OK, (await answer.Content.ReadAsStringAsync(Token)).Contains("clusters"));
+        Assert.Equal(expected, response.StatusCode);
+        Assert.Equal(expected == HttpStatusCode.OK, (await response.Content.ReadAsStringAsync(Token)).Contains("clusters"));
     }
 }

@@ -22,14 +22,14 @@ public sealed partial class HttpEndpointTests
     {
         await using var world = await OperatorWorld.StartAsync();
         var elsewhere = Path.GetTempFileName();
-        await using (var gone = await ApiServer.StartAsync(new ApiServerOptions(), Token))
+        await using (var stoppedServer = await ApiServer.StartAsync(new ApiServerOptions(), Token))
         {
-            await gone.WriteKubeconfigAsync(elsewhere, Token);
+            await stoppedServer.WriteKubeconfigAsync(elsewhere, Token);
         }
 
         var host = await world.StartOperatorAsync("lonely", elsewhere);
-        Assert.Equal(HttpStatusCode.OK, (await OperatorWorld.AskAsync(host, "/healthz")).Code);
-        var (code, text) = await OperatorWorld.AskAsync(host, "/readyz");
+        Assert.Equal(HttpStatusCode.OK, (await OperatorWorld.QueryAsync(host, "/healthz")).Code);
+        var (code, text) = await OperatorWorld.QueryAsync(host, "/readyz");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, code);
         Assert.Contains("[-]live-state", text, StringComparison.Ordinal);
         File.Delete(elsewhere);
@@ -44,12 +44,12 @@ public sealed partial class HttpEndpointTests
         await OperatorWorld.UntilReadyAsync(leader);
         await OperatorWorld.UntilAsync(
             async () =>
-                (await OperatorWorld.AskAsync(leader, "/readyz")).Text.Contains("[+]repository/platform ok", StringComparison.Ordinal),
+                (await OperatorWorld.QueryAsync(leader, "/readyz")).Text.Contains("[+]repository/platform ok", StringComparison.Ordinal),
             "the repository was looked at"
         );
         var standby = await world.StartOperatorAsync("standby");
         await OperatorWorld.UntilReadyAsync(standby);
-        Assert.Contains("[+]leadership standby", (await OperatorWorld.AskAsync(standby, "/readyz")).Text, StringComparison.Ordinal);
+        Assert.Contains("[+]leadership standby", (await OperatorWorld.QueryAsync(standby, "/readyz")).Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed partial class HttpEndpointTests
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
-        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.AskAsync(host, path, new(method))).Code);
+        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.QueryAsync(host, path, new(method))).Code);
     }
 
     [Theory]
@@ -72,7 +72,7 @@ public sealed partial class HttpEndpointTests
     {
         await using var world = await OperatorWorld.StartAsync();
         var health = (await world.StartOperatorAsync("operator")).Services.GetRequiredService<HttpEndpoint>().HealthAddress!;
-        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.AskAsync(health, path)).Code);
+        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.QueryAsync(health, path)).Code);
     }
 
     /// <summary>Existing Deployments may still send their probes to the web UI port.</summary>
@@ -82,9 +82,9 @@ public sealed partial class HttpEndpointTests
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
         var page = host.Services.GetRequiredService<HttpEndpoint>().Address!;
-        Assert.Equal((HttpStatusCode.OK, "ok\n"), await OperatorWorld.AskAsync(page, "/healthz"));
+        Assert.Equal((HttpStatusCode.OK, "ok\n"), await OperatorWorld.QueryAsync(page, "/healthz"));
         await OperatorWorld.UntilAsync(
-            async () => (await OperatorWorld.AskAsync(page, "/readyz")).Code == HttpStatusCode.OK,
+            async () => (await OperatorWorld.QueryAsync(page, "/readyz")).Code == HttpStatusCode.OK,
             "it is ready"
         );
     }
@@ -103,23 +103,23 @@ public sealed partial class HttpEndpointTests
 
         // The test environment has no etcd members, so make one etcd call here to create the call metrics.
         using var members = new EtcdEndpoints(EtcdEndpoints.DefaultDeadline, TimeProvider.System);
-        await Assert.ThrowsAsync<EtcdCallException>(() => members.At(LoopbackPorts.RefusingUrl).StatusAsync(Token));
+        await Assert.ThrowsAsync<EtcdCallException>(() => members.GetEndpoint(LoopbackPorts.RefusingUrl).GetStatusAsync(Token));
         var documented = DocumentedName()
             .Matches(await File.ReadAllTextAsync(Checkout.File("docs", "metrics.md"), Token))
             .Select(match => match.Groups[1].Value)
             .Order()
             .ToList();
         var metrics = "";
-        List<string> shown = [];
+        List<string> outputs = [];
 
         // Some metrics appear only after the operator has observed a cluster and run a step.
         await OperatorWorld.UntilAsync(
             async () =>
             {
-                metrics = (await OperatorWorld.AskAsync(host, "/metrics")).Text;
+                metrics = (await OperatorWorld.QueryAsync(host, "/metrics")).Text;
 
                 // The blocked and refusal metrics exist only while a change is blocked or refused.
-                shown =
+                outputs =
                 [
                     .. TypeLine()
                         .Matches(metrics)
@@ -138,11 +138,11 @@ public sealed partial class HttpEndpointTests
                         .Distinct()
                         .Order(),
                 ];
-                return shown.Count >= documented.Count;
+                return outputs.Count >= documented.Count;
             },
-            () => $"every documented metric; missing: {string.Join(", ", documented.Except(shown))}"
+            () => $"every documented metric; missing: {string.Join(", ", documented.Except(outputs))}"
         );
-        Assert.Equal(documented, shown);
+        Assert.Equal(documented, outputs);
 
         Assert.Contains("gitops_operator_leader 1", metrics, StringComparison.Ordinal);
         Assert.Contains("gitops_operator_repository_error{repository=\"platform\"} 0", metrics, StringComparison.Ordinal);
@@ -165,7 +165,7 @@ public sealed partial class HttpEndpointTests
             configure: configuration => (configuration.OperatorId, configuration.Shard) = ("team-a", new() { Index = 1, Of = 3 })
         );
 
-        var (_, metrics) = await OperatorWorld.AskAsync(host, "/metrics");
+        var (_, metrics) = await OperatorWorld.QueryAsync(host, "/metrics");
 
         Assert.Contains("gitops_operator_leader{operator_id=\"team-a\",shard=\"1\"} ", metrics, StringComparison.Ordinal);
         Assert.Contains("gitops_operator_shards{operator_id=\"team-a\"} 3", metrics, StringComparison.Ordinal);
@@ -182,16 +182,16 @@ public sealed partial class HttpEndpointTests
         {
             for (var number = clusters.ListByRepository("fleet").Length; number < known; number++)
             {
-                clusters.Report("fleet", ClusterReport.Orphan(new("etcd", "default", $"c{number}")));
+                clusters.StoreReport("fleet", ClusterReport.CreateOrphaned(new("etcd", "default", $"c{number}")));
             }
 
             // The exporter caches its response for 300 ms.
             await OperatorWorld.UntilAsync(
                 async () =>
                 {
-                    var answers = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => OperatorWorld.AskAsync(host, "/metrics")));
-                    Assert.DoesNotContain(answers, answer => answer.Text.Contains("overflow", StringComparison.Ordinal));
-                    return answers.All(answer => OrphanedCluster().Count(answer.Text) == known);
+                    var responses = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => OperatorWorld.QueryAsync(host, "/metrics")));
+                    Assert.DoesNotContain(responses, response => response.Text.Contains("overflow", StringComparison.Ordinal));
+                    return responses.All(response => OrphanedCluster().Count(response.Text) == known);
                 },
                 $"metrics of {known} clusters"
             );
@@ -214,14 +214,14 @@ public sealed partial class HttpEndpointTests
             ];
             for (var number = 0; number < 500; number++)
             {
-                var report = ClusterReport.Unseen(new("etcd", "default", $"c{number}"), revision: null);
-                clusters.Report("fleet", report with { Certificates = [.. certificates] });
+                var report = ClusterReport.CreateUnobserved(new("etcd", "default", $"c{number}"), revision: null);
+                clusters.StoreReport("fleet", report with { Certificates = [.. certificates] });
             }
 
             await OperatorWorld.UntilAsync(
                 async () =>
                 {
-                    var (_, text) = await OperatorWorld.AskAsync(host, "/metrics");
+                    var (_, text) = await OperatorWorld.QueryAsync(host, "/metrics");
                     Assert.DoesNotContain("overflow", text, StringComparison.Ordinal);
 
                     // Each certificate has one series for its expiry and one for its renewal.

@@ -18,7 +18,7 @@ public sealed class LeadershipCheckTests
         var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time);
         Assert.Equal(HealthStatus.Unhealthy, await StatusAsync(leadership));
 
-        leadership.SeeOther("another");
+        leadership.SetOtherHolder("another");
         Assert.Equal(HealthStatus.Healthy, await StatusAsync(leadership));
     }
 
@@ -26,7 +26,7 @@ public sealed class LeadershipCheckTests
     public async Task Leader_stays_ready_after_losing_the_API_server()
     {
         var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time);
-        leadership.Renewed(_time.GetTimestamp());
+        leadership.RecordRenewal(_time.GetTimestamp());
         _time.Advance(TimeSpan.FromMinutes(1));
 
         Assert.False(leadership.IsLeader);
@@ -37,11 +37,11 @@ public sealed class LeadershipCheckTests
     public async Task Replica_with_two_Leases_is_ready_only_after_seeing_a_holder_of_each()
     {
         var beside = new LeadershipState("one", TimeSpan.FromSeconds(10), _time);
-        var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time) { Beside = beside };
-        leadership.Renewed(_time.GetTimestamp());
+        var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time) { SecondLease = beside };
+        leadership.RecordRenewal(_time.GetTimestamp());
         Assert.Equal(HealthStatus.Unhealthy, await StatusAsync(leadership));
 
-        beside.SeeOther("another");
+        beside.SetOtherHolder("another");
         Assert.Equal(HealthStatus.Healthy, await StatusAsync(leadership));
     }
 

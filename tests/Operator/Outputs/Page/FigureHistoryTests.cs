@@ -11,20 +11,20 @@ public sealed class FigureHistoryTests
         var history = new FigureHistory();
         for (var point = 0; point < FigureHistory.MaxPoints + 10; point++)
         {
-            history.Record([Report(point == 300 ? [] : [point])]);
+            history.RecordSamples([Report(point == 300 ? [] : [point])]);
         }
 
         var data = history.GetSeries(Report([])).Single(series => series.Name == "data");
         Assert.Equal(FigureHistory.MaxPoints, data.Values.Length);
         Assert.Equal((10f, (float?)null, 369f), (data.Values[0], data.Values[290], data.Values[^1]));
-        Assert.Equal(2, ChartShape.Path(data).Count(letter => letter == 'M'));
+        Assert.Equal(2, ChartShape.RenderPath(data).Count(letter => letter == 'M'));
     }
 
     [Fact]
     public void History_records_the_maximum_across_members()
     {
         var history = new FigureHistory();
-        history.Record([Report([3, 8, 5])]);
+        history.RecordSamples([Report([3, 8, 5])]);
         Assert.Equal([8f], history.GetSeries(Report([])).Single(series => series.Name == "data").Values);
     }
 
@@ -32,12 +32,12 @@ public sealed class FigureHistoryTests
     public void History_drops_removed_clusters_and_limits_the_number_of_clusters()
     {
         var history = new FigureHistory();
-        history.Record([Report([1])]);
-        history.Record([]);
+        history.RecordSamples([Report([1])]);
+        history.RecordSamples([]);
         Assert.Empty(history.GetSeries(Report([])));
 
         var many = Enumerable.Range(0, FigureHistory.MaxClusters + 1).Select(number => Report([1], $"c{number}")).ToList();
-        history.Record(many);
+        history.RecordSamples(many);
         Assert.Equal(1, many.Count(report => history.GetSeries(report).IsEmpty));
     }
 

@@ -48,10 +48,10 @@ public sealed partial class OverviewTests
     [InlineData("/?phase=Progressing", "etcd/orders")]
     [InlineData("/?q=TEAM-04%203.5.3", "prometheus/team-045")]
     [InlineData("/?phase=Converged&q=orders")]
-    public async Task Filters_show_only_matching_clusters(string path, params string[] shown)
+    public async Task Filters_show_only_matching_clusters(string path, params string[] visible)
     {
         await using var page = await ServedPage.StartAsync(new(healthy: 70));
-        Assert.Equal(shown, Row().Matches(await page.GetAsync(path)).Select(row => row.Groups[1].Value));
+        Assert.Equal(visible, Row().Matches(await page.GetAsync(path)).Select(row => row.Groups[1].Value));
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed partial class OverviewTests
         await page.GetAsync("/");
         var watch = Stopwatch.StartNew();
         var bytes = Encoding.UTF8.GetByteCount(await page.GetAsync("/"));
-        TestContext.Current.TestOutputHelper?.WriteLine($"1,000 clusters: {ByteSize.Text(bytes)} in {watch.ElapsedMilliseconds} ms");
+        TestContext.Current.TestOutputHelper?.WriteLine($"1,000 clusters: {ByteSize.Format(bytes)} in {watch.ElapsedMilliseconds} ms");
         Assert.InRange(bytes, 50_000, 300_000);
     }
 

@@ -21,7 +21,7 @@ internal sealed class PageSample
     {
         Time = new(Day);
         State = new(
-            LeadershipState.Unconditional(Time),
+            LeadershipState.CreateAlwaysActive(Time),
             new([Repository("platform", "https://github.com/example/platform.git"), Repository("teams", "/srv/git/teams.git")])
         );
         Add("platform", Blocked());
@@ -38,14 +38,14 @@ internal sealed class PageSample
 
     public DateTimeOffset Now => Time.GetUtcNow();
 
-    public void Add(string repository, ClusterReport report) => State.Clusters.Report(repository, report);
+    public void Add(string repository, ClusterReport report) => State.Clusters.StoreReport(repository, report);
 
     /// <summary>Adds errors in repositories, manifests and the status branch, and two pull requests.</summary>
     /// <param name="unchangedTitle">The title of the pull request that changes no cluster.</param>
     /// <param name="invalidTitle">The title of the invalid pull request. The default contains HTML, which the web UI must escape.</param>
     public PageSample WithTroubles(string unchangedTitle = "Five members for orders", string invalidTitle = "Upgrade <b>billing</b> to 3.6")
     {
-        State.NotWritten["platform"] =
+        State.StatusWriteErrors["platform"] =
             "Cannot write the status to branch gitops-status/default of https://github.com/example/platform.git: "
             + "the server rejected the request. If a push was rejected, check the branch protection rules and server hooks.";
         State.Repositories.Set(
@@ -128,7 +128,7 @@ internal sealed class PageSample
             );
         }
 
-        var review = Review([]) with { ClustersInAll = 5, Clusters = [ReviewScaleUp()] };
+        var review = Review([]) with { TotalClusters = 5, Clusters = [ReviewScaleUp()] };
         State.PullRequests.Set("platform", [new("platform", 128, "Scale billing to five members", "billing-team", review)]);
         return this;
     }
@@ -272,7 +272,7 @@ internal sealed class PageSample
             Since = Now.AddHours(-4),
             Figures =
             [
-                new("data", gibibytes * (1L << 30), 2L << 30, $"{ByteSize.Text((long)(gibibytes * (1L << 30)))} of 2Gi"),
+                new("data", gibibytes * (1L << 30), 2L << 30, $"{ByteSize.Format((long)(gibibytes * (1L << 30)))} of 2Gi"),
                 new("term", term, null, $"{term}"),
                 new("behind", behind, null, $"{behind}"),
             ],
@@ -282,7 +282,7 @@ internal sealed class PageSample
         new()
         {
             Head = "9d8c7b6a5f4e3d2c1b0a9f8e7d6c5b4a39281706",
-            ClustersInAll = 3,
+            TotalClusters = 3,
             Clusters = [],
             Findings = findings,
         };

@@ -20,7 +20,8 @@ public sealed class PageTests
         var host = await world.StartOperatorAsync("operator");
         var text = "";
         await OperatorWorld.UntilAsync(
-            async () => (text = (await OperatorWorld.AskAsync(host, "/")).Text).Contains("orders-0, to respond", StringComparison.Ordinal),
+            async () =>
+                (text = (await OperatorWorld.QueryAsync(host, "/")).Text).Contains("orders-0, to respond", StringComparison.Ordinal),
             () => $"the cluster is shown: {text}"
         );
         Assert.Contains("<a href=\"/clusters/etcd/default/orders\">etcd/orders</a>", text, StringComparison.Ordinal);
@@ -28,7 +29,7 @@ public sealed class PageTests
         Assert.Contains($"<code title=\"{world.Head}\">{world.Head[..8]}</code>", text, StringComparison.Ordinal);
         Assert.Contains(">active</span>", text, StringComparison.Ordinal);
 
-        var (code, cluster) = await OperatorWorld.AskAsync(host, "/clusters/etcd/default/orders");
+        var (code, cluster) = await OperatorWorld.QueryAsync(host, "/clusters/etcd/default/orders");
         Assert.Equal(HttpStatusCode.OK, code);
         Assert.Contains("3 members, etcd 3.5.16", cluster, StringComparison.Ordinal);
         Assert.Contains("orders.yaml", cluster, StringComparison.Ordinal);
@@ -46,7 +47,7 @@ public sealed class PageTests
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
-        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.AskAsync(host, path)).Code);
+        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.QueryAsync(host, path)).Code);
     }
 
     [Fact]
@@ -63,7 +64,7 @@ public sealed class PageTests
         var host = await world.StartOperatorAsync("operator");
         var text = "";
         await OperatorWorld.UntilAsync(
-            async () => (text = (await OperatorWorld.AskAsync(host, "/")).Text).Contains("alert(1)", StringComparison.Ordinal),
+            async () => (text = (await OperatorWorld.QueryAsync(host, "/")).Text).Contains("alert(1)", StringComparison.Ordinal),
             () => $"the finding is shown: {text}"
         );
         Assert.DoesNotContain("<script>", text, StringComparison.OrdinalIgnoreCase);
@@ -71,14 +72,14 @@ public sealed class PageTests
         using var client = new HttpClient { BaseAddress = host.Services.GetRequiredService<HttpEndpoint>().Address };
         foreach (var path in (string[])["/", "/page.css", "/page.js"])
         {
-            using var answer = await client.GetAsync(path, Token);
+            using var response = await client.GetAsync(path, Token);
             Assert.Equal(
                 "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'self'; "
                     + "frame-ancestors 'none'",
-                answer.Headers.GetValues("Content-Security-Policy").Single()
+                response.Headers.GetValues("Content-Security-Policy").Single()
             );
-            Assert.Equal("nosniff", answer.Headers.GetValues("X-Content-Type-Options").Single());
-            Assert.True(answer.Headers.CacheControl?.NoStore);
+            Assert.Equal("nosniff", response.Headers.GetValues("X-Content-Type-Options").Single());
+            Assert.True(response.Headers.CacheControl?.NoStore);
         }
     }
 
@@ -92,19 +93,19 @@ public sealed class PageTests
         var standby = await world.StartOperatorAsync("standby");
         await OperatorWorld.UntilAsync(
             async () =>
-                (await OperatorWorld.AskAsync(standby, "/")).Text is var text
+                (await OperatorWorld.QueryAsync(standby, "/")).Text is var text
                 && text.Contains("orders-0, to respond", StringComparison.Ordinal)
                 && text.Contains(">active</span>", StringComparison.Ordinal),
             "the page of the second shows what the first knows"
         );
         Assert.Empty(OperatorWorld.State(standby).Clusters.All);
-        var (code, cluster) = await OperatorWorld.AskAsync(standby, "/clusters/etcd/default/orders");
+        var (code, cluster) = await OperatorWorld.QueryAsync(standby, "/clusters/etcd/default/orders");
         Assert.Equal(HttpStatusCode.OK, code);
         Assert.Contains("<td data-label=\"member\">orders-0</td>", cluster, StringComparison.Ordinal);
-        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.AskAsync(standby, "/clusters/etcd/default/none")).Code);
+        Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.QueryAsync(standby, "/clusters/etcd/default/none")).Code);
 
         // Probes are not proxied, because they report the health of the local process.
-        Assert.Contains("[+]leadership standby", (await OperatorWorld.AskAsync(standby, "/readyz")).Text, StringComparison.Ordinal);
+        Assert.Contains("[+]leadership standby", (await OperatorWorld.QueryAsync(standby, "/readyz")).Text, StringComparison.Ordinal);
     }
 
     /// <summary>The standby has no cluster data, and the leader rejects requests without a token.</summary>
@@ -122,8 +123,8 @@ public sealed class PageTests
         await OperatorWorld.UntilAsync(
             async () =>
             {
-                using var answer = await client.GetAsync("/clusters/etcd/default/orders", Token);
-                return answer.StatusCode == HttpStatusCode.OK;
+                using var response = await client.GetAsync("/clusters/etcd/default/orders", Token);
+                return response.StatusCode == HttpStatusCode.OK;
             },
             "the page of the second shows what the first knows"
         );
@@ -154,7 +155,7 @@ public sealed class PageTests
         );
         var standby = await world.StartOperatorAsync("standby");
         await OperatorWorld.UntilAsync(
-            async () => (await OperatorWorld.AskAsync(standby, "/")).Text.Contains("replica is somebody", StringComparison.Ordinal),
+            async () => (await OperatorWorld.QueryAsync(standby, "/")).Text.Contains("replica is somebody", StringComparison.Ordinal),
             "the page says so"
         );
     }

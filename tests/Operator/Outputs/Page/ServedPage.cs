@@ -57,7 +57,7 @@ internal sealed class ServedPage : IAsyncDisposable
             sample.Time,
             (_, namespaces) => $"operatorId: production\nnamespaces: [{string.Join(", ", namespaces ?? new HashSet<string> { "all" })}]\n"
         );
-        return new(routes, await HttpServer.StartAsync(new(IPAddress.Loopback, 0), null, PageRoutes.Add, Map, Token));
+        return new(routes, await HttpServer.StartAsync(new(IPAddress.Loopback, 0), null, PageRoutes.AddServices, Map, Token));
 
         void Map(IEndpointRouteBuilder builder)
         {

@@ -16,11 +16,11 @@ public sealed class ViewerTests : IDisposable
         await using var page = await StartAsync();
         foreach (var path in (string[])["/", "/api/status"])
         {
-            Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync(page, path, null)).Code);
-            Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync(page, path, new("Bearer", "of-nobody"))).Code);
-            Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync(page, path, new("Bearer", ""))).Code);
+            Assert.Equal(HttpStatusCode.Unauthorized, (await QueryAsync(page, path, null)).Code);
+            Assert.Equal(HttpStatusCode.Unauthorized, (await QueryAsync(page, path, new("Bearer", "of-nobody"))).Code);
+            Assert.Equal(HttpStatusCode.Unauthorized, (await QueryAsync(page, path, new("Bearer", ""))).Code);
 
-            var (code, text) = await AskAsync(page, path, new("Bearer", "of-teams"));
+            var (code, text) = await QueryAsync(page, path, new("Bearer", "of-teams"));
             Assert.Equal(HttpStatusCode.OK, code);
             Assert.Contains("team-000", text, StringComparison.Ordinal);
             foreach (var others in (string[])["platform", "orders", "team-001", "ledger", "billing"])
@@ -37,8 +37,8 @@ public sealed class ViewerTests : IDisposable
     public async Task Resources_of_other_repositories_return_404(string path)
     {
         await using var page = await StartAsync();
-        Assert.Equal(HttpStatusCode.NotFound, (await AskAsync(page, path, new("Bearer", "of-teams"))).Code);
-        Assert.Equal(HttpStatusCode.OK, (await AskAsync(page, path, new("Bearer", "new"))).Code);
+        Assert.Equal(HttpStatusCode.NotFound, (await QueryAsync(page, path, new("Bearer", "of-teams"))).Code);
+        Assert.Equal(HttpStatusCode.OK, (await QueryAsync(page, path, new("Bearer", "new"))).Code);
     }
 
     [Fact]
@@ -48,9 +48,9 @@ public sealed class ViewerTests : IDisposable
         sample.Add("teams", PageSample.Converged("own", 0) with { Cluster = new("etcd", "team-a", "own") });
         await using var page = await ServedPage.StartAsync(sample, new(Write("of-teams"), ["teams"]), new(Write("of-all"), null));
 
-        var (_, own) = await AskAsync(page, "/api/settings", new("Bearer", "of-teams"));
+        var (_, own) = await QueryAsync(page, "/api/settings", new("Bearer", "of-teams"));
         Assert.Contains("namespaces: [team-a]", own, StringComparison.Ordinal);
-        var (_, all) = await AskAsync(page, "/api/settings", new("Bearer", "of-all"));
+        var (_, all) = await QueryAsync(page, "/api/settings", new("Bearer", "of-all"));
         Assert.Contains("namespaces: [all]", all, StringComparison.Ordinal);
     }
 
@@ -61,7 +61,7 @@ public sealed class ViewerTests : IDisposable
         foreach (var token in (string[])["new", "old"])
         {
             var basic = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"me:{token}")));
-            var (code, text) = await AskAsync(page, "/", basic);
+            var (code, text) = await QueryAsync(page, "/", basic);
             Assert.Equal(HttpStatusCode.OK, code);
             Assert.Contains("etcd/orders", text, StringComparison.Ordinal);
             Assert.Contains("etcd/team-000", text, StringComparison.Ordinal);
@@ -85,7 +85,7 @@ public sealed class ViewerTests : IDisposable
         return file;
     }
 
-    private static async Task<(HttpStatusCode Code, string Text)> AskAsync(
+    private static async Task<(HttpStatusCode Code, string Text)> QueryAsync(
         ServedPage page,
         string path,
         AuthenticationHeaderValue? authorization
@@ -93,7 +93,7 @@ public sealed class ViewerTests : IDisposable
     {
         using var client = new HttpClient();
         client.DefaultRequestHeaders.Authorization = authorization;
-        using var answer = await client.GetAsync(new Uri(page.Address, path), Token);
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync(Token));
+        using var response = await client.GetAsync(new Uri(page.Address, path), Token);
+        return (response.StatusCode, await response.Content.ReadAsStringAsync(Token));
     }
 }

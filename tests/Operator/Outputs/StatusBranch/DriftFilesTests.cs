@@ -76,13 +76,13 @@ public sealed class DriftFilesTests
     ];
 
     [Fact]
-    public void Markdown_report_matches_the_golden_file() => Matches("drift.md", DriftFiles.Markdown(Orders, Drifts));
+    public void Markdown_report_matches_the_golden_file() => Matches("drift.md", DriftFiles.RenderMarkdown(Orders, Drifts));
 
     [Fact]
-    public void Text_report_matches_the_golden_file() => Matches("drift.txt", DriftFiles.Text(Orders, Drifts));
+    public void Text_report_matches_the_golden_file() => Matches("drift.txt", DriftFiles.RenderText(Orders, Drifts));
 
     [Fact]
-    public void JSON_report_matches_the_golden_file() => Matches("drift.json", DriftFiles.Json(Orders, Drifts));
+    public void JSON_report_matches_the_golden_file() => Matches("drift.json", DriftFiles.RenderJson(Orders, Drifts));
 
     [Fact]
     public void Only_clusters_with_drift_get_files_and_a_row_in_the_summary()
@@ -100,31 +100,31 @@ public sealed class DriftFilesTests
     [InlineData(1, ", 1 difference from Git")]
     [InlineData(2, ", 2 differences from Git")]
     public void Commit_subject_counts_the_open_differences(int open, string suffix) =>
-        Assert.Equal(suffix, DriftFiles.Suffix(Report(Orders, Drifts[..open])));
+        Assert.Equal(suffix, DriftFiles.FormatSubjectSuffix(Report(Orders, Drifts[..open])));
 
     [Fact]
     public void Commit_subject_reports_that_all_drift_is_corrected() =>
-        Assert.Equal(", drift corrected", DriftFiles.Suffix(Report(Orders, Drifts[3..])));
+        Assert.Equal(", drift corrected", DriftFiles.FormatSubjectSuffix(Report(Orders, Drifts[3..])));
 
     [Fact]
     public void First_seen_time_survives_a_restart_until_the_difference_changes_or_ends()
     {
         var written = Files(Report(Orders, Drifts));
         var later = Drifts.Select(entry => entry with { FirstSeen = Noon.AddDays(1) }).ToImmutableArray();
-        var seen = FirstSeen.In(written);
+        var seen = FirstSeen.FromFiles(written);
 
-        var first = seen.Apply(Report(Orders, later)).Drifts;
+        var first = seen.RestoreTimes(Report(Orders, later)).Drifts;
         Assert.Equal([Noon, Noon, Noon, Noon.AddDays(1)], first.Select(entry => entry.FirstSeen));
 
         // The first-seen time is reset if the live value changes, or if a resolved difference reappears.
         var moved = later.SetItem(0, later[0] with { Fact = later[0].Fact with { Live = "2" } });
-        Assert.Equal(Noon.AddDays(1), seen.Apply(Report(Orders, moved)).Drifts[0].FirstSeen);
-        Assert.Equal(Noon.AddDays(1), seen.Apply(Report(Orders, later)).Drifts[0].FirstSeen);
-        Assert.Equal(Noon, seen.Apply(Report(Orders, later)).Drifts[1].FirstSeen);
+        Assert.Equal(Noon.AddDays(1), seen.RestoreTimes(Report(Orders, moved)).Drifts[0].FirstSeen);
+        Assert.Equal(Noon.AddDays(1), seen.RestoreTimes(Report(Orders, later)).Drifts[0].FirstSeen);
+        Assert.Equal(Noon, seen.RestoreTimes(Report(Orders, later)).Drifts[1].FirstSeen);
 
-        var cured = later.SetItem(1, later[1] with { CuredAt = Noon.AddDays(2) });
-        Assert.Equal(Noon, seen.Apply(Report(Orders, cured)).Drifts[1].FirstSeen);
-        Assert.Equal(Noon.AddDays(1), seen.Apply(Report(Orders, later)).Drifts[1].FirstSeen);
+        var repaired = later.SetItem(1, later[1] with { ResolvedAt = Noon.AddDays(2) });
+        Assert.Equal(Noon, seen.RestoreTimes(Report(Orders, repaired)).Drifts[1].FirstSeen);
+        Assert.Equal(Noon.AddDays(1), seen.RestoreTimes(Report(Orders, later)).Drifts[1].FirstSeen);
     }
 
     [Theory]
@@ -136,16 +136,16 @@ public sealed class DriftFilesTests
     [InlineData("")]
     public void Corrupt_drift_file_is_ignored_when_restoring_first_seen_times(string content)
     {
-        var seen = FirstSeen.In([new("drift/default/orders.yaml", content)]);
+        var seen = FirstSeen.FromFiles([new("drift/default/orders.yaml", content)]);
 
-        Assert.Equal(Drifts.AsEnumerable(), seen.Apply(Report(Orders, Drifts)).Drifts);
+        Assert.Equal(Drifts.AsEnumerable(), seen.RestoreTimes(Report(Orders, Drifts)).Drifts);
     }
 
     /// <summary>Returns the drift files of the status branch.</summary>
     private static ImmutableSortedDictionary<string, string> Files(params ClusterReport[] reports) =>
         StatusTree
-            .Files(
-                [.. reports.Select(report => RenderedCluster.Render(report, StatusFiles.FileOf(report.Cluster)))],
+            .RenderFiles(
+                [.. reports.Select(report => RenderedCluster.Render(report, StatusFiles.GetBasePath(report.Cluster)))],
                 new("platform", null, null, [])
             )
             .Where(file => file.Key.StartsWith("drift/", StringComparison.Ordinal))

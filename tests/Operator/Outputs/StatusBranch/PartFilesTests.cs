@@ -24,7 +24,9 @@ public sealed class PartFilesTests
                 number != 4321,
                 number != 4321 ? "at work" : "left out: a|b"
             ));
-        var (path, text) = Assert.Single(SelectedResourceFiles.Render(Report with { Parts = [.. parts] }, "monitoring/prometheus-main"));
+        var (path, text) = Assert.Single(
+            SelectedResourceFiles.Render(Report with { SelectedResources = [.. parts] }, "monitoring/prometheus-main")
+        );
 
         Assert.Equal("status/monitoring/prometheus-main-parts.md", path);
         Assert.Equal(1000, text.Split('\n').Count(line => line.StartsWith("| ServiceMonitor", StringComparison.Ordinal)));

@@ -57,7 +57,7 @@ public sealed class RecordedStatusReaderTests
     }
 
     private static ImmutableSortedDictionary<string, string> Rendered(ClusterReport report) =>
-        StatusFiles.Render(report, StatusFiles.FileOf(report.Cluster));
+        StatusFiles.Render(report, StatusFiles.GetBasePath(report.Cluster));
 
     private static ClusterReport Report(string? uid) =>
         new()

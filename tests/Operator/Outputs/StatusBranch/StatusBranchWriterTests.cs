@@ -35,7 +35,7 @@ public sealed class StatusBranchWriterTests : IDisposable
             new GitNetwork(TimeProvider.System),
             "default"
         );
-        _state = new(LeadershipState.Unconditional(TimeProvider.System), new([new(Repository, _git.FileUrl)]));
+        _state = new(LeadershipState.CreateAlwaysActive(TimeProvider.System), new([new(Repository, _git.FileUrl)]));
         _tree = new(Repository, _state.Clusters, _ => []);
         _writer = new(
             Repository,
@@ -58,7 +58,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         );
         foreach (var number in Enumerable.Range(0, Many))
         {
-            _state.Clusters.Manage(Repository, Of(number));
+            _state.Clusters.MarkManaged(Repository, Of(number));
             Report(number, "3/3 healthy");
         }
     }
@@ -77,9 +77,9 @@ public sealed class StatusBranchWriterTests : IDisposable
     public async Task Operator_in_another_Kubernetes_cluster_reports_a_conflict_and_does_not_write()
     {
         await _writer.WriteAsync(Token);
-        var ours = _git.Git(_git.Bare, "rev-parse", "gitops-status/default");
+        var ownCommit = _git.Git(_git.Bare, "rev-parse", "gitops-status/default");
         using var branch = Branch.Open(_git.Folder("other"), new() { Url = _git.FileUrl }, new GitNetwork(TimeProvider.System), "default");
-        var state = new OperatorState(LeadershipState.Unconditional(TimeProvider.System), new([new(Repository, _git.FileUrl)]));
+        var state = new OperatorState(LeadershipState.CreateAlwaysActive(TimeProvider.System), new([new(Repository, _git.FileUrl)]));
         state.Repositories.Set(_state.Repositories[Repository]);
         var writer = new StatusBranchWriter(
             Repository,
@@ -95,14 +95,14 @@ public sealed class StatusBranchWriterTests : IDisposable
 
         await writer.WriteAsync(Token);
 
-        Assert.Equal(ours, _git.Git(_git.Bare, "rev-parse", "gitops-status/default"));
-        Assert.Contains("another Kubernetes cluster (ID kubernetes-1)", state.NotWritten[Repository], StringComparison.Ordinal);
+        Assert.Equal(ownCommit, _git.Git(_git.Bare, "rev-parse", "gitops-status/default"));
+        Assert.Contains("another Kubernetes cluster (ID kubernetes-1)", state.StatusWriteErrors[Repository], StringComparison.Ordinal);
         Assert.NotNull(branch.Conflict);
 
         // Delete the branch, as the error message recommends.
         _git.Git(_git.Work, "push", "--quiet", "origin", "--delete", "gitops-status/default");
         await writer.WriteAsync(Token);
-        Assert.Empty(state.NotWritten);
+        Assert.Empty(state.StatusWriteErrors);
         Assert.Null(branch.Conflict);
     }
 
@@ -170,7 +170,7 @@ public sealed class StatusBranchWriterTests : IDisposable
             [],
             new(new RepositoryScope(Repository, _git.FileUrl, "", [])),
             clusters,
-            Shard.Whole,
+            Shard.Unsharded,
             _ => { }
         );
         using var mirror = GitMirror.Open(_git.Folder("mirror"), new() { Url = _git.FileUrl }, new(TimeProvider.System));
@@ -184,12 +184,12 @@ public sealed class StatusBranchWriterTests : IDisposable
         );
         _git.Commit("Another revision", ("clusters.yaml", "a: 2\n"));
 
-        await follower.PassAsync(Token);
+        await follower.SyncAsync(Token);
         await _writer.WriteAsync(Token);
         Assert.Equal("", _git.Git(_git.Bare, "for-each-ref", "refs/heads/gitops-status"));
 
         isReachable = true;
-        await follower.PassAsync(Token);
+        await follower.SyncAsync(Token);
         await _writer.WriteAsync(Token);
         Assert.NotEqual("", _git.Git(_git.Bare, "for-each-ref", "refs/heads/gitops-status"));
     }
@@ -215,8 +215,8 @@ public sealed class StatusBranchWriterTests : IDisposable
         Report(3, "1/3 healthy");
         Report(5, "2/3 healthy");
         Report(3, "2/3 healthy");
-        _state.Clusters.Settle(Repository, released: [Of(9)], orphans: [Of(9)]);
-        _state.Clusters.Settle(Repository, released: [Of(11)], orphans: [Of(9)]);
+        _state.Clusters.MarkFullyListed(Repository, released: [Of(9)], orphans: [Of(9)]);
+        _state.Clusters.MarkFullyListed(Repository, released: [Of(11)], orphans: [Of(9)]);
         await _writer.WriteAsync(Token);
 
         Assert.Equal([Of(3), Of(5), Of(9)], RenderedSince(before));
@@ -262,7 +262,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     private static ClusterKey Of(int number) => new("etcd", "default", $"c{number:00}");
 
     private void Report(int number, string headline) =>
-        _state.Clusters.Report(
+        _state.Clusters.StoreReport(
             Repository,
             new()
             {

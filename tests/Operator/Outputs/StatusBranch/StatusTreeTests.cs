@@ -17,7 +17,7 @@ public sealed class StatusTreeTests
     private static readonly ClusterKey Prometheus = new("prometheus", "shop", "main");
 
     private readonly OperatorState _state = new(
-        LeadershipState.Unconditional(TimeProvider.System),
+        LeadershipState.CreateAlwaysActive(TimeProvider.System),
         new([new(Repository, "https://git.example/platform.git")])
     );
     private readonly StatusTree _tree;
@@ -36,8 +36,8 @@ public sealed class StatusTreeTests
         Assert.Contains($"cluster: {Prometheus}\n", both["status/shop/prometheus-main.yaml"], StringComparison.Ordinal);
         Assert.Contains("(shop/etcd.prometheus-main.yaml)", Summary(), StringComparison.Ordinal);
 
-        _state.Clusters.Settle(Repository, released: [Prometheus], orphans: []);
-        _tree.Update([Prometheus], FirstSeen.In([]));
+        _state.Clusters.MarkFullyListed(Repository, released: [Prometheus], orphans: []);
+        _tree.Update([Prometheus], FirstSeen.FromFiles([]));
         Assert.Equal(["status/shop/prometheus-main.yaml"], Files().Keys);
     }
 
@@ -48,7 +48,7 @@ public sealed class StatusTreeTests
         var known = RecordedStatusReader.ReadStatuses(Written(Prometheus));
 
         Assert.Equal(["etcd", "prometheus"], new[] { Etcd, Prometheus }.Select(cluster => known.Find(cluster)?.Uid));
-        Assert.Equal([Etcd, Prometheus], new[] { Etcd, Prometheus }.Select(cluster => known.ReportOf(cluster)?.Cluster));
+        Assert.Equal([Etcd, Prometheus], new[] { Etcd, Prometheus }.Select(cluster => known.FindReport(cluster)?.Cluster));
     }
 
     /// <summary>A status file may be the only record of a lost cluster.</summary>
@@ -57,26 +57,26 @@ public sealed class StatusTreeTests
     {
         Written(Prometheus);
         Written(Etcd);
-        var earlier = _tree.Files(new(Repository, null, null, []));
+        var earlier = _tree.GetFiles(new(Repository, null, null, []));
 
         var known = new ClusterReportStore();
         var tree = new StatusTree(Repository, known, _ => []);
-        tree.Continue(new(earlier));
-        known.Manage(Repository, Etcd);
-        Assert.Equal(earlier, tree.Files(new(Repository, null, null, [])));
+        tree.SetEarlierFiles(new(earlier));
+        known.MarkManaged(Repository, Etcd);
+        Assert.Equal(earlier, tree.GetFiles(new(Repository, null, null, [])));
 
         // The repository has now been read completely, and defines only one of the two clusters.
-        known.Settle(Repository, released: [], orphans: []);
-        var files = tree.Files(new(Repository, null, null, []));
+        known.MarkFullyListed(Repository, released: [], orphans: []);
+        var files = tree.GetFiles(new(Repository, null, null, []));
         Assert.Equal(
             ["status/README.md", "status/shop/etcd.prometheus-main.yaml"],
             files.Keys.Where(path => path.StartsWith("status", StringComparison.Ordinal))
         );
         Assert.Contains("| as desired |", files["status/README.md"], StringComparison.Ordinal);
 
-        known.Report(Repository, ClusterReport.Unseen(Etcd, revision: null) with { Uid = "etcd", Summary = "1/1 healthy" });
-        tree.Update([Etcd], FirstSeen.In([]));
-        Assert.Contains("1/1 healthy", tree.Files(new(Repository, null, null, []))["status/README.md"], StringComparison.Ordinal);
+        known.StoreReport(Repository, ClusterReport.CreateUnobserved(Etcd, revision: null) with { Uid = "etcd", Summary = "1/1 healthy" });
+        tree.Update([Etcd], FirstSeen.FromFiles([]));
+        Assert.Contains("1/1 healthy", tree.GetFiles(new(Repository, null, null, []))["status/README.md"], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -84,14 +84,14 @@ public sealed class StatusTreeTests
     {
         Written(Prometheus);
         var report = _state.Clusters.Find(Repository, Prometheus)!;
-        _state.Clusters.Report(
+        _state.Clusters.StoreReport(
             Repository,
             report with
             {
-                LeftOut = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
+                Skipped = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
             }
         );
-        _tree.Update([Prometheus], FirstSeen.In([]));
+        _tree.Update([Prometheus], FirstSeen.FromFiles([]));
 
         Assert.Contains("| 1 selected resource rejected or skipped |\n", Summary(), StringComparison.Ordinal);
         Assert.EndsWith(
@@ -106,14 +106,14 @@ public sealed class StatusTreeTests
     {
         Written(Prometheus);
         var report = _state.Clusters.Find(Repository, Prometheus)!;
-        _state.Clusters.Report(
+        _state.Clusters.StoreReport(
             Repository,
             report with
             {
-                LeftOut = [.. Enumerable.Range(0, 1005).Select(index => new SkippedResource($"part {index}"))],
+                Skipped = [.. Enumerable.Range(0, 1005).Select(index => new SkippedResource($"part {index}"))],
             }
         );
-        _tree.Update([Prometheus], FirstSeen.In([]));
+        _tree.Update([Prometheus], FirstSeen.FromFiles([]));
 
         Assert.Contains("| 1005 selected resources ", Summary(), StringComparison.Ordinal);
         Assert.Matches(@"\n- and 5 more .*\n\z", Summary());
@@ -133,8 +133,8 @@ public sealed class StatusTreeTests
     /// <summary>Reports a cluster's status and returns the status files of all clusters.</summary>
     private ImmutableSortedDictionary<string, string> Written(ClusterKey cluster)
     {
-        _state.Clusters.Manage(Repository, cluster);
-        _state.Clusters.Report(
+        _state.Clusters.MarkManaged(Repository, cluster);
+        _state.Clusters.StoreReport(
             Repository,
             new()
             {
@@ -145,15 +145,15 @@ public sealed class StatusTreeTests
                 Summary = "as desired",
             }
         );
-        _tree.Update([cluster], FirstSeen.In([]));
+        _tree.Update([cluster], FirstSeen.FromFiles([]));
         return Files();
     }
 
     private ImmutableSortedDictionary<string, string> Files() =>
         _tree
-            .Files(new(Repository, null, null, []))
+            .GetFiles(new(Repository, null, null, []))
             .Where(file => file.Key.EndsWith(".yaml", StringComparison.Ordinal))
             .ToImmutableSortedDictionary();
 
-    private string Summary() => _tree.Files(new(Repository, null, null, []))["status/README.md"];
+    private string Summary() => _tree.GetFiles(new(Repository, null, null, []))["status/README.md"];
 }

@@ -13,9 +13,9 @@ namespace GitOpsOperator.Operator.Tests.Rollouts.Proofs;
 internal sealed record ModelHandover(ClusterDocument? Document, Blocker? Held);
 
 /// <summary>Runs the real planner and the real review on a state of the model. Every call parses the stored record.</summary>
-internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFailures, int atOnce)
+internal sealed class ModelOperator(ImmutableArray<int> waves, int stopAfterFailures, int atOnce)
 {
-    private readonly ImmutableArray<ClusterKey> _keys = ModelTree.Keys[..waveOf.Length];
+    private readonly ImmutableArray<ClusterKey> _keys = ModelTree.Keys[..waves.Length];
     private readonly Dictionary<(string Revision, bool IsLenient), Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
 
     private Waves Waves => field ??= new([CreateWave(0), CreateWave(1)], stopAfterFailures);
@@ -30,7 +30,7 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
             unusable,
             unusable.IsEmpty,
             revision => Read(world, revision),
-            one => IsLive(world, one),
+            item => IsLive(world, item),
             (key, _, since) => !world.Tree.HasSameFile(_keys.IndexOf(key), ModelTree.Parse(since))
         );
         var input = CreateInput(world, target);
@@ -40,12 +40,12 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
             {
                 Record = RolloutRecord.Write(plan.Rollout),
                 IsRollingOut = plan.Report is not null,
-                HasTimer = plan.Due is not null,
+                HasTimer = plan.NextSoakEnd is not null,
             },
             [
                 .. _keys.Select(key =>
-                    plan.Held.TryGetValue(key, out var hold)
-                        ? new ModelHandover(input.FindRunning(key)?.Document, hold.Blocker)
+                    plan.Holds.TryGetValue(key, out var hold)
+                        ? new ModelHandover(input.FindRunningManifest(key)?.Document, hold.Blocker)
                         : new(documents.GetValueOrDefault(key)?.Document, null)
                 ),
             ]
@@ -67,13 +67,16 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
                 [],
                 file.Becomes
             ));
-        var proposal = new Proposal(world.Revision, "head", _keys.Length, [.. changes], [], 0, null) { Invalid = ListInvalid(world, tree) };
+        var proposal = new Proposal(world.Revision, "head", _keys.Length, [.. changes], [], 0, null)
+        {
+            InvalidClusters = ListInvalid(world, tree),
+        };
         var reviewer = new WaveReviewer(
             Waves,
             revision => Read(world, revision).ToDictionary(entry => entry.Key, entry => entry.Value.Document),
             new((target, _) => Task.FromResult(CreateInput(world, target)), document => IsLive(world, document))
         );
-        return reviewer.DescribeAsync(proposal, usesLiveState: true, CancellationToken.None).GetAwaiter().GetResult().Lines;
+        return reviewer.ForecastRolloutAsync(proposal, usesLiveState: true, CancellationToken.None).GetAwaiter().GetResult().Lines;
     }
 
     private RolloutInput CreateInput(ModelWorld world, RolloutTarget target)
@@ -84,20 +87,20 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
             target = target with { Documents = [sourced with { Document = approving }, .. target.Documents.Skip(1)] };
         }
 
-        return new(Waves, RolloutRecord.Read(world.Record), target, key => ReportOf(world, key), ModelWorld.TimeOf(world.Tick));
+        return new(Waves, RolloutRecord.Read(world.Record), target, key => GetReport(world, key), ModelWorld.GetTime(world.Tick));
     }
 
     /// <summary>A held cluster reports that it is waiting, even if it is healthy.</summary>
-    private ClusterReport? ReportOf(ModelWorld world, ClusterKey key) =>
+    private ClusterReport? GetReport(ModelWorld world, ClusterKey key) =>
         world.Clusters[_keys.IndexOf(key)] switch
         {
-            { Outcome: ClusterOutcome.Failed } state => RolloutReports.Failed(key, ModelWorld.TimeOf(state.Since)),
-            { Outcome: ClusterOutcome.Healthy, Held: null } state => RolloutReports.Healthy(key, ModelWorld.TimeOf(state.Since)),
+            { Outcome: ClusterOutcome.Failed } state => RolloutReports.Failed(key, ModelWorld.GetTime(state.Since)),
+            { Outcome: ClusterOutcome.Healthy, Held: null } state => RolloutReports.Healthy(key, ModelWorld.GetTime(state.Since)),
             _ => null,
         };
 
     private bool IsLive(ModelWorld world, ClusterDocument document) =>
-        ModelTree.SpecOf(document) != world.Clusters[_keys.IndexOf(document.Key)].Spec;
+        ModelTree.GetSpec(document) != world.Clusters[_keys.IndexOf(document.Key)].Spec;
 
     private ImmutableArray<ClusterKey> ListInvalid(ModelWorld world, ModelTree tree) =>
         world.IsLenient
@@ -113,7 +116,7 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
         new(
             $"w{wave + 1}",
             null,
-            [.. _keys.Where((_, cluster) => waveOf[cluster] == wave).Select(key => $"{key}")],
+            [.. _keys.Where((_, cluster) => waves[cluster] == wave).Select(key => $"{key}")],
             ModelWorld.Soak,
             atOnce
         );

@@ -37,16 +37,16 @@ internal readonly record struct ModelTree(int Bits)
     public static ModelTree Parse(string revision) =>
         new(int.Parse(revision.AsSpan(1), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
 
-    public static int ValueOf(int spec, int field) => (spec >> (2 * field)) & 3;
+    public static int GetValue(int spec, int field) => (spec >> (2 * field)) & 3;
 
-    public static int SpecOf(ClusterDocument document) => ((ToyDocument)document).Nodes;
+    public static int GetSpec(ClusterDocument document) => ((ToyDocument)document).Nodes;
 
     /// <param name="number">The position of the commit in the history, which makes the name unique.</param>
     public string Name(int number) => $"{(char)('A' + number)}{Bits:x7}";
 
     public int Spec(int cluster) => (Bits >> (BitsPerFile * cluster)) & 15;
 
-    public int Value(int cluster, int field) => ValueOf(Spec(cluster), field);
+    public int Value(int cluster, int field) => GetValue(Spec(cluster), field);
 
     public bool Has(int cluster, FileMarks marks) => ((Bits >> ((BitsPerFile * cluster) + 4)) & (int)marks) != 0;
 
@@ -68,7 +68,7 @@ internal readonly record struct ModelTree(int Bits)
     public ModelTree Reset(int cluster) => new(Bits & ~(127 << (BitsPerFile * cluster)));
 
     /// <summary>Returns whether the second spec has appended an item to the list of the first spec.</summary>
-    public static bool IsExtended(int spec, int later) => ValueOf(spec, List) == 1 && ValueOf(later, List) == 2;
+    public static bool IsExtended(int spec, int later) => GetValue(spec, List) == 1 && GetValue(later, List) == 2;
 
     /// <summary>Returns the valid manifests of a revision. The text of the second field differs between clusters.</summary>
     /// <param name="isLenient">Whether the operator's policy allows the manifests that are marked as invalid.</param>
@@ -92,7 +92,7 @@ internal readonly record struct ModelTree(int Bits)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
         var key = Keys[file.Cluster];
-        var second = ValueOf(file.Spec, List) switch
+        var second = GetValue(file.Spec, List) switch
         {
             1 => none.Add("spec.second[0]", key.Name),
             2 => none.Add("spec.second[0]", key.Name).Add("spec.second[1]", "more"),
@@ -102,7 +102,7 @@ internal readonly record struct ModelTree(int Bits)
         {
             Fields = second
                 .Add("spec.name", key.Name)
-                .Add("spec.first", $"{ValueOf(file.Spec, 0)}")
+                .Add("spec.first", $"{GetValue(file.Spec, 0)}")
                 .Add("spec.suspend", file.IsSuspended ? "true" : "false"),
         };
     }

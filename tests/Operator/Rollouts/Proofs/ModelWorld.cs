@@ -74,11 +74,11 @@ internal sealed record ModelWorld(ImmutableArray<ModelCluster> Clusters)
 
     public string Revision => Tree.Name(History.Count - 1);
 
-    public static DateTimeOffset TimeOf(int tick) => DateTimeOffset.FromUnixTimeSeconds(Epoch) + (Soak * tick);
+    public static DateTimeOffset GetTime(int tick) => DateTimeOffset.FromUnixTimeSeconds(Epoch) + (Soak * tick);
 
     public ModelWorld With(int cluster, ModelCluster state) => this with { Clusters = Clusters.SetItem(cluster, state) };
 
-    public ModelWorld Note(string what) => this with { Trace = Trace.Push(what) };
+    public ModelWorld Note(string description) => this with { Trace = Trace.Push(description) };
 
     /// <summary>Returns a text that is equal for states that behave alike. All times before the current tick are equivalent.</summary>
     public string Identify()
@@ -87,7 +87,7 @@ internal sealed record ModelWorld(ImmutableArray<ModelCluster> Clusters)
         var record = Record.Replace(" skipped=", "", StringComparison.Ordinal);
         for (var tick = 0; tick <= Tick; tick++)
         {
-            var seconds = TimeOf(tick).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+            var seconds = GetTime(tick).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
             record = record.Replace(seconds, tick == Tick ? "now" : "past", StringComparison.Ordinal);
         }
 

@@ -7,24 +7,24 @@ namespace GitOpsOperator.Operator.Tests.Rollouts.Proofs;
 /// The transitions of the model. Each transition applies one event, runs the operator, and checks the invariant for every cluster that
 /// begins a change.
 /// </summary>
-/// <param name="waveOf">The wave of each cluster, in ascending order. The last wave has the index 2 and no soak time.</param>
-internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFailures, int atOnce)
+/// <param name="waves">The wave of each cluster, in ascending order. The last wave has the index 2 and no soak time.</param>
+internal sealed class RolloutModel(ImmutableArray<int> waves, int stopAfterFailures, int atOnce)
 {
-    private readonly ModelOperator _operator = new(waveOf, stopAfterFailures, atOnce);
+    private readonly ModelOperator _operator = new(waves, stopAfterFailures, atOnce);
 
     /// <summary>The shortest known trace for each kind of defect.</summary>
     public SortedDictionary<string, string> Defects { get; } = new(StringComparer.Ordinal);
 
-    public IEnumerable<int> All => Enumerable.Range(0, waveOf.Length);
+    public IEnumerable<int> All => Enumerable.Range(0, waves.Length);
 
-    public int WaveOf(int cluster) => waveOf[cluster];
+    public int GetWave(int cluster) => waves[cluster];
 
-    public ModelWorld Start() => Pass(new([.. waveOf.Select(_ => new ModelCluster())]));
+    public ModelWorld Start() => Pass(new([.. waves.Select(_ => new ModelCluster())]));
 
     public void Report(string defect, ModelWorld world, string detail) =>
         Defects.TryAdd(defect, $"{string.Join(" > ", world.Trace.Reverse())}: {detail}");
 
-    public ModelWorld Commit(ModelWorld world, string what, ModelTree tree) => Pass(Push(world.Note(what), tree));
+    public ModelWorld Commit(ModelWorld world, string description, ModelTree tree) => Pass(Push(world.Note(description), tree));
 
     /// <summary>Returns the description of the waves that a review of the commit shows.</summary>
     public ImmutableArray<string> Review(ModelWorld world, ModelTree tree) => _operator.Review(world, tree);
@@ -37,7 +37,7 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
         foreach (var cluster in All)
         {
             var excused = SameFields(world.Tree.Spec(cluster), world.Tree.Spec(approved))
-                .Sum(field => Enumerable.Range(0, waveOf[approved]).Sum(wave => ModelCluster.Bit(field, wave)));
+                .Sum(field => Enumerable.Range(0, waves[approved]).Sum(wave => ModelCluster.Bit(field, wave)));
             world = world.With(cluster, world.Clusters[cluster] with { Owed = world.Clusters[cluster].Owed & ~excused });
         }
 
@@ -64,7 +64,7 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
         Pass(
             world.Note("restart") with
             {
-                Clusters = [.. world.Clusters.Select(cluster => cluster with { Outcome = ClusterOutcome.UnderWay, Since = world.Tick })],
+                Clusters = [.. world.Clusters.Select(cluster => cluster with { Outcome = ClusterOutcome.InProgress, Since = world.Tick })],
             }
         );
 
@@ -75,7 +75,7 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
     public ModelWorld Advance(ModelWorld world)
     {
         var after = world;
-        foreach (var cluster in All.Where(cluster => world.Clusters[cluster] is { Outcome: ClusterOutcome.UnderWay, IsPaused: false }))
+        foreach (var cluster in All.Where(cluster => world.Clusters[cluster] is { Outcome: ClusterOutcome.InProgress, IsPaused: false }))
         {
             after = SetOutcome(after, cluster, world.Clusters[cluster].IsBroken ? ClusterOutcome.Failed : ClusterOutcome.Healthy);
         }
@@ -95,7 +95,7 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
         );
 
     private static IEnumerable<int> SameFields(int spec, int other) =>
-        Enumerable.Range(0, ModelTree.Fields).Where(field => ModelTree.ValueOf(spec, field) == ModelTree.ValueOf(other, field));
+        Enumerable.Range(0, ModelTree.Fields).Where(field => ModelTree.GetValue(spec, field) == ModelTree.GetValue(other, field));
 
     /// <summary>
     /// Adds a commit and records which waves must run each new value first. These are the earlier waves that receive the value in the same
@@ -109,9 +109,9 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
             var state = world.Clusters[cluster];
             foreach (var field in Enumerable.Range(0, ModelTree.Fields).Except(SameFields(before.Spec(cluster), tree.Spec(cluster))))
             {
-                var owed = All.Where(other => waveOf[other] < waveOf[cluster] && tree.Value(other, field) == tree.Value(cluster, field))
+                var owed = All.Where(other => waves[other] < waves[cluster] && tree.Value(other, field) == tree.Value(cluster, field))
                     .Where(other => (world.Clusters[other].Unproven & (1 << field)) != 0)
-                    .Aggregate(0, (bits, other) => bits | ModelCluster.Bit(field, waveOf[other]));
+                    .Aggregate(0, (bits, other) => bits | ModelCluster.Bit(field, waves[other]));
                 if (field == ModelTree.List && ModelTree.IsExtended(tree.Spec(cluster), before.Spec(cluster)))
                 {
                     // Removing the appended item leaves the first item, so an approval of that item remains valid.
@@ -139,7 +139,7 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
         {
             var state = world.Clusters[cluster];
             var hasSoaked =
-                state is { Outcome: ClusterOutcome.Healthy, IsPaused: false } && (state.Since < world.Tick || waveOf[cluster] == 2);
+                state is { Outcome: ClusterOutcome.Healthy, IsPaused: false } && (state.Since < world.Tick || waves[cluster] == 2);
             if (state.Good[^1] != state.Spec && !hasSoaked)
             {
                 continue;
@@ -152,14 +152,12 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
                 world = world.With(cluster, state with { Good = good, Unproven = state.Unproven & ~proven });
             }
 
-            for (var later = cluster + 1; later < waveOf.Length; later++)
+            for (var later = cluster + 1; later < waves.Length; later++)
             {
-                if (world.Clusters[later].Owed != 0 && waveOf[later] > waveOf[cluster])
+                if (world.Clusters[later].Owed != 0 && waves[later] > waves[cluster])
                 {
-                    var paid = SameFields(state.Spec, world.Tree.Spec(later)).Sum(field => ModelCluster.Bit(field, waveOf[cluster]));
-                    paid |= ModelTree.IsExtended(state.Spec, world.Tree.Spec(later))
-                        ? ModelCluster.Bit(ModelTree.List, waveOf[cluster])
-                        : 0;
+                    var paid = SameFields(state.Spec, world.Tree.Spec(later)).Sum(field => ModelCluster.Bit(field, waves[cluster]));
+                    paid |= ModelTree.IsExtended(state.Spec, world.Tree.Spec(later)) ? ModelCluster.Bit(ModelTree.List, waves[cluster]) : 0;
                     world = world.With(later, world.Clusters[later] with { Owed = world.Clusters[later].Owed & ~paid });
                 }
             }
@@ -190,8 +188,8 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
     private ModelCluster Receive(ModelWorld world, int cluster, ModelHandover handed)
     {
         var state = world.Clusters[cluster] with { Held = handed.Held };
-        var isPaused = world.Tree.Has(cluster, FileMarks.Deleted) || (handed.Document?.IsSwitchedOff ?? state.IsPaused);
-        if (handed.Document is { IsSwitchedOff: true } && !world.Tree.Has(cluster, FileMarks.Suspended))
+        var isPaused = world.Tree.Has(cluster, FileMarks.Deleted) || (handed.Document?.IsSuspended ?? state.IsPaused);
+        if (handed.Document is { IsSuspended: true } && !world.Tree.Has(cluster, FileMarks.Suspended))
         {
             Report("a held cluster is suspended although Git resumes it", world, ModelTree.Keys[cluster].Name);
         }
@@ -200,15 +198,15 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
         var isReleased = world.Clusters[cluster] is { Held: not null, Outcome: ClusterOutcome.Healthy } && handed.Held is null;
         if (isReleased || isPaused != state.IsPaused)
         {
-            state = state with { IsPaused = isPaused, Outcome = ClusterOutcome.UnderWay, Since = world.Tick };
+            state = state with { IsPaused = isPaused, Outcome = ClusterOutcome.InProgress, Since = world.Tick };
         }
 
-        if (isPaused || handed.Document is null || ModelTree.SpecOf(handed.Document) == state.Spec)
+        if (isPaused || handed.Document is null || ModelTree.GetSpec(handed.Document) == state.Spec)
         {
             return state;
         }
 
-        var spec = ModelTree.SpecOf(handed.Document);
+        var spec = ModelTree.GetSpec(handed.Document);
         var rollback = state.Good.IndexOf(spec);
         var unchanged = SameFields(spec, state.Spec).Sum(ModelCluster.Bits);
         if (handed.Held is not null)
@@ -224,7 +222,7 @@ internal sealed class RolloutModel(ImmutableArray<int> waveOf, int stopAfterFail
         return state with
         {
             Spec = spec,
-            Outcome = ClusterOutcome.UnderWay,
+            Outcome = ClusterOutcome.InProgress,
             Since = world.Tick,
             IsBroken = false,
             Good = rollback < 0 ? state.Good : state.Good[..(rollback + 1)],

@@ -170,7 +170,7 @@ internal sealed partial class RolloutPromises(RolloutModel model)
             yield return model.Commit(
                 world,
                 "follow-resume",
-                names.Aggregate(world.Tree, (tree, one) => tree.Mark(one, FileMarks.Suspended, false))
+                names.Aggregate(world.Tree, (tree, index) => tree.Mark(index, FileMarks.Suspended, false))
             );
         }
 

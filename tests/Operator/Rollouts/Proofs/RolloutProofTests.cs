@@ -104,9 +104,9 @@ public sealed class RolloutProofTests
             .Where(commit => kinds.Contains(commit.Kind, StringComparison.Ordinal) || (isFirst && commit.Kind == "edit"))
             .Where(commit => commit.Tree != world.Tree || commit.Kind == "readme")
             .DistinctBy(commit => commit.Tree);
-        foreach (var (kind, what, tree) in proposals)
+        foreach (var (kind, description, tree) in proposals)
         {
-            var merged = model.Commit(world, $"[{kind} {what}]", tree);
+            var merged = model.Commit(world, $"[{kind} {description}]", tree);
             promises.CheckReview(world, merged);
             yield return merged;
         }
@@ -120,7 +120,7 @@ public sealed class RolloutProofTests
         }
     }
 
-    private static IEnumerable<(string Kind, string What, ModelTree Tree)> ListProposals(RolloutModel model, ModelWorld world)
+    private static IEnumerable<(string Kind, string Description, ModelTree Tree)> ListProposals(RolloutModel model, ModelWorld world)
     {
         var tree = world.Tree;
         var present = model.All.Where(cluster => !tree.Has(cluster, FileMarks.Deleted)).ToList();
@@ -128,8 +128,8 @@ public sealed class RolloutProofTests
 
         // After a revert, the first of these edits applies the reverted change again.
         yield return ("edit", "first=1 in all", Set(present, 0, 1));
-        yield return ("edit", "first=1 in wave 1", Set(valid.Where(cluster => model.WaveOf(cluster) == 0), 0, 1));
-        yield return ("edit", "first=1 after wave 1", Set(valid.Where(cluster => model.WaveOf(cluster) > 0), 0, 1));
+        yield return ("edit", "first=1 in wave 1", Set(valid.Where(cluster => model.GetWave(cluster) == 0), 0, 1));
+        yield return ("edit", "first=1 after wave 1", Set(valid.Where(cluster => model.GetWave(cluster) > 0), 0, 1));
         if (world.History.Count == 1)
         {
             var edited = Set(present, 0, 1);
@@ -137,7 +137,7 @@ public sealed class RolloutProofTests
             yield return (
                 "policy",
                 "first=1 forbidden in all",
-                present.Aggregate(edited, (all, one) => all.Mark(one, FileMarks.Invalid, true))
+                present.Aggregate(edited, (all, index) => all.Mark(index, FileMarks.Invalid, true))
             );
             yield return ("list", "add an item in all", Set(present, ModelTree.List, 1));
             yield return ("list", "add an item in all and suspend a", Set(present, ModelTree.List, 1).Mark(0, FileMarks.Suspended, true));
@@ -148,12 +148,12 @@ public sealed class RolloutProofTests
             yield return (
                 "list",
                 "append an item after wave 1",
-                Set(valid.Where(cluster => model.WaveOf(cluster) > 0 && tree.Value(cluster, ModelTree.List) == 1), ModelTree.List, 2)
+                Set(valid.Where(cluster => model.GetWave(cluster) > 0 && tree.Value(cluster, ModelTree.List) == 1), ModelTree.List, 2)
             );
             yield return ("edit", "first=2 in all", Set(present, 0, 2));
-            yield return ("edit", "first=2 in wave 1", Set(valid.Where(cluster => model.WaveOf(cluster) == 0), 0, 2));
+            yield return ("edit", "first=2 in wave 1", Set(valid.Where(cluster => model.GetWave(cluster) == 0), 0, 2));
             yield return ("edit", "second=1 in all", Set(present, 1, 1));
-            yield return ("edit", "second=1 in wave 3", Set(valid.Where(cluster => model.WaveOf(cluster) == 2), 1, 1));
+            yield return ("edit", "second=1 in wave 3", Set(valid.Where(cluster => model.GetWave(cluster) == 2), 1, 1));
             yield return ("revert", "the last commit", world.History[^2]);
             yield return ("revert", "all", default);
             yield return ("readme", "only", tree);

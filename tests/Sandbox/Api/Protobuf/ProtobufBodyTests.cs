@@ -118,8 +118,8 @@ public sealed class ProtobufBodyTests
 
             below = below switch
             {
-                Schema.ListOf list => list.Element,
-                Schema.MapOf map when field.IsMap => map.Element,
+                Schema.ListType list => list.Element,
+                Schema.MapType map when field.IsMap => map.Element,
                 _ => below,
             };
             if (below is Schema.Struct && MessageType.Find(field.Type) is { } message)

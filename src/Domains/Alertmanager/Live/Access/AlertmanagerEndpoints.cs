@@ -22,22 +22,27 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     /// <summary>Returns the status that the process reports, or null if the process does not respond.</summary>
     /// <exception cref="AccessDeniedException">The process denies access.</exception>
-    public Task<AlertmanagerProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.QueryStatusAsync<AlertmanagerProcess>(server, deadline: null, StatusAsync, cancellationToken);
+    public Task<AlertmanagerProcess?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        _client.QueryStatusAsync<AlertmanagerProcess>(server, deadline: null, GetStatusAsync, cancellationToken);
 
     /// <summary>Returns some of the process's own metrics, or null if the request fails.</summary>
-    public Task<ScrapedValues?> MetricsAsync(
+    public Task<ScrapedValues?> GetMetricsAsync(
         ServerAddress server,
         IReadOnlyCollection<string> names,
         CancellationToken cancellationToken
-    ) => _client.QueryAsync<ScrapedValues>(server, async (session, stop) => await session.MetricsAsync(names, stop), cancellationToken);
+    ) =>
+        _client.QueryAsync<ScrapedValues>(
+            server,
+            async (session, token) => await session.ReadMetricsAsync(names, token),
+            cancellationToken
+        );
 
     /// <summary>
     /// Returns the number of alerts in the process, or null if the request fails. The status query omits this metric, because a feature
     /// flag splits the metric by alert group, which can create too many series.
     /// </summary>
     public async Task<long?> CountAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        (long?)(await MetricsAsync(server, [Alerts], cancellationToken))?.ListSeries(Alerts).Sum(series => series.Value);
+        (long?)(await GetMetricsAsync(server, [Alerts], cancellationToken))?.ListSeries(Alerts).Sum(series => series.Value);
 
     /// <inheritdoc cref="ServerClient.ReloadAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
@@ -45,10 +50,10 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<AlertmanagerProcess?> StatusAsync(ServerSession session, CancellationToken cancellationToken)
+    private async Task<AlertmanagerProcess?> GetStatusAsync(ServerSession session, CancellationToken cancellationToken)
     {
         var status = await session.GetJsonAsync("api/v2/status", cancellationToken);
-        var metrics = await session.MetricsAsync([LoadedHash, HasLoaded], cancellationToken);
+        var metrics = await session.ReadMetricsAsync([LoadedHash, HasLoaded], cancellationToken);
         var cluster = status.GetProperty("cluster");
         List<JsonElement> peers =
             cluster.TryGetProperty("peers", out var list) && list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
@@ -56,12 +61,12 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
             status.GetProperty("versionInfo").GetProperty("version").GetString() ?? "unknown",
             (long)(metrics[LoadedHash] ?? 0),
             metrics[HasLoaded] is 1,
-            [.. peers.Select(peer => HostOf(peer.GetProperty("address").GetString() ?? ""))]
+            [.. peers.Select(peer => ParseHost(peer.GetProperty("address").GetString() ?? ""))]
         )
         {
             Items = [.. ReadReceivers(status).Select(name => new ConfiguredItem(ConfiguredKind.Receiver, name))],
-            Name = NameOf(cluster),
-            PeerNames = [.. peers.Select(NameOf).OfType<string>()],
+            Name = ReadName(cluster),
+            PeerNames = [.. peers.Select(ReadName).OfType<string>()],
             HasSettled = cluster.GetProperty("status").GetString() == "ready",
             HasStartedRecently = HasStartedRecently(status),
         };
@@ -78,8 +83,9 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
             ? ConfiguredItem.ReadNames(configuration.GetProperty("original").GetString() ?? "", "receivers", "name")
             : [];
 
-    private static string? NameOf(JsonElement member) => member.TryGetProperty("name", out var name) ? name.GetString() : null;
+    private static string? ReadName(JsonElement member) => member.TryGetProperty("name", out var name) ? name.GetString() : null;
 
     /// <summary>Returns the host of an address, without the port or IPv6 brackets.</summary>
-    private static string HostOf(string address) => IPEndPoint.TryParse(address, out var end) ? end.Address.ToString() : address;
+    private static string ParseHost(string address) =>
+        IPEndPoint.TryParse(address, out var endpoint) ? endpoint.Address.ToString() : address;
 }

@@ -15,5 +15,5 @@ internal static class AlertmanagerServer
     /// Renders the web configuration file, or returns null if the manifest needs no such file. prometheus-operator uses the same directory
     /// for the file.
     /// </summary>
-    public static PodFile? Web(SpecNode spec) => WebConfiguration.Render(spec, "/etc/alertmanager/web_config");
+    public static PodFile? RenderWebConfig(SpecNode spec) => WebConfiguration.Render(spec, "/etc/alertmanager/web_config");
 }

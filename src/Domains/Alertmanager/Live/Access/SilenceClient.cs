@@ -22,14 +22,14 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
 
     /// <summary>Creates the silences that the server lacks, so an interrupted import can be repeated.</summary>
     /// <returns>The silences that the server rejected, or null if it did not respond.</returns>
-    public Task<List<JsonElement>?> ImportAsync(ServerAddress server, byte[] exported, CancellationToken cancellationToken) =>
-        client.QueryAsync<List<JsonElement>>(server, (session, token) => ImportAsync(session, exported, token), cancellationToken);
+    public Task<List<JsonElement>?> ImportAsync(ServerAddress server, byte[] silencesJson, CancellationToken cancellationToken) =>
+        client.QueryAsync<List<JsonElement>>(server, (session, token) => ImportAsync(session, silencesJson, token), cancellationToken);
 
-    private async Task<List<JsonElement>?> ImportAsync(ServerSession session, byte[] exported, CancellationToken cancellationToken)
+    private async Task<List<JsonElement>?> ImportAsync(ServerSession session, byte[] silencesJson, CancellationToken cancellationToken)
     {
         var existing = await ListAsync(session, cancellationToken);
         var rejected = new List<JsonElement>();
-        foreach (var silence in SelectUnexpired(JsonElement.Parse(exported)).ExceptBy(existing.Select(Identify), Identify))
+        foreach (var silence in SelectUnexpired(JsonElement.Parse(silencesJson)).ExceptBy(existing.Select(GetIdentity), GetIdentity))
         {
             var request = JsonObject.Create(silence)!;
             request.Remove("id");
@@ -48,5 +48,5 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
     private IEnumerable<JsonElement> SelectUnexpired(JsonElement silences) =>
         silences.EnumerateArray().Where(silence => silence.GetProperty("endsAt").GetDateTimeOffset() > time.GetUtcNow());
 
-    private static string Identify(JsonElement silence) => JsonSerializer.Serialize(IdentifyingFields.Select(silence.GetProperty));
+    private static string GetIdentity(JsonElement silence) => JsonSerializer.Serialize(IdentifyingFields.Select(silence.GetProperty));
 }

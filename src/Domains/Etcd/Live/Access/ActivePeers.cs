@@ -21,9 +21,9 @@ internal static partial class ActivePeers
         CancellationToken cancellationToken
     )
     {
-        var begun = time.GetTimestamp();
-        using var limit = new CancellationTokenSource(deadline, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        var startedAt = time.GetTimestamp();
+        using var timeout = new CancellationTokenSource(deadline, time);
+        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         using var client = new HttpClient(
             new SocketsHttpHandler
             {
@@ -37,23 +37,24 @@ internal static partial class ActivePeers
         };
         try
         {
-            var active = Parse(await client.GetStringAsync($"{metricsUrl}/metrics", either.Token));
-            EtcdMetrics.Count("Metrics", "ok", time.GetElapsedTime(begun));
-            return active;
+            var peerIds = Parse(await client.GetStringAsync($"{metricsUrl}/metrics", linkedCancellation.Token));
+            EtcdMetrics.RecordCall("Metrics", "ok", time.GetElapsedTime(startedAt));
+            return peerIds;
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception)
+            when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             // The member still responds on its client port, so it is not down. The failed metrics request means only that the member's peer
             // connections are unknown.
-            var failure = limit.IsCancellationRequested ? EtcdFailure.TimedOut : EtcdFailure.Unreachable;
-            EtcdMetrics.Count("Metrics", failure.ToString(), time.GetElapsedTime(begun));
+            var failure = timeout.IsCancellationRequested ? EtcdFailure.TimedOut : EtcdFailure.Unreachable;
+            EtcdMetrics.RecordCall("Metrics", failure.ToString(), time.GetElapsedTime(startedAt));
             return null;
         }
     }
 
     /// <returns>The IDs of the connected peers, or null if the text contains no peer metrics.</returns>
     internal static IReadOnlySet<ulong>? Parse(string metrics) =>
-        Line().Matches(metrics) is { Count: > 0 } peers
+        PeerMetricRegex().Matches(metrics) is { Count: > 0 } peers
             ? peers
                 .Where(peer => peer.Groups["active"].Value != "0")
                 .Select(peer => ulong.Parse(peer.Groups["id"].Value, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
@@ -61,5 +62,5 @@ internal static partial class ActivePeers
             : null;
 
     [GeneratedRegex("""^etcd_network_active_peers\{[^}]*Remote="(?<id>[0-9a-f]{1,16})"[^}]*\} (?<active>\S+)""", RegexOptions.Multiline)]
-    private static partial Regex Line();
+    private static partial Regex PeerMetricRegex();
 }

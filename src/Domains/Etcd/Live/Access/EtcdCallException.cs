@@ -45,17 +45,17 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
 
     public string Detail { get; } = detail;
 
-    /// <param name="passed">The timeout that expired, or null if the call did not time out.</param>
-    internal static EtcdCallException FromError(string endpoint, string call, Exception cause, TimeSpan? passed)
+    /// <param name="expiredTimeout">The timeout that expired, or null if the call did not time out.</param>
+    internal static EtcdCallException FromError(string endpoint, string call, Exception cause, TimeSpan? expiredTimeout)
     {
-        var (failure, detail) = Classify(cause, passed);
+        var (failure, detail) = Classify(cause, expiredTimeout);
         return new(endpoint, call, failure, detail, cause);
     }
 
-    private static (EtcdFailure Failure, string Detail) Classify(Exception e, TimeSpan? passed) =>
-        e switch
+    private static (EtcdFailure Failure, string Detail) Classify(Exception exception, TimeSpan? expiredTimeout) =>
+        exception switch
         {
-            _ when passed is { } limit => (EtcdFailure.TimedOut, $"no response within {limit.TotalSeconds} s"),
+            _ when expiredTimeout is { } limit => (EtcdFailure.TimedOut, $"no response within {limit.TotalSeconds} s"),
             RpcException { StatusCode: StatusCode.DeadlineExceeded } rpc => (EtcdFailure.TimedOut, rpc.Status.Detail),
             RpcException { StatusCode: StatusCode.Unauthenticated or StatusCode.PermissionDenied } rpc => (
                 EtcdFailure.NeedsUser,
@@ -88,6 +88,6 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
                 when rpc.Status.Detail.StartsWith("etcdserver:", StringComparison.Ordinal) => (EtcdFailure.Refused, rpc.Status.Detail),
             RpcException { StatusCode: StatusCode.Unavailable } rpc => (EtcdFailure.Unreachable, rpc.Status.Detail),
             RpcException rpc => (EtcdFailure.Fault, $"{rpc.StatusCode}: {rpc.Status.Detail}"),
-            _ => (EtcdFailure.Fault, e.Message),
+            _ => (EtcdFailure.Fault, exception.Message),
         };
 }

@@ -6,11 +6,11 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 public sealed partial class EtcdEndpoint
 {
     /// <inheritdoc/>
-    public async Task<DataHash> HashAsync(CancellationToken cancellationToken)
+    public async Task<DataHash> GetHashAsync(CancellationToken cancellationToken)
     {
         var hash = await CallAsync(
             "HashKV",
-            token => new Maintenance.MaintenanceClient(_channel).HashKVAsync(new(), Options(token)),
+            token => new Maintenance.MaintenanceClient(_channel).HashKVAsync(new(), CreateOptions(token)),
             cancellationToken,
             LongDeadline
         );
@@ -20,13 +20,13 @@ public sealed partial class EtcdEndpoint
     /// <inheritdoc/>
     public async Task<bool> HasHistoryAsync(CancellationToken cancellationToken)
     {
-        var newest = (await StatusAsync(cancellationToken)).Revision;
+        var revision = (await GetStatusAsync(cancellationToken)).Revision;
         try
         {
-            await ReadHealthKeyAsync(serializable: true, newest - 1, cancellationToken);
-            return newest > 1;
+            await ReadHealthKeyAsync(serializable: true, revision - 1, cancellationToken);
+            return revision > 1;
         }
-        catch (EtcdCallException e) when (e.Failure == EtcdFailure.Compacted)
+        catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.Compacted)
         {
             return false;
         }
@@ -35,17 +35,17 @@ public sealed partial class EtcdEndpoint
     /// <inheritdoc/>
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
-        var newest = (await StatusAsync(cancellationToken)).Revision;
+        var revision = (await GetStatusAsync(cancellationToken)).Revision;
         try
         {
             await CallAsync(
                 "Compact",
-                token => new KV.KVClient(_channel).CompactAsync(new() { Revision = newest, Physical = true }, Options(token)),
+                token => new KV.KVClient(_channel).CompactAsync(new() { Revision = revision, Physical = true }, CreateOptions(token)),
                 cancellationToken,
                 LongDeadline
             );
         }
-        catch (EtcdCallException e) when (e.Failure == EtcdFailure.Compacted)
+        catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.Compacted)
         {
             // Another client has already compacted this revision.
         }
@@ -55,7 +55,7 @@ public sealed partial class EtcdEndpoint
     public Task DefragmentAsync(CancellationToken cancellationToken) =>
         CallAsync(
             "Defragment",
-            token => new Maintenance.MaintenanceClient(_channel).DefragmentAsync(new(), Options(token)),
+            token => new Maintenance.MaintenanceClient(_channel).DefragmentAsync(new(), CreateOptions(token)),
             cancellationToken,
             LongDeadline
         );
@@ -72,7 +72,7 @@ public sealed partial class EtcdEndpoint
                         MemberID = alarm.MemberId,
                         Alarm = Enum.Parse<AlarmType>(alarm.Name, ignoreCase: true),
                     },
-                    Options(token)
+                    CreateOptions(token)
                 ),
             cancellationToken
         );
@@ -81,9 +81,9 @@ public sealed partial class EtcdEndpoint
     /// <remarks>
     /// etcd validates the downgrade before enabling it, so a validation error guarantees that the cluster was not modified.
     /// </remarks>
-    public async Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken)
+    public async Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken)
     {
-        var minor = to.FirstOfMinor.ToString();
+        var minor = target.FirstOfMinor.ToString();
         await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Validate, minor, cancellationToken);
         await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Enable, minor, cancellationToken);
     }
@@ -95,7 +95,7 @@ public sealed partial class EtcdEndpoint
         {
             await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Cancel, "", cancellationToken);
         }
-        catch (EtcdCallException e) when (e.Detail.EndsWith("no inflight downgrade job", StringComparison.Ordinal))
+        catch (EtcdCallException exception) when (exception.Detail.EndsWith("no inflight downgrade job", StringComparison.Ordinal))
         {
             // All members already run the older release, or another client has canceled the downgrade.
         }
@@ -109,7 +109,10 @@ public sealed partial class EtcdEndpoint
         CallAsync(
             "Downgrade",
             token =>
-                new Maintenance.MaintenanceClient(_channel).DowngradeAsync(new() { Action = action, Version = version }, Options(token)),
+                new Maintenance.MaintenanceClient(_channel).DowngradeAsync(
+                    new() { Action = action, Version = version },
+                    CreateOptions(token)
+                ),
             cancellationToken
         );
 }

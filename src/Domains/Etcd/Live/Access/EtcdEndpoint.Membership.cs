@@ -18,14 +18,14 @@ public sealed partial class EtcdEndpoint
     /// etcd 3.4 serves MemberList from the member's local state, which may be stale. Unless the member has just reported a newer release,
     /// this method starts with a linearizable read. That read guarantees that the member has applied all previously committed changes.
     /// </remarks>
-    public async Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken)
+    public async Task<MembershipLive> GetMembershipAsync(CancellationToken cancellationToken)
     {
         if (!Interlocked.Exchange(ref _listsLinearizably, false))
         {
             await CatchUpAsync(cancellationToken);
         }
 
-        return await ListAsync(isLinearizable: true, cancellationToken);
+        return await ListMembersAsync(isLinearizable: true, cancellationToken);
     }
 
     private async Task CatchUpAsync(CancellationToken cancellationToken)
@@ -34,7 +34,7 @@ public sealed partial class EtcdEndpoint
         {
             await ReadLinearizablyAsync(cancellationToken);
         }
-        catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
+        catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.NeedsUser)
         {
             // etcd checks permissions after the quorum read, so this authentication error proves that the member is up to date. Releases
             // before 3.4.42, 3.5.28 and 3.6.9 return the etcd member list without authentication.
@@ -42,34 +42,43 @@ public sealed partial class EtcdEndpoint
     }
 
     /// <inheritdoc/>
-    public Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken) => ListAsync(isLinearizable: false, cancellationToken);
+    public Task<MembershipLive> GetLocalMembershipAsync(CancellationToken cancellationToken) =>
+        ListMembersAsync(isLinearizable: false, cancellationToken);
 
-    private async Task<MembershipLive> ListAsync(bool isLinearizable, CancellationToken cancellationToken)
+    private async Task<MembershipLive> ListMembersAsync(bool isLinearizable, CancellationToken cancellationToken)
     {
-        var list = await CallAsync(
+        var response = await CallAsync(
             "MemberList",
-            token => new Cluster.ClusterClient(_channel).MemberListAsync(new() { Linearizable = isLinearizable }, Options(token)),
+            token => new Cluster.ClusterClient(_channel).MemberListAsync(new() { Linearizable = isLinearizable }, CreateOptions(token)),
             cancellationToken
         );
-        return new(list.Header.ClusterId, [.. list.Members.Select(Entry)]);
+        return new(response.Header.ClusterId, [.. response.Members.Select(ToEntry)]);
     }
 
     /// <inheritdoc/>
     public async Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken)
     {
-        var added = await CallAsync(
+        var response = await CallAsync(
             "MemberAdd",
-            token => new Cluster.ClusterClient(_channel).MemberAddAsync(new() { PeerURLs = { peerUrl }, IsLearner = true }, Options(token)),
+            token =>
+                new Cluster.ClusterClient(_channel).MemberAddAsync(
+                    new() { PeerURLs = { peerUrl }, IsLearner = true },
+                    CreateOptions(token)
+                ),
             cancellationToken
         );
-        return Entry(added.Member);
+        return ToEntry(response.Member);
     }
 
     /// <inheritdoc/>
-    public Task UpdateAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
+    public Task UpdatePeerUrlAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
         CallAsync(
             "MemberUpdate",
-            token => new Cluster.ClusterClient(_channel).MemberUpdateAsync(new() { ID = memberId, PeerURLs = { peerUrl } }, Options(token)),
+            token =>
+                new Cluster.ClusterClient(_channel).MemberUpdateAsync(
+                    new() { ID = memberId, PeerURLs = { peerUrl } },
+                    CreateOptions(token)
+                ),
             cancellationToken
         );
 
@@ -77,7 +86,7 @@ public sealed partial class EtcdEndpoint
     public Task PromoteAsync(ulong memberId, CancellationToken cancellationToken) =>
         CallAsync(
             "MemberPromote",
-            token => new Cluster.ClusterClient(_channel).MemberPromoteAsync(new() { ID = memberId }, Options(token)),
+            token => new Cluster.ClusterClient(_channel).MemberPromoteAsync(new() { ID = memberId }, CreateOptions(token)),
             cancellationToken
         );
 
@@ -85,7 +94,7 @@ public sealed partial class EtcdEndpoint
     public Task RemoveAsync(ulong memberId, CancellationToken cancellationToken) =>
         CallAsync(
             "MemberRemove",
-            token => new Cluster.ClusterClient(_channel).MemberRemoveAsync(new() { ID = memberId }, Options(token)),
+            token => new Cluster.ClusterClient(_channel).MemberRemoveAsync(new() { ID = memberId }, CreateOptions(token)),
             cancellationToken
         );
 
@@ -93,11 +102,11 @@ public sealed partial class EtcdEndpoint
     public Task MoveLeaderAsync(ulong toMemberId, CancellationToken cancellationToken) =>
         CallAsync(
             "MoveLeader",
-            token => new Maintenance.MaintenanceClient(_channel).MoveLeaderAsync(new() { TargetID = toMemberId }, Options(token)),
+            token => new Maintenance.MaintenanceClient(_channel).MoveLeaderAsync(new() { TargetID = toMemberId }, CreateOptions(token)),
             cancellationToken
         );
 
-    private static MemberEntry Entry(Member member) =>
+    private static MemberEntry ToEntry(Member member) =>
         new(member.ID, member.Name, string.Join(',', member.PeerURLs.Order(StringComparer.Ordinal)), member.IsLearner)
         {
             ClientUrls = string.Join(',', member.ClientURLs),

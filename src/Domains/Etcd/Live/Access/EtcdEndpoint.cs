@@ -26,7 +26,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     private readonly GrpcChannel _channel;
     private readonly TimeSpan _deadline;
     private readonly TimeProvider _time;
-    private volatile string? _certificate;
+    private volatile string? _certificateSerial;
 
     /// <param name="connect">A callback that opens connections, or null to connect by DNS name inside the Kubernetes network.</param>
     /// <param name="identity">The TLS credentials, or null to use plain text. TLS and plain text use the same host and port.</param>
@@ -50,7 +50,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
-            SslOptions = identity?.Options(serial => _certificate = serial) ?? new(),
+            SslOptions = identity?.CreateTlsOptions(serial => _certificateSerial = serial) ?? new(),
             ConnectCallback = connect,
         };
 
@@ -65,11 +65,11 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     public IEtcdUsers Users => new EtcdUsers(this, new(_channel));
 
     /// <inheritdoc/>
-    public async Task<EndpointStatus> StatusAsync(CancellationToken cancellationToken)
+    public async Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken)
     {
         var status = await CallAsync(
             "Status",
-            token => new Maintenance.MaintenanceClient(_channel).StatusAsync(new(), Options(token)),
+            token => new Maintenance.MaintenanceClient(_channel).StatusAsync(new(), CreateOptions(token)),
             cancellationToken
         );
         _listsLinearizably = EtcdVersion.TryParse(status.Version, out var version) && version >= FirstWithLinearizableList;
@@ -84,13 +84,13 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             LinearizableRead: false,
             status.Version,
             status.DbSize,
-            [.. AlarmsOf(status.Errors).Where(alarm => alarm.MemberId == status.Header.MemberId).Select(alarm => alarm.Name)]
+            [.. ParseAlarms(status.Errors).Where(alarm => alarm.MemberId == status.Header.MemberId).Select(alarm => alarm.Name)]
         )
         {
             DbSizeInUseBytes = status.DbSizeInUse,
             Revision = status.Header.Revision,
-            Certificate = _certificate,
-            OtherAlarms = [.. AlarmsOf(status.Errors).Where(alarm => alarm.MemberId != status.Header.MemberId)],
+            Certificate = _certificateSerial,
+            OtherAlarms = [.. ParseAlarms(status.Errors).Where(alarm => alarm.MemberId != status.Header.MemberId)],
             StorageVersion = EtcdVersion.TryParse(status.StorageVersion, out var storage) ? storage : null,
             DowngradeTarget =
                 status.DowngradeInfo is { Enabled: true } downgrade && EtcdVersion.TryParse(downgrade.TargetVersion, out var target)
@@ -116,25 +116,25 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             Serializable = serializable,
             Revision = revision,
         };
-        await CallAsync("Range", token => new KV.KVClient(_channel).RangeAsync(request, Options(token)), cancellationToken);
+        await CallAsync("Range", token => new KV.KVClient(_channel).RangeAsync(request, CreateOptions(token)), cancellationToken);
     }
 
     /// <summary>Counts all keys with a linearizable read.</summary>
     public async Task<long> CountKeysAsync(CancellationToken cancellationToken)
     {
         // The range from "\0" to "\0" selects all keys (https://etcd.io/docs/v3.5/learning/api/#range).
-        var all = ByteString.CopyFrom(0);
+        var zeroKey = ByteString.CopyFrom(0);
         var range = await CallAsync(
             "Range",
             token =>
                 new KV.KVClient(_channel).RangeAsync(
                     new()
                     {
-                        Key = all,
-                        RangeEnd = all,
+                        Key = zeroKey,
+                        RangeEnd = zeroKey,
                         CountOnly = true,
                     },
-                    Options(token)
+                    CreateOptions(token)
                 ),
             cancellationToken,
             LongDeadline
@@ -143,40 +143,41 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     }
 
     /// <inheritdoc/>
-    public Task<string?> MostKeysAsync(CancellationToken cancellationToken) =>
-        new KeyPrefixCounter(this, new(_channel)).ReadAsync(cancellationToken);
+    public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) =>
+        new KeyPrefixCounter(this, new(_channel)).DescribeTopPrefixesAsync(cancellationToken);
 
     public void Dispose() => _channel.Dispose();
 
-    private static CallOptions Options(CancellationToken cancellationToken) => new(cancellationToken: cancellationToken);
+    private static CallOptions CreateOptions(CancellationToken cancellationToken) => new(cancellationToken: cancellationToken);
 
     internal async Task<T> CallAsync<T>(
         string call,
         Func<CancellationToken, AsyncUnaryCall<T>> send,
         CancellationToken cancellationToken,
-        TimeSpan? within = null
+        TimeSpan? timeout = null
     )
     {
-        var begun = _time.GetTimestamp();
-        var limit = within ?? _deadline;
+        var startedAt = _time.GetTimestamp();
+        var limit = timeout ?? _deadline;
         using var deadline = new CancellationTokenSource(limit, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {
-            using var sent = send(either.Token);
-            var answer = await sent.ResponseAsync;
-            EtcdMetrics.Count(call, "ok", _time.GetElapsedTime(begun));
-            return answer;
+            using var pendingCall = send(linkedCancellation.Token);
+            var response = await pendingCall.ResponseAsync;
+            EtcdMetrics.RecordCall(call, "ok", _time.GetElapsedTime(startedAt));
+            return response;
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception)
+            when (exception is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            var failed = EtcdCallException.FromError(Url, call, e, deadline.IsCancellationRequested ? limit : null);
-            EtcdMetrics.Count(call, failed.Failure.ToString(), _time.GetElapsedTime(begun));
-            throw failed;
+            var callError = EtcdCallException.FromError(Url, call, exception, deadline.IsCancellationRequested ? limit : null);
+            EtcdMetrics.RecordCall(call, callError.Failure.ToString(), _time.GetElapsedTime(startedAt));
+            throw callError;
         }
-        catch (RpcException e)
+        catch (RpcException exception)
         {
-            throw new OperationCanceledException($"etcd {call} at {Url} was cancelled", e, cancellationToken);
+            throw new OperationCanceledException($"etcd {call} at {Url} was cancelled", exception, cancellationToken);
         }
     }
 
@@ -184,9 +185,9 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     /// Parses alarms from the errors in a status response. The format is <c>memberID:… alarm:…</c>. For member ID 0, the format is
     /// <c>alarm:…</c>. The operator avoids etcd's Alarm RPC, because that RPC would add a Raft log entry at every observation.
     /// </summary>
-    internal static IEnumerable<MemberAlarm> AlarmsOf(IEnumerable<string> errors) =>
+    internal static IEnumerable<MemberAlarm> ParseAlarms(IEnumerable<string> errors) =>
         errors
-            .SelectMany(error => Alarm().Matches(error))
+            .SelectMany(error => AlarmRegex().Matches(error))
             .Select(match => new MemberAlarm(
                 match.Groups["member"] is { Success: true } id
                     ? ulong.Parse(id.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture)
@@ -198,5 +199,5 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             .ThenBy(alarm => alarm.Name, StringComparer.Ordinal);
 
     [GeneratedRegex(@"(?:memberID:(?<member>\d+)\s+)?alarm:(?<alarm>\w+)", RegexOptions.CultureInvariant)]
-    private static partial Regex Alarm();
+    private static partial Regex AlarmRegex();
 }

@@ -8,10 +8,10 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 /// because a cluster that is being imported could list the address of another cluster's member. If connections were shared, the import
 /// could disrupt the operator's connection to that member.
 /// </summary>
-/// <param name="open">Connects to the member at a client URL. Uses TLS if an identity is provided.</param>
+/// <param name="openEndpoint">Connects to the member at a client URL. Uses TLS if an identity is provided.</param>
 /// <param name="readActivePeers">Reads a member's connected peers from its metrics URL. Returns null if the peers are unknown.</param>
 public sealed class EtcdEndpoints(
-    Func<string, EtcdIdentity?, IEtcdEndpoint> open,
+    Func<string, EtcdIdentity?, IEtcdEndpoint> openEndpoint,
     Func<string, CancellationToken, Task<IReadOnlySet<ulong>?>> readActivePeers
 ) : IDisposable
 {
@@ -34,13 +34,13 @@ public sealed class EtcdEndpoints(
         ) { }
 
     /// <summary>Returns the connections of one cluster.</summary>
-    public EtcdEndpoints ForCluster(ClusterKey cluster) => _byCluster.GetOrAdd(cluster, _ => new(open, readActivePeers));
+    public EtcdEndpoints ForCluster(ClusterKey cluster) => _byCluster.GetOrAdd(cluster, _ => new(openEndpoint, readActivePeers));
 
-    public IEtcdEndpoint At(string url) => _byUrl.GetOrAdd(url, known => open(known, _identities.GetValueOrDefault(known)));
+    public IEtcdEndpoint GetEndpoint(string url) => _byUrl.GetOrAdd(url, key => openEndpoint(key, _identities.GetValueOrDefault(key)));
 
     /// <summary>Sets the TLS credentials for future calls to a member.</summary>
     /// <param name="identity">The credentials, or null to use plain text.</param>
-    public void Identify(string url, EtcdIdentity? identity)
+    public void SetIdentity(string url, EtcdIdentity? identity)
     {
         if (Equals(_identities.GetValueOrDefault(url), identity))
         {
@@ -60,7 +60,7 @@ public sealed class EtcdEndpoints(
     }
 
     /// <summary>Returns the connected peers from a member's metrics, or null if the member does not report them.</summary>
-    public Task<IReadOnlySet<ulong>?> ActivePeersAsync(string metricsUrl, CancellationToken cancellationToken) =>
+    public Task<IReadOnlySet<ulong>?> ReadActivePeersAsync(string metricsUrl, CancellationToken cancellationToken) =>
         readActivePeers(metricsUrl, cancellationToken);
 
     /// <summary>

@@ -14,8 +14,8 @@ public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdId
     /// Creates TLS options that trust only the cluster's CAs and verify host names. Downloads of intermediate certificates and revocation
     /// lists are disabled, because the cluster's CAs publish neither.
     /// </summary>
-    /// <param name="shown">A callback that receives the serial number of the member's certificate for each new connection.</param>
-    public SslClientAuthenticationOptions Options(Action<string> shown) =>
+    /// <param name="onSerialPresented">A callback that receives the serial number of the member's certificate for each new connection.</param>
+    public SslClientAuthenticationOptions CreateTlsOptions(Action<string> onSerialPresented) =>
         new()
         {
             // Each handshake uses a copy of the policy, so the connections can share one instance.
@@ -25,7 +25,7 @@ public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdId
             AllowTlsResume = false,
             RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
             {
-                shown(certificate?.GetSerialNumberString() ?? "");
+                onSerialPresented(certificate?.GetSerialNumberString() ?? "");
                 return errors == SslPolicyErrors.None;
             },
             ClientCertificateContext = ClientCertificate,

@@ -21,7 +21,7 @@ public static class EtcdMetrics
         "Duration of calls to etcd members, by call and outcome"
     );
 
-    internal static void Count(string call, string outcome, TimeSpan duration)
+    internal static void RecordCall(string call, string outcome, TimeSpan duration)
     {
         Calls.Add(1, new("call", call), new("outcome", outcome));
         Durations.Record(duration.TotalSeconds, new("call", call), new("outcome", outcome));

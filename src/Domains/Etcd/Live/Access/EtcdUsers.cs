@@ -19,16 +19,16 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     /// <summary>The timeout for calls that hash a password. bcrypt is slow by design, especially on a member with a CPU limit.</summary>
     private static readonly TimeSpan HashDeadline = TimeSpan.FromSeconds(15);
 
-    public async Task<AuthLive> ReadAsync(AuthLive? known, CancellationToken cancellationToken)
+    public async Task<AuthLive> ReadAsync(AuthLive? previous, CancellationToken cancellationToken)
     {
         var status = await SendAsync("AuthStatus", options => client.AuthStatusAsync(new(), options), cancellationToken);
-        return known is not null && known.Revision == status.AuthRevision && known.IsOn == status.Enabled
-            ? known
-            : new(status.AuthRevision, status.Enabled, await ReadGrantedAsync(cancellationToken));
+        return previous is not null && previous.Revision == status.AuthRevision && previous.IsOn == status.Enabled
+            ? previous
+            : new(status.AuthRevision, status.Enabled, await ReadUsersAndRolesAsync(cancellationToken));
     }
 
     public async Task<AuthLive> ReadWithoutStatusAsync(CancellationToken cancellationToken) =>
-        new(Revision: 0, await IsEnabledAsync(cancellationToken), await ReadGrantedAsync(cancellationToken));
+        new(Revision: 0, await IsEnabledAsync(cancellationToken), await ReadUsersAndRolesAsync(cancellationToken));
 
     public async Task<bool> AcceptsPasswordAsync(string name, string password, CancellationToken cancellationToken)
     {
@@ -38,7 +38,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
             await SendAsync("Authenticate", options => client.AuthenticateAsync(login, options), cancellationToken, HashDeadline);
             return true;
         }
-        catch (EtcdCallException e) when (e.Detail.Contains("authentication failed", StringComparison.Ordinal))
+        catch (EtcdCallException exception) when (exception.Detail.Contains("authentication failed", StringComparison.Ordinal))
         {
             return false;
         }
@@ -47,50 +47,52 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     public async Task ApplyAsync(EtcdRole role, CancellationToken cancellationToken)
     {
         await AddRoleAsync(role.Name, cancellationToken);
-        var has = (await RoleAsync(role.Name, cancellationToken)).Permissions;
-        foreach (var permission in role.Permissions.Except(has))
+        var livePermissions = (await GetRoleAsync(role.Name, cancellationToken)).Permissions;
+        foreach (var permission in role.Permissions.Except(livePermissions))
         {
-            var granted = new Permission
+            var grant = new Permission
             {
                 PermType = Enum.Parse<Permission.Types.Type>(permission.Type.ToString(), ignoreCase: true),
-                Key = ByteString.CopyFrom(KeyRange.Bytes(permission.Keys.Key)),
-                RangeEnd = ByteString.CopyFrom(KeyRange.Bytes(permission.Keys.End)),
+                Key = ByteString.CopyFrom(KeyRange.ToBytes(permission.Keys.Key)),
+                RangeEnd = ByteString.CopyFrom(KeyRange.ToBytes(permission.Keys.End)),
             };
             await SendAsync(
                 "RoleGrantPermission",
-                options => client.RoleGrantPermissionAsync(new() { Name = role.Name, Perm = granted }, options),
+                options => client.RoleGrantPermissionAsync(new() { Name = role.Name, Perm = grant }, options),
                 cancellationToken
             );
         }
 
         // Compare only the key ranges. If the permission type for a key range has changed, the grant call above has already replaced the
         // old permission.
-        foreach (var keys in has.Select(permission => permission.Keys).Except(role.Permissions.Select(permission => permission.Keys)))
+        foreach (
+            var keys in livePermissions.Select(permission => permission.Keys).Except(role.Permissions.Select(permission => permission.Keys))
+        )
         {
-            var revoked = new AuthRoleRevokePermissionRequest
+            var request = new AuthRoleRevokePermissionRequest
             {
                 Role = role.Name,
-                Key = ByteString.CopyFrom(KeyRange.Bytes(keys.Key)),
-                RangeEnd = ByteString.CopyFrom(KeyRange.Bytes(keys.End)),
+                Key = ByteString.CopyFrom(KeyRange.ToBytes(keys.Key)),
+                RangeEnd = ByteString.CopyFrom(KeyRange.ToBytes(keys.End)),
             };
-            await SendAsync("RoleRevokePermission", options => client.RoleRevokePermissionAsync(revoked, options), cancellationToken);
+            await SendAsync("RoleRevokePermission", options => client.RoleRevokePermissionAsync(request, options), cancellationToken);
         }
     }
 
     public async Task ApplyAsync(EtcdUser user, CancellationToken cancellationToken)
     {
-        if (!(await UsersAsync(cancellationToken)).Contains(user.Name))
+        if (!(await ListUsersAsync(cancellationToken)).Contains(user.Name))
         {
             await AddUserAsync(user.Name, password: null, cancellationToken);
         }
 
-        var has = (await RolesOfAsync(user.Name, cancellationToken)).Remove(PasswordRole);
-        foreach (var role in user.Roles.Except(has))
+        var liveRoles = (await ListUserRolesAsync(user.Name, cancellationToken)).Remove(PasswordRole);
+        foreach (var role in user.Roles.Except(liveRoles))
         {
             await GrantRoleAsync(user.Name, role, cancellationToken);
         }
 
-        foreach (var role in has.Except(user.Roles))
+        foreach (var role in liveRoles.Except(user.Roles))
         {
             await SendAsync(
                 "UserRevokeRole",
@@ -102,7 +104,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task SetPasswordAsync(string name, string? password, CancellationToken cancellationToken)
     {
-        if (password is not null && await TryRotateAsync(name, password, cancellationToken))
+        if (password is not null && await TryRotatePasswordAsync(name, password, cancellationToken))
         {
             return;
         }
@@ -118,7 +120,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task RemoveUserAsync(string name, CancellationToken cancellationToken)
     {
-        if ((await UsersAsync(cancellationToken)).Contains(name))
+        if ((await ListUsersAsync(cancellationToken)).Contains(name))
         {
             await SendAsync("UserDelete", options => client.UserDeleteAsync(new() { Name = name }, options), cancellationToken);
         }
@@ -126,7 +128,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     public async Task RemoveRoleAsync(string name, CancellationToken cancellationToken)
     {
-        if ((await RolesAsync(cancellationToken)).Contains(name))
+        if ((await ListRolesAsync(cancellationToken)).Contains(name))
         {
             await SendAsync("RoleDelete", options => client.RoleDeleteAsync(new() { Role = name }, options), cancellationToken);
         }
@@ -143,20 +145,20 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         SendAsync("AuthDisable", options => client.AuthDisableAsync(new(), options), cancellationToken);
 
     /// <summary>Changes a managed password atomically. Returns false if the user must be recreated instead.</summary>
-    private async Task<bool> TryRotateAsync(string name, string password, CancellationToken cancellationToken)
+    private async Task<bool> TryRotatePasswordAsync(string name, string password, CancellationToken cancellationToken)
     {
         // While authentication is disabled, no login can confirm the change, and recreating the user affects no client.
         if (
-            !(await UsersAsync(cancellationToken)).Contains(name)
-            || !(await RolesOfAsync(name, cancellationToken)).Contains(PasswordRole)
+            !(await ListUsersAsync(cancellationToken)).Contains(name)
+            || !(await ListUserRolesAsync(name, cancellationToken)).Contains(PasswordRole)
             || !await IsEnabledAsync(cancellationToken)
         )
         {
             return false;
         }
 
-        var change = new AuthUserChangePasswordRequest { Name = name, Password = password };
-        await SendAsync("UserChangePassword", options => client.UserChangePasswordAsync(change, options), cancellationToken, HashDeadline);
+        var request = new AuthUserChangePasswordRequest { Name = name, Password = password };
+        await SendAsync("UserChangePassword", options => client.UserChangePasswordAsync(request, options), cancellationToken, HashDeadline);
 
         // etcd ignores the change for a user without a password. Such a user has the marker role only after a manual grant.
         return await AcceptsPasswordAsync(name, password, cancellationToken);
@@ -170,45 +172,50 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
             await AcceptsPasswordAsync("", "", cancellationToken);
             return true;
         }
-        catch (EtcdCallException e) when (e.Detail.EndsWith("authentication is not enabled", StringComparison.Ordinal))
+        catch (EtcdCallException exception) when (exception.Detail.EndsWith("authentication is not enabled", StringComparison.Ordinal))
         {
             return false;
         }
     }
 
-    private async Task<EtcdAuth> ReadGrantedAsync(CancellationToken cancellationToken)
+    private async Task<EtcdAuth> ReadUsersAndRolesAsync(CancellationToken cancellationToken)
     {
         var roles = new List<EtcdRole>();
-        foreach (var role in (await RolesAsync(cancellationToken)).Where(role => role != EtcdAuth.Root))
+        foreach (var role in (await ListRolesAsync(cancellationToken)).Where(role => role != EtcdAuth.Root))
         {
-            roles.Add(await RoleAsync(role, cancellationToken));
+            roles.Add(await GetRoleAsync(role, cancellationToken));
         }
 
         var users = new List<EtcdUser>();
-        foreach (var user in (await UsersAsync(cancellationToken)).Where(user => user != EtcdAuth.Root))
+        foreach (var user in (await ListUsersAsync(cancellationToken)).Where(user => user != EtcdAuth.Root))
         {
-            var has = await RolesOfAsync(user, cancellationToken);
-            users.Add(new(user, [.. has.Remove(PasswordRole)]) { Password = has.Contains(PasswordRole) ? EtcdPassword.Other : null });
+            var liveRoles = await ListUserRolesAsync(user, cancellationToken);
+            users.Add(
+                new(user, [.. liveRoles.Remove(PasswordRole)])
+                {
+                    Password = liveRoles.Contains(PasswordRole) ? EtcdPassword.Unverified : null,
+                }
+            );
         }
 
         // If the marker role was granted a permission manually, report the role, so that the operator deletes and recreates it.
         return EtcdAuth.Create(users, roles.Where(role => role is not { Name: PasswordRole, Permissions: [] }));
     }
 
-    private async Task<IEnumerable<string>> RolesAsync(CancellationToken cancellationToken) =>
+    private async Task<IEnumerable<string>> ListRolesAsync(CancellationToken cancellationToken) =>
         (await SendAsync("RoleList", options => client.RoleListAsync(new(), options), cancellationToken)).Roles;
 
-    private async Task<IEnumerable<string>> UsersAsync(CancellationToken cancellationToken) =>
+    private async Task<IEnumerable<string>> ListUsersAsync(CancellationToken cancellationToken) =>
         (await SendAsync("UserList", options => client.UserListAsync(new(), options), cancellationToken)).Users;
 
-    private async Task<ImmutableArray<string>> RolesOfAsync(string user, CancellationToken cancellationToken) =>
+    private async Task<ImmutableArray<string>> ListUserRolesAsync(string user, CancellationToken cancellationToken) =>
         [
             .. (await SendAsync("UserGet", options => client.UserGetAsync(new() { Name = user }, options), cancellationToken)).Roles.Order(
                 StringComparer.Ordinal
             ),
         ];
 
-    private async Task<EtcdRole> RoleAsync(string name, CancellationToken cancellationToken) =>
+    private async Task<EtcdRole> GetRoleAsync(string name, CancellationToken cancellationToken) =>
         EtcdRole.Create(
             name,
             (await SendAsync("RoleGet", options => client.RoleGetAsync(new() { Role = name }, options), cancellationToken)).Perm.Select(
@@ -221,7 +228,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     private async Task AddRoleAsync(string name, CancellationToken cancellationToken)
     {
-        if (!(await RolesAsync(cancellationToken)).Contains(name))
+        if (!(await ListRolesAsync(cancellationToken)).Contains(name))
         {
             await SendAsync("RoleAdd", options => client.RoleAddAsync(new() { Name = name }, options), cancellationToken);
         }
@@ -229,7 +236,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
     private async Task AddUserAsync(string name, string? password, CancellationToken cancellationToken)
     {
-        var added = new AuthUserAddRequest
+        var request = new AuthUserAddRequest
         {
             Name = name,
             Password = password ?? "",
@@ -237,7 +244,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         };
         await SendAsync(
             "UserAdd",
-            options => client.UserAddAsync(added, options),
+            options => client.UserAddAsync(request, options),
             cancellationToken,
             password is null ? null : HashDeadline
         );
@@ -254,6 +261,6 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         string call,
         Func<CallOptions, AsyncUnaryCall<T>> send,
         CancellationToken cancellationToken,
-        TimeSpan? within = null
-    ) => member.CallAsync(call, token => send(new CallOptions(cancellationToken: token)), cancellationToken, within);
+        TimeSpan? timeout = null
+    ) => member.CallAsync(call, token => send(new CallOptions(cancellationToken: token)), cancellationToken, timeout);
 }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 public interface IEtcdEndpoint : IDisposable
 {
     /// <summary>Returns the member's status. <see cref="EndpointStatus.LinearizableRead"/> is always false in the result.</summary>
-    Task<EndpointStatus> StatusAsync(CancellationToken cancellationToken);
+    Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken);
 
     /// <summary>Performs a linearizable read, which fails if the member cannot reach a quorum.</summary>
     Task ReadLinearizablyAsync(CancellationToken cancellationToken);
@@ -17,15 +17,15 @@ public interface IEtcdEndpoint : IDisposable
     /// <summary>
     /// Returns the current etcd member list, which includes every membership change that etcd acknowledged before this call.
     /// </summary>
-    Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken);
+    Task<MembershipLive> GetMembershipAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns this member's local copy of the etcd member list. The call does not require a quorum, so the copy may be stale.
     /// </summary>
-    Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken);
+    Task<MembershipLive> GetLocalMembershipAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the hash of the member's key-value store.</summary>
-    Task<DataHash> HashAsync(CancellationToken cancellationToken);
+    Task<DataHash> GetHashAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns whether the member stores old revisions that compaction would discard.</summary>
     Task<bool> HasHistoryAsync(CancellationToken cancellationToken);
@@ -34,7 +34,7 @@ public interface IEtcdEndpoint : IDisposable
     /// Describes the key prefixes that contain the most keys, as in <c>70% match /registry/events/*</c>. Returns null if the prefixes
     /// cannot be determined.
     /// </summary>
-    Task<string?> MostKeysAsync(CancellationToken cancellationToken);
+    Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken);
 
     /// <summary>Discards all old revisions and waits until their space can be reused.</summary>
     Task CompactAsync(CancellationToken cancellationToken);
@@ -52,7 +52,7 @@ public interface IEtcdEndpoint : IDisposable
     /// Enables a downgrade to the previous minor release, so that every member converts its data for that release. New members cannot join
     /// until the downgrade is complete or canceled. Requires etcd 3.6 or later.
     /// </summary>
-    Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken);
+    Task EnableDowngradeAsync(EtcdVersion target, CancellationToken cancellationToken);
 
     /// <summary>Cancels a downgrade. Has no effect if no downgrade is in progress.</summary>
     Task CancelDowngradeAsync(CancellationToken cancellationToken);
@@ -61,7 +61,7 @@ public interface IEtcdEndpoint : IDisposable
     Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken);
 
     /// <summary>Changes the peer URL at which the other members reach a member.</summary>
-    Task UpdateAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken);
+    Task UpdatePeerUrlAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken);
 
     Task PromoteAsync(ulong memberId, CancellationToken cancellationToken);
 

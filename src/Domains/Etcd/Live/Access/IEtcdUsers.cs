@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 public interface IEtcdUsers
 {
     /// <summary>Reads the users and roles. Call this method only if <see cref="AuthStatusSupport.IsSafe"/> returns true.</summary>
-    /// <param name="known">The result of the previous call. This result is reused if the authentication state has not changed.</param>
-    Task<AuthLive> ReadAsync(AuthLive? known, CancellationToken cancellationToken);
+    /// <param name="previous">The result of the previous call. This result is reused if the authentication state has not changed.</param>
+    Task<AuthLive> ReadAsync(AuthLive? previous, CancellationToken cancellationToken);
 
     /// <summary>Reads the users and roles with requests that etcd 3.4 also knows. The result has no revision.</summary>
     Task<AuthLive> ReadWithoutStatusAsync(CancellationToken cancellationToken);

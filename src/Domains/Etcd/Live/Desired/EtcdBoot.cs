@@ -8,18 +8,19 @@ public static class EtcdBoot
     public const string TokenKey = "ETCD_INITIAL_CLUSTER_TOKEN";
 
     /// <summary>Returns an <c>ETCD_INITIAL_CLUSTER</c> value that lists only the specified member.</summary>
-    public static string Alone(EtcdNames names, int index, bool encrypted = false) =>
-        $"{names.Member(index)}={names.PeerUrl(index, encrypted)}";
+    public static string FormatSingleMember(EtcdNames names, int index, bool encrypted = false) =>
+        $"{names.GetMemberName(index)}={names.GetPeerUrl(index, encrypted)}";
 
     public static BootLive Read(EtcdNames names, int index, IDictionary<string, string>? data)
     {
-        var initialCluster = Value(InitialClusterKey);
-        var isAlone = initialCluster == Alone(names, index) || initialCluster == Alone(names, index, encrypted: true);
-        return new(Value(StateKey) == "existing" && isAlone, initialCluster)
+        var initialCluster = GetValue(InitialClusterKey);
+        var isAlone =
+            initialCluster == FormatSingleMember(names, index) || initialCluster == FormatSingleMember(names, index, encrypted: true);
+        return new(GetValue(StateKey) == "existing" && isAlone, initialCluster)
         {
-            Token = Value(TokenKey) is { Length: > 0 } token ? token : null,
+            Token = GetValue(TokenKey) is { Length: > 0 } token ? token : null,
         };
 
-        string Value(string key) => data is not null && data.TryGetValue(key, out var value) ? value : "";
+        string GetValue(string key) => data is not null && data.TryGetValue(key, out var value) ? value : "";
     }
 }

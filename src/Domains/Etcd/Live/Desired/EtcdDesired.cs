@@ -20,7 +20,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     : IDesired
 {
     /// <summary>The maximum number of earlier manifest versions to keep.</summary>
-    private const int Remembered = 8;
+    private const int MaxEarlierVersions = 8;
 
     /// <inheritdoc/>
     public string Commit => Source.Commit;
@@ -63,7 +63,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         return new(cluster, owner, repository, accepted with { Spec = spec }, newIncarnation)
         {
             IsFromGit = false,
-            Tombstone = record is { Deleted.BeginsAnew: false } or { Import.IsGivenBack: true } ? record.Incarnation : null,
+            Tombstone = record is { Deleted.IsRecreated: false } or { Import.IsCanceled: true } ? record.Incarnation : null,
             Approvals = record.Successor is { Approval: var approval } ? [approval] : [],
         };
     }
@@ -77,7 +77,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public string? WrittenFor { get; init; }
 
     /// <summary>Returns a copy whose <c>Earlier</c> list includes the manifest versions from the previous desired state.</summary>
-    public EtcdDesired After(EtcdDesired? before) =>
+    public EtcdDesired WithHistory(EtcdDesired? before) =>
         before is not { IsFromGit: true }
             ? this
             : this with
@@ -88,13 +88,13 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
                         .Earlier.Prepend(before.Source)
                         .Where(earlier => earlier.BlobId != Source.BlobId)
                         .DistinctBy(earlier => earlier.BlobId)
-                        .Take(Remembered),
+                        .Take(MaxEarlierVersions),
                 ],
             };
 
     /// <summary>Returns the spec with the specified Git blob ID, or null if this operator process has not read that blob.</summary>
-    public EtcdSpec? SpecOf(string blobId) =>
-        !IsFromGit || blobId.Length == 0 ? null : Earlier.Prepend(Source).FirstOrDefault(read => read.BlobId == blobId)?.Spec;
+    public EtcdSpec? FindSpec(string blobId) =>
+        !IsFromGit || blobId.Length == 0 ? null : Earlier.Prepend(Source).FirstOrDefault(source => source.BlobId == blobId)?.Spec;
 
     public EtcdSpec Spec => Source.Spec;
 
@@ -127,10 +127,10 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// Returns the target for the manifest that the operator last accepted. A newer commit takes effect only after the operator accepts
     /// that commit in a separate step.
     /// </summary>
-    public EtcdTarget InForce(EtcdLive live) => Under(live.Record?.Accepted ?? Source, live);
+    public EtcdTarget GetEffectiveTarget(EtcdLive live) => CreateTarget(live.Record?.Accepted ?? Source, live);
 
     /// <summary>Returns the target that would apply if the operator had accepted the given manifest.</summary>
-    public EtcdTarget Under(AcceptedSpec source, EtcdLive live) =>
+    public EtcdTarget CreateTarget(AcceptedSpec source, EtcdLive live) =>
         new(Cluster, Owner, Repository, source)
         {
             Transport = EtcdTransport.Choose(source.Spec, live),
@@ -138,12 +138,12 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             HasForeignPeers = live.Record?.Import is { } import && RequestsImport(import),
             OperatorNamespace = OperatorNamespace ?? live.NetworkPolicy?.OperatorNamespace,
             KeepsChanges = KeepsChanges(source.Spec, live),
-            PreviousSpec = live.Record?.Waiting is { } waiting ? Ran(waiting) : source.Spec,
+            PreviousSpec = live.Record?.Waiting is { } waiting ? GetPreviousSpec(waiting) : source.Spec,
         };
 
-    private EtcdSpec Ran(WaitingMembers waiting) =>
+    private EtcdSpec GetPreviousSpec(WaitingMembers waiting) =>
         // A user who can edit ConfigMaps could change the cluster record to inject an image or flags that no policy has checked.
-        SpecOf(waiting.Run.BlobId) ?? waiting.Run.Spec;
+        FindSpec(waiting.Previous.BlobId) ?? waiting.Previous.Spec;
 
     /// <summary>The repository's default drift mode, which applies to manifests that do not set a mode.</summary>
     public DriftMode RepositoryMode { get; init; } = DriftMode.Correct;
@@ -189,5 +189,5 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public bool KeepsChanges(EtcdLive live) => KeepsChanges(Spec, live);
 
     private bool KeepsChanges(EtcdSpec spec, EtcdLive live) =>
-        (spec.Mode ?? RepositoryMode) == DriftMode.Report && live.Record is { ClusterId: not null, Unreached: false };
+        (spec.Mode ?? RepositoryMode) == DriftMode.Report && live.Record is { ClusterId: not null, IsPartlyApplied: false };
 }

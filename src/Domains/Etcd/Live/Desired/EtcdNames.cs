@@ -33,8 +33,8 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// </summary>
     public const string TrustHistoryAnnotation = "gitops-operator.dev/trust-history";
 
-    private const string Plain = "http://";
-    private const string Encrypted = "https://";
+    private const string HttpPrefix = "http://";
+    private const string HttpsPrefix = "https://";
     private const string PeerSuffix = "-peers";
     private const string SnapshotsSuffix = "-snapshots";
 
@@ -72,27 +72,27 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// Returns the cluster that a snapshot PVC belongs to, based on the PVC's name. Returns null if the name does not match the naming
     /// scheme.
     /// </summary>
-    public static ClusterKey? ClusterOfSnapshotClaim(string @namespace, string claim) =>
+    public static ClusterKey? ParseSnapshotClaim(string @namespace, string claim) =>
         claim.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claim.Length > SnapshotsSuffix.Length
             ? new("etcd", @namespace, claim[..^SnapshotsSuffix.Length])
             : null;
 
     /// <summary>Returns the member's name in etcd, which is also the name of its StatefulSet.</summary>
-    public string Member(int index) => string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}-{index}");
+    public string GetMemberName(int index) => string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}-{index}");
 
-    public string Pod(int index) => $"{Member(index)}-0";
+    public string GetPodName(int index) => $"{GetMemberName(index)}-0";
 
     /// <summary>Parses the index from a member name. Returns null if the name cannot belong to a member of this cluster.</summary>
-    public int? IndexOfMember(string name) =>
+    public int? ParseMemberIndex(string name) =>
         int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-        && Member(index) == name
+        && GetMemberName(index) == name
             ? index
             : null;
 
     /// <summary>
     /// Returns the name of the member's PVC. The StatefulSet controller derives this name from the <c>data</c> volume claim template.
     /// </summary>
-    public string Claim(int index) => $"data-{Member(index)}-0";
+    public string GetClaimName(int index) => $"data-{GetMemberName(index)}-0";
 
     /// <summary>
     /// Returns true if a PVC could be the data volume of an etcd member or the snapshot PVC of a cluster. Many unrelated PVCs have such
@@ -105,7 +105,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>
     /// Returns the name of the member's boot ConfigMap, which sets the <c>ETCD_INITIAL_CLUSTER*</c> environment variables.
     /// </summary>
-    public string Boot(int index) => $"{Member(index)}-boot";
+    public string GetBootName(int index) => $"{GetMemberName(index)}-boot";
 
     /// <summary>The Secret that contains the certificates and private key of the cluster's CA.</summary>
     public string Authority => Cluster.Name + EtcdSecretSuffixes.Authority;
@@ -114,11 +114,10 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     public string ClientCertificate => Cluster.Name + EtcdSecretSuffixes.Client;
 
     /// <summary>Returns the name of the Secret that contains an etcd user's client certificate.</summary>
-    public string UserCertificate(string user) => user == EtcdAuth.Client ? ClientCertificate : $"{UserPrefix}{user}";
+    public string GetUserSecretName(string user) => user == EtcdAuth.Client ? ClientCertificate : $"{UserPrefix}{user}";
 
     /// <summary>Parses the user name from the name of a user's Secret. Returns null for any other name.</summary>
-    public string? UserOfCertificate(string name) =>
-        name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : null;
+    public string? ParseSecretUser(string name) => name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : null;
 
     private string UserPrefix => Cluster.Name + EtcdSecretSuffixes.User;
 
@@ -126,33 +125,33 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     public string OperatorCertificate => Cluster.Name + EtcdSecretSuffixes.Operator;
 
     /// <summary>Returns the name of the Secret that contains a member's server and peer certificate.</summary>
-    public string MemberCertificate(int index) =>
+    public string GetMemberSecretName(int index) =>
         string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}{EtcdSecretSuffixes.Member}{index}");
 
     /// <summary>Parses the index from the name of a member's Secret. Returns null for any other name.</summary>
-    public int? IndexOfCertificate(string name) =>
+    public int? ParseSecretIndex(string name) =>
         int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-        && MemberCertificate(index) == name
+        && GetMemberSecretName(index) == name
             ? index
             : null;
 
-    public string PodHost(int index) => $"{Pod(index)}.{PeerService}.{Cluster.Namespace}.svc";
+    public string GetPodHost(int index) => $"{GetPodName(index)}.{PeerService}.{Cluster.Namespace}.svc";
 
-    public static bool IsEncrypted(string url) => url.StartsWith(Encrypted, StringComparison.Ordinal);
+    public static bool IsEncrypted(string url) => url.StartsWith(HttpsPrefix, StringComparison.Ordinal);
 
     /// <param name="encrypted">True if the URL uses TLS. TLS and plain text use the same port.</param>
-    public string PeerUrl(int index, bool encrypted = false) => Url(index, PeerPort, encrypted);
+    public string GetPeerUrl(int index, bool encrypted = false) => FormatUrl(index, PeerPort, encrypted);
 
-    /// <inheritdoc cref="PeerUrl"/>
-    public string ClientUrl(int index, bool encrypted = false) => Url(index, ClientPort, encrypted);
+    /// <inheritdoc cref="GetPeerUrl"/>
+    public string GetClientUrl(int index, bool encrypted = false) => FormatUrl(index, ClientPort, encrypted);
 
-    public string MetricsUrl(int index) => string.Create(CultureInfo.InvariantCulture, $"http://{PodHost(index)}:{MetricsPort}");
+    public string GetMetricsUrl(int index) => string.Create(CultureInfo.InvariantCulture, $"http://{GetPodHost(index)}:{MetricsPort}");
 
     /// <summary>Parses the member index from a peer URL. Returns null if the URL does not match this cluster's naming scheme.</summary>
-    public int? IndexOfPeerUrl(string peerUrl)
+    public int? ParsePeerIndex(string peerUrl)
     {
-        var encrypted = peerUrl.StartsWith(Encrypted, StringComparison.Ordinal);
-        var prefix = $"{(encrypted ? Encrypted : Plain)}{Cluster.Name}-";
+        var encrypted = peerUrl.StartsWith(HttpsPrefix, StringComparison.Ordinal);
+        var prefix = $"{(encrypted ? HttpsPrefix : HttpPrefix)}{Cluster.Name}-";
         if (!peerUrl.StartsWith(prefix, StringComparison.Ordinal))
         {
             return null;
@@ -163,21 +162,21 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
         return
             end > 0
             && int.TryParse(rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            && PeerUrl(index, encrypted) == peerUrl
+            && GetPeerUrl(index, encrypted) == peerUrl
             ? index
             : null;
     }
 
     /// <summary>Returns the cluster to which a peer URL belongs, or null if the URL does not match the operator's naming scheme.</summary>
-    public static ClusterKey? ClusterOfPeerUrl(string peerUrl) =>
+    public static ClusterKey? ParsePeerCluster(string peerUrl) =>
         Uri.TryCreate(peerUrl, UriKind.Absolute, out var url)
         && url.Host.Split('.') is [_, var service, var @namespace, "svc"]
         && service.EndsWith(PeerSuffix, StringComparison.Ordinal)
         && new ClusterKey("etcd", @namespace, service[..^PeerSuffix.Length]) is var cluster
-        && new EtcdNames(cluster).IndexOfPeerUrl(peerUrl) is not null
+        && new EtcdNames(cluster).ParsePeerIndex(peerUrl) is not null
             ? cluster
             : null;
 
-    private string Url(int index, int port, bool encrypted) =>
-        string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? Encrypted : Plain)}{PodHost(index)}:{port}");
+    private string FormatUrl(int index, int port, bool encrypted) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? HttpsPrefix : HttpPrefix)}{GetPodHost(index)}:{port}");
 }

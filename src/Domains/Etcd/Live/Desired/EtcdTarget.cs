@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// Everything from which Kubernetes objects are rendered: one manifest, adapted to the cluster's current state.
-/// <see cref="EtcdDesired.InForce"/> returns the target for the whole cluster. During a rollout, each member can have its own target.
+/// <see cref="EtcdDesired.GetEffectiveTarget"/> returns the target for the whole cluster. During a rollout, each member can have its own target.
 /// </summary>
 public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Repository, AcceptedSpec Source)
 {
@@ -41,10 +41,10 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     public bool KeepsChanges { get; init; }
 
     /// <summary>The database size in bytes at which members reject writes.</summary>
-    public long Quota => QuotaOf(Spec);
+    public long Quota => ComputeQuota(Spec);
 
     /// <summary>Returns the quota that this cluster would have with the given spec.</summary>
-    public long QuotaOf(EtcdSpec spec) => EtcdVolumeSizing.QuotaOf(spec, Defaults.FitsQuota);
+    public long ComputeQuota(EtcdSpec spec) => EtcdVolumeSizing.GetQuota(spec, Defaults.FitsQuota);
 
     /// <summary>Compares by value. <c>Equals</c> compares the collections in <see cref="Transport"/> by reference.</summary>
     public bool HasSameValues(EtcdTarget other) =>
@@ -67,24 +67,25 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     /// Returns a copy that uses the storage settings of an existing StatefulSet, because those settings are immutable. Changing the storage
     /// class or shrinking the volume requires a replacement member.
     /// </summary>
-    public EtcdTarget WithVolumesOf(StatefulSetLive set) => WithStorage(set.Storage);
+    public EtcdTarget WithStorageFrom(StatefulSetLive set) => WithStorage(set.Storage);
 
     public EtcdTarget WithStorage(EtcdStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
     /// <summary>Returns the target that applies after the member's peer URL has switched between plain text and TLS.</summary>
-    public EtcdTarget Moved(int index) => Transport.Moving.Contains(index) ? this with { Transport = Transport.Moved(index) } : this;
+    public EtcdTarget WithSwitchedPeerUrl(int index) =>
+        Transport.Moving.Contains(index) ? this with { Transport = Transport.WithSwitchedPeerUrl(index) } : this;
 
     /// <summary>Returns a copy that uses the trust bundle from a member's StatefulSet.</summary>
-    public EtcdTarget Trusting(V1StatefulSet made)
+    public EtcdTarget WithTrustFrom(V1StatefulSet statefulSet)
     {
-        var template = made.Spec.Template.Metadata;
+        var template = statefulSet.Spec.Template.Metadata;
         return this with
         {
             Transport = Transport with
             {
-                Trust = EtcdObjects.Annotation(template, EtcdNames.TrustAnnotation),
-                TrustedKeys = TrustSet.Parse(EtcdObjects.Annotation(template, EtcdNames.TrustedKeysAnnotation)),
+                Trust = EtcdObjects.GetAnnotation(template, EtcdNames.TrustAnnotation),
+                TrustedKeys = TrustSet.Parse(EtcdObjects.GetAnnotation(template, EtcdNames.TrustedKeysAnnotation)),
             },
         };
     }

@@ -21,7 +21,7 @@ public sealed record EtcdTransport
 
     /// <summary>The digest of <see cref="Trust"/>, or null if there are no certificates.</summary>
     [JsonIgnore]
-    public string? TrustDigest => DigestOf(Trust);
+    public string? TrustDigest => ComputeDigest(Trust);
 
     /// <summary>The key IDs of the trusted CAs.</summary>
     public TrustSet? TrustedKeys { get; init; }
@@ -42,14 +42,14 @@ public sealed record EtcdTransport
     /// <summary>Whether the peer URLs of new members use TLS.</summary>
     public bool NewAreEncrypted { get; init; }
 
-    internal static string? DigestOf(string? trust) => trust is { Length: > 0 } ? ContentDigest.Compute([trust]) : null;
+    internal static string? ComputeDigest(string? trust) => trust is { Length: > 0 } ? ContentDigest.Compute([trust]) : null;
 
     public bool IsEncrypted(int index) => Addresses.GetValueOrDefault(index, NewAreEncrypted);
 
     /// <summary>
     /// Returns a copy in which the specified member's peer URL has completed its pending switch between plain text and TLS.
     /// </summary>
-    public EtcdTransport Moved(int index) =>
+    public EtcdTransport WithSwitchedPeerUrl(int index) =>
         Moving.Contains(index)
             ? this with
             {
@@ -64,12 +64,12 @@ public sealed record EtcdTransport
     /// </summary>
     public static EtcdTransport Choose(EtcdSpec spec, EtcdLive live)
     {
-        var peers = spec.Tls?.Peers ?? TlsMode.Disabled;
-        var clients = spec.Tls?.Clients ?? TlsMode.Disabled;
+        var peerMode = spec.Tls?.Peers ?? TlsMode.Disabled;
+        var clientMode = spec.Tls?.Clients ?? TlsMode.Disabled;
         var members = live.Members.Where(member => live.Membership is null || member.Entry is not null).ToArray();
-        var addresses = KnownAddresses(live, members);
+        var addresses = GetEncryptionByMember(live, members);
         var anyEncrypted = addresses.ContainsValue(true);
-        if (peers == TlsMode.Disabled && clients == TlsMode.Disabled && !anyEncrypted)
+        if (peerMode == TlsMode.Disabled && clientMode == TlsMode.Disabled && !anyEncrypted)
         {
             return Plain;
         }
@@ -77,19 +77,19 @@ public sealed record EtcdTransport
         // Changing a peer URL updates the etcd member list, which requires a quorum.
         var canMove = live.Membership is not null;
         // A member without certificates cannot connect to a peer that uses TLS.
-        var all = peers == TlsMode.Required && members.All(RunsWithCertificates);
+        var canEncryptAll = peerMode == TlsMode.Required && members.All(RunsWithCertificates);
         return new()
         {
             Trust = live.Certificates?.Authority?.Bundle ?? "",
             TrustedKeys = live.Certificates?.Authority?.Trusted ?? TrustSet.Empty,
-            HasPeerCertificates = peers != TlsMode.Disabled || anyEncrypted,
-            Clients = clients,
+            HasPeerCertificates = peerMode != TlsMode.Disabled || anyEncrypted,
+            Clients = clientMode,
             Addresses = addresses,
-            NewAreEncrypted = all,
+            NewAreEncrypted = canEncryptAll,
             Moving =
             [
                 .. addresses
-                    .Where(address => canMove && (peers == TlsMode.Required ? all && !address.Value : address.Value))
+                    .Where(address => canMove && (peerMode == TlsMode.Required ? canEncryptAll && !address.Value : address.Value))
                     .Select(address => address.Key),
             ],
         };
@@ -102,15 +102,15 @@ public sealed record EtcdTransport
     /// Returns the members whose peer URLs use TLS. The operator stores the result in the cluster record. Returns null if the cluster does
     /// not use TLS at all.
     /// </summary>
-    public static MemberIndexes? Note(EtcdLive live)
+    public static MemberIndexes? ListEncryptedMembers(EtcdLive live)
     {
-        var addresses = KnownAddresses(live, live.Members);
+        var addresses = GetEncryptionByMember(live, live.Members);
         return live.Record?.Accepted?.Spec.Tls is null && !addresses.ContainsValue(true)
             ? null
             : new([.. addresses.Where(address => address.Value).Select(address => address.Key).Order()]);
     }
 
-    private static ImmutableDictionary<int, bool> KnownAddresses(EtcdLive live, IEnumerable<MemberLive> members) =>
+    private static ImmutableDictionary<int, bool> GetEncryptionByMember(EtcdLive live, IEnumerable<MemberLive> members) =>
         members
             .Select(member => (member.Index, IsEncrypted: IsAddressEncrypted(live, member)))
             .Where(address => address.IsEncrypted is not null)
@@ -124,14 +124,19 @@ public sealed record EtcdTransport
     private static bool? IsAddressEncrypted(EtcdLive live, MemberLive member)
     {
         var names = new EtcdNames(live.Cluster);
-        var encrypted = names.PeerUrl(member.Index, encrypted: true);
-        if ((member.Entry ?? live.ListOfOne?.Entries.FirstOrDefault(one => names.IndexOfPeerUrl(one.PeerUrl) == member.Index)) is { } entry)
+        var tlsUrl = names.GetPeerUrl(member.Index, encrypted: true);
+        if (
+            (
+                member.Entry ?? live.ListOfOne?.Entries.FirstOrDefault(candidate => names.ParsePeerIndex(candidate.PeerUrl) == member.Index)
+            ) is
+            { } entry
+        )
         {
-            return EtcdNames.IsEncrypted(entry.PeerUrl) && entry.PeerUrl == encrypted;
+            return EtcdNames.IsEncrypted(entry.PeerUrl) && entry.PeerUrl == tlsUrl;
         }
 
         return member.Boot is { } boot
-            ? boot.InitialCluster.Contains(encrypted, StringComparison.Ordinal)
+            ? boot.InitialCluster.Contains(tlsUrl, StringComparison.Ordinal)
             : live.Record?.Encrypted?.Indexes.Contains(member.Index);
     }
 }

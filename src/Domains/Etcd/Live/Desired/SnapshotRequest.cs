@@ -45,9 +45,9 @@ public static partial class SnapshotRequest
     /// Returns the requested snapshot file name, or null if the name is missing or invalid. The name is validated because it becomes part
     /// of a path.
     /// </summary>
-    internal static string? Read(V1ConfigMap? request) =>
-        request?.Data is { } data && data.TryGetValue(FileKey, out var file) && FileName().IsMatch(file) ? file : null;
+    internal static string? ReadFileName(V1ConfigMap? request) =>
+        request?.Data is { } data && data.TryGetValue(FileKey, out var file) && FileNameRegex().IsMatch(file) ? file : null;
 
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]{0,60})\.db\z", RegexOptions.CultureInvariant)]
-    private static partial Regex FileName();
+    private static partial Regex FileNameRegex();
 }

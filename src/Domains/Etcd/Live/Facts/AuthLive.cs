@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="IsOn">Whether authentication is enabled.</param>
 /// <param name="Granted">
 /// The users and roles, excluding root. A user's <see cref="EtcdUser.Password"/> is null unless the operator has set a password. It is
-/// <see cref="EtcdPassword.Other"/> if that password differs from the accepted manifest.
+/// <see cref="EtcdPassword.Unverified"/> if that password differs from the accepted manifest.
 /// </param>
 public sealed record AuthLive(ulong Revision, bool IsOn, EtcdAuth Granted)
 {
@@ -16,25 +16,25 @@ public sealed record AuthLive(ulong Revision, bool IsOn, EtcdAuth Granted)
     public static readonly AuthLive Untouched = new(1, IsOn: false, new([], []));
 
     /// <summary>The passwords in the accepted manifest that cannot be read from their Secrets or compared with etcd.</summary>
-    public ImmutableArray<PasswordFault> PasswordFaults { get; init; } = [];
+    public ImmutableArray<PasswordError> PasswordFaults { get; init; } = [];
 
     public EtcdUser? FindUser(string name) => Granted.Users.FirstOrDefault(user => user.Name == name);
 
     /// <summary>Returns the error that affects the password of a user from the manifest, or null if no error is known.</summary>
-    public PasswordFault? FindPasswordFault(EtcdUser user) => PasswordFaults.FirstOrDefault(fault => fault.Source == user.Password);
+    public PasswordError? FindPasswordError(EtcdUser user) => PasswordFaults.FirstOrDefault(error => error.Source == user.Password);
 
     /// <summary>
     /// Returns the manifest's users as far as they can be applied now. If a user's Secret is unusable, the user's roles are still updated,
     /// but a new user is not created.
     /// </summary>
-    public IEnumerable<EtcdUser> ListApplicableUsers(EtcdAuth wanted) =>
-        from user in wanted.Users
-        let isUsable = FindPasswordFault(user) is null
-        let has = FindUser(user.Name)
-        where isUsable || has is not null
-        select isUsable ? user : user with { Password = has!.Password };
+    public IEnumerable<EtcdUser> ListApplicableUsers(EtcdAuth desired) =>
+        from user in desired.Users
+        let isUsable = FindPasswordError(user) is null
+        let liveUser = FindUser(user.Name)
+        where isUsable || liveUser is not null
+        select isUsable ? user : user with { Password = liveUser!.Password };
 }
 
 /// <param name="Reason">The cause of the error, as a sentence without a period.</param>
 /// <param name="IsLoginError">True if the Secret is valid, but etcd neither accepted nor rejected a login with the password.</param>
-public sealed record PasswordFault(EtcdPassword Source, string Reason, bool IsLoginError = false);
+public sealed record PasswordError(EtcdPassword Source, string Reason, bool IsLoginError = false);

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 internal static class AuthStatusSupport
 {
-    private static readonly EtcdVersion First = new(3, 5, 0);
+    private static readonly EtcdVersion MinVersion = new(3, 5, 0);
 
     /// <summary>
     /// Returns true if all members, including learners, are known to run etcd 3.5 or later. The image of an unresponsive member is no
@@ -20,30 +20,31 @@ internal static class AuthStatusSupport
         !HasOldMember(live)
         && (
             live.Record is { HasAuth: true, Intent: not EtcdIntent.Update { From: { Major: 3, Minor: 4 } } }
-            || ReportedVersions(live).All(version => version is not null)
+            || ListReportedVersions(live).All(version => version is not null)
         );
 
     /// <summary>Returns true if a member reports etcd 3.4, or if an unresponsive member has an image of that release.</summary>
     public static bool HasOldMember(EtcdLive live) =>
-        ReportedVersions(live).Concat(ImageVersions(live)).Any(version => version is { } known && known < First);
+        ListReportedVersions(live).Concat(ListImageVersions(live)).Any(version => version is { } knownVersion && knownVersion < MinVersion);
 
     /// <summary>Returns true if a member reports etcd 3.5 or later.</summary>
-    public static bool HasNewMember(EtcdLive live) => ReportedVersions(live).Any(version => version is { } known && known >= First);
+    public static bool HasNewMember(EtcdLive live) =>
+        ListReportedVersions(live).Any(version => version is { } knownVersion && knownVersion >= MinVersion);
 
     /// <summary>Returns the version of each entry in the etcd member list, or null for a member that reports no version.</summary>
-    private static IEnumerable<EtcdVersion?> ReportedVersions(EtcdLive live) =>
+    private static IEnumerable<EtcdVersion?> ListReportedVersions(EtcdLive live) =>
         live
             .Members.Where(member => member.Entry is not null)
-            .Select(MemberHealth.VersionOf)
-            .Concat(live.ForeignVoters.Select(member => Parse(member.Status?.Version)))
+            .Select(MemberHealth.GetVersion)
+            .Concat(live.ForeignVoters.Select(member => ParseVersion(member.Status?.Version)))
             .Concat(live.UnknownEntries.Select(_ => (EtcdVersion?)null));
 
-    private static IEnumerable<EtcdVersion?> ImageVersions(EtcdLive live) =>
+    private static IEnumerable<EtcdVersion?> ListImageVersions(EtcdLive live) =>
         live
-            .Members.Where(member => member.Entry is not null && MemberHealth.VersionOf(member) is null)
+            .Members.Where(member => member.Entry is not null && MemberHealth.GetVersion(member) is null)
             .SelectMany(member => new[] { member.Pod?.Image, member.StatefulSet?.Image })
             .OfType<string>()
-            .Select(EtcdImage.VersionOf);
+            .Select(EtcdImage.ParseImageVersion);
 
-    private static EtcdVersion? Parse(string? text) => EtcdVersion.TryParse(text, out var version) ? version : null;
+    private static EtcdVersion? ParseVersion(string? text) => EtcdVersion.TryParse(text, out var version) ? version : null;
 }

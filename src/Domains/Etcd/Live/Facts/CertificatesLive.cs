@@ -34,7 +34,7 @@ public sealed record CertificatesLive
 
     /// <summary>All client certificates, which belong to etcd users, applications and the operator.</summary>
     [JsonIgnore]
-    public IEnumerable<CertificateLive> Others => Users.Values.Append(Clients).Append(Operator).OfType<CertificateLive>();
+    public IEnumerable<CertificateLive> ClientCertificates => Users.Values.Append(Clients).Append(Operator).OfType<CertificateLive>();
 
     /// <summary>The operator's client certificate.</summary>
     public CertificateLive? Operator { get; init; }
@@ -43,13 +43,15 @@ public sealed record CertificatesLive
     /// The externally provided certificate for members. Null if the operator issues the certificates, or if the provided certificate is
     /// unusable.
     /// </summary>
-    public CertificateLive? GivenToMembers { get; init; }
+    [JsonPropertyName("GivenToMembers")]
+    public CertificateLive? ProvidedForMembers { get; init; }
 
     /// <summary>
     /// The externally provided client certificate for the operator. Null if the operator issues the certificates, or if the provided
-    /// certificate is unusable. See also <see cref="GivenToMembers"/>.
+    /// certificate is unusable. See also <see cref="ProvidedForMembers"/>.
     /// </summary>
-    public CertificateLive? GivenToOperator { get; init; }
+    [JsonPropertyName("GivenToOperator")]
+    public CertificateLive? ProvidedForOperator { get; init; }
 
     /// <summary>
     /// The previous CA that signs the members' certificates until its overlap period has ended. etcd's Go client loads its CA file only
@@ -57,11 +59,11 @@ public sealed record CertificatesLive
     /// </summary>
     [JsonIgnore]
     public string? OverlapSigner =>
-        Authority is { Fault: null, MustLeaveFormer: false, Former: { } former } authority
-        && authority.Replaced.ContainsKey(former)
-        && !authority.Leaving.Contains(former)
-        && Members.Values.All(certificate => certificate.Issuer == former || certificate.Serial.Length == 0)
-            ? former
+        Authority is { Error: null, MustLeaveFormer: false, Former: { } previousCa } authority
+        && authority.Replaced.ContainsKey(previousCa)
+        && !authority.Leaving.Contains(previousCa)
+        && Members.Values.All(certificate => certificate.Issuer == previousCa || certificate.Serial.Length == 0)
+            ? previousCa
             : null;
 }
 
@@ -74,7 +76,7 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     /// <summary>The last line of each certificate in <see cref="Bundle"/>.</summary>
     internal const string EndOfCertificate = "-----END CERTIFICATE-----\n";
 
-    /// <summary>The value of <see cref="Fault"/> while the cluster migrates from TLS to plain text.</summary>
+    /// <summary>The value of <see cref="Error"/> while the cluster migrates from TLS to plain text.</summary>
     internal const string NotNamed = "the manifest in Git no longer specifies a CA";
 
     /// <summary>
@@ -100,7 +102,8 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     /// The reason why the CA cannot sign certificates, or null if the CA can sign. Members keep their current certificates until the error
     /// is fixed.
     /// </summary>
-    public string? Fault { get; init; }
+    [JsonPropertyName("Fault")]
+    public string? Error { get; init; }
 
     public DateTimeOffset Expires { get; init; }
 
@@ -135,14 +138,14 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     internal AuthorityLive Without(IReadOnlyCollection<string> keys)
     {
         var certificates = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
-        var left = Trusted.Keys.Zip(certificates).Where(one => !keys.Contains(one.First)).ToArray();
+        var remaining = Trusted.Keys.Zip(certificates).Where(entry => !keys.Contains(entry.First)).ToArray();
         return this with
         {
-            Trusted = new([.. left.Select(one => one.First)]),
-            Bundle = string.Concat(left.Select(one => one.Second + EndOfCertificate)),
+            Trusted = new([.. remaining.Select(entry => entry.First)]),
+            Bundle = string.Concat(remaining.Select(entry => entry.Second + EndOfCertificate)),
             Leaving = TrustSet.Empty,
             Replaced = Replaced.RemoveRange(keys),
-            Former = Former is { } former && keys.Contains(former) ? null : Former,
+            Former = Former is { } previousCa && keys.Contains(previousCa) ? null : Former,
         };
     }
 }
@@ -179,5 +182,6 @@ public sealed record CertificateLive(string Serial, string Issuer, string Names,
     /// True if the certificate is in use. A member's certificate is in use once the member presents it in a TLS handshake. Other
     /// certificates are assumed to be in use once kubelets have had time to update the mounted Secret.
     /// </summary>
-    public bool IsTakenUp { get; init; }
+    [JsonPropertyName("IsTakenUp")]
+    public bool IsLoaded { get; init; }
 }

@@ -7,37 +7,37 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 public static class MemberHealth
 {
-    public static MemberState StateOf(MemberLive member) =>
+    public static MemberState GetState(MemberLive member) =>
         member switch
         {
             _ when !IsUnresponsive(member) => MemberState.Responding,
             _ when !IsUnresponsiveForLong(member) => MemberState.Starting,
-            _ when IsOutOfReach(member) => MemberState.Unreachable,
-            _ when NodeNotReadyReason(member) is not null => RunsNowhere(member) ? MemberState.Unscheduled : MemberState.NodeLost,
-            _ when GetNotRunningReason(member) is not null => RunsNowhere(member) ? MemberState.CannotStart : MemberState.Stopping,
-            _ => RunsNowhere(member) ? MemberState.Crashing : MemberState.Hung,
+            _ when IsReadyButUnreachable(member) => MemberState.Unreachable,
+            _ when GetNodeNotReadyReason(member) is not null => HasNoProcess(member) ? MemberState.Unscheduled : MemberState.NodeLost,
+            _ when GetNotRunningReason(member) is not null => HasNoProcess(member) ? MemberState.CannotStart : MemberState.Stopping,
+            _ => HasNoProcess(member) ? MemberState.Crashing : MemberState.Hung,
         };
 
     /// <summary>Returns true if the member has been down for a long time and certainly has no process, so a restart is safe.</summary>
     public static bool IsStopped(MemberLive member) =>
-        StateOf(member) is MemberState.Unscheduled or MemberState.CannotStart or MemberState.Crashing;
+        GetState(member) is MemberState.Unscheduled or MemberState.CannotStart or MemberState.Crashing;
 
     /// <summary>Returns true if the member has been down for a long time because of Kubernetes, and may still have its data.</summary>
     public static bool IsUnrunnable(MemberLive member) =>
-        StateOf(member) is MemberState.Unscheduled or MemberState.NodeLost or MemberState.CannotStart or MemberState.Stopping
+        GetState(member) is MemberState.Unscheduled or MemberState.NodeLost or MemberState.CannotStart or MemberState.Stopping
         && !IsWiped(member);
 
     /// <summary>Returns true if the member has been unresponsive for a long time and its pod is not ready either.</summary>
     public static bool IsDown(MemberLive member) =>
-        StateOf(member) is not (MemberState.Responding or MemberState.Starting or MemberState.Unreachable);
+        GetState(member) is not (MemberState.Responding or MemberState.Starting or MemberState.Unreachable);
 
     /// <summary>
     /// Returns the etcd version that the member reports. Returns null if the member is unresponsive or the version cannot be parsed.
     /// </summary>
-    public static EtcdVersion? VersionOf(MemberLive member) =>
-        Status(member) is { } status && EtcdVersion.TryParse(status.Version, out var version) ? version : null;
+    public static EtcdVersion? GetVersion(MemberLive member) =>
+        GetStatus(member) is { } status && EtcdVersion.TryParse(status.Version, out var version) ? version : null;
 
-    public static EndpointStatus? Status(MemberLive member) => (member.Endpoint as EndpointLive.Reachable)?.Status;
+    public static EndpointStatus? GetStatus(MemberLive member) => (member.Endpoint as EndpointLive.Reachable)?.Status;
 
     /// <summary>
     /// Returns true if the member is a voter in the etcd member list, responds with its expected ID and serves linearizable reads. A member
@@ -45,7 +45,7 @@ public static class MemberHealth
     /// </summary>
     public static bool IsHealthyVoter(MemberLive member) =>
         member is { Entry: { IsLearner: false } entry, Pod: not { Terminating: true } }
-        && Status(member) is { LinearizableRead: true, IsLearner: false } status
+        && GetStatus(member) is { LinearizableRead: true, IsLearner: false } status
         && status.MemberId == entry.Id;
 
     /// <summary>Returns whether the member responds to the operator although the kubelet reports its pod as not ready.</summary>
@@ -81,13 +81,14 @@ public static class MemberHealth
             };
 
     /// <summary>Returns whether the operator cannot reach the member although the kubelet reports its pod as ready.</summary>
-    public static bool IsOutOfReach(MemberLive member) => IsUnresponsive(member) && member.Pod is { Ready: true, Terminating: false };
+    public static bool IsReadyButUnreachable(MemberLive member) =>
+        IsUnresponsive(member) && member.Pod is { Ready: true, Terminating: false };
 
     /// <summary>
     /// Describes the node problem that prevents a member from running, such as an unscheduled pod or an unavailable node. Returns null if
     /// there is no node problem. Also returns null until the member has been unresponsive for longer than the grace period.
     /// </summary>
-    public static string? NodeNotReadyReason(MemberLive member)
+    public static string? GetNodeNotReadyReason(MemberLive member)
     {
         if (!IsUnresponsiveForLong(member))
         {
@@ -107,7 +108,7 @@ public static class MemberHealth
     /// returns null until the member has been unresponsive for longer than the grace period.
     /// </summary>
     public static string? GetNotRunningReason(MemberLive member) =>
-        NodeNotReadyReason(member)
+        GetNodeNotReadyReason(member)
         ?? (
             member switch
             {
@@ -129,7 +130,7 @@ public static class MemberHealth
     /// unscheduled, or if its container is waiting or crashing. Returns false for a ready pod. Also returns false for a pod on an
     /// unresponsive node, because the process may still be running there.
     /// </summary>
-    public static bool RunsNowhere(MemberLive member) =>
+    public static bool HasNoProcess(MemberLive member) =>
         IsUnresponsive(member)
         && member.Pod switch
         {
@@ -140,7 +141,7 @@ public static class MemberHealth
                 is { Phase: PodPhase.Pending }
                     or { WaitingReason: not null }
                     or { NodeNotReadyReason: not null }
-                    or { Fault: not null },
+                    or { Problem: not null },
         };
 
     public static bool HasObjects(MemberLive member) =>

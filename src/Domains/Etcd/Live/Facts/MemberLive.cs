@@ -34,7 +34,8 @@ public sealed record MemberLive(int Index)
     public bool IsSetRefused { get; init; }
 
     /// <summary>The etcd error message from a recent failed defragmentation, or null if there is no known error.</summary>
-    public string? DefragmentationFault { get; init; }
+    [JsonPropertyName("DefragmentationFault")]
+    public string? DefragmentationError { get; init; }
 }
 
 /// <param name="SpecHash">The hash of the applied StatefulSet, excluding the voter label.</param>
@@ -133,7 +134,7 @@ public sealed record PodLive(
 
     /// <summary>The pod's creation time according to the API server's clock, or null if it is unknown.</summary>
     [JsonIgnore]
-    public DateTime? Made { get; init; }
+    public DateTime? CreatedAt { get; init; }
 
     /// <summary>True if the pod runs with a manual edit, or if a user requested a restart after the pod was created.</summary>
     public bool IsRestartDue { get; init; }
@@ -157,7 +158,8 @@ public sealed record PodLive(
     /// The kubelet's explanation of why the etcd container exited or could not be created. Null if the pod is ready. Also null if no error
     /// is known, for example while the image is being pulled.
     /// </summary>
-    public string? Fault { get; init; }
+    [JsonPropertyName("Fault")]
+    public string? Problem { get; init; }
 
     /// <summary>Whether the kernel ended the etcd container's last run because the container or the node was out of memory.</summary>
     public bool WasOomKilled { get; init; }
@@ -178,7 +180,7 @@ public sealed record PodLive(
     /// compute <see cref="StuckOn"/>.
     /// </summary>
     [JsonIgnore]
-    public TimeSpan? EndsWithin { get; init; }
+    public TimeSpan? TerminationTimeout { get; init; }
 
     /// <summary>The node on which the pod is scheduled, or null if the pod is not scheduled.</summary>
     public string? Node { get; init; }
@@ -238,19 +240,20 @@ public sealed record ClaimLive(string Uid, bool Terminating)
     public string? StorageClass { get; init; }
 
     /// <summary>The reason why the volume cannot be expanded, or null if there is no known error.</summary>
-    public GrowthFault? GrowthFault { get; init; }
+    [JsonPropertyName("GrowthFault")]
+    public ExpansionError? ExpansionError { get; init; }
 
     /// <summary>
     /// Returns true if an expansion to the wanted size is expected to fail, because a recent expansion to the same or a smaller size
     /// failed.
     /// </summary>
-    public bool IsRefused(Quantity wanted) => GrowthFault is { } fault && !(wanted < fault.Size);
+    public bool IsExpansionRefused(Quantity desiredSize) => ExpansionError is { } error && !(desiredSize < error.Size);
 }
 
 /// <summary>A volume expansion that Kubernetes rejected or could not complete.</summary>
 /// <param name="Reason">The error message from Kubernetes.</param>
 /// <param name="Size">The requested size. A smaller expansion may still succeed.</param>
-public sealed record GrowthFault(string Reason, Quantity Size);
+public sealed record ExpansionError(string Reason, Quantity Size);
 
 /// <summary>The volume of a removed member.</summary>
 /// <param name="Index">The index of the removed member.</param>

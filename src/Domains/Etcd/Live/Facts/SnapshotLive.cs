@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
 using k8s.Models;
 
@@ -7,8 +8,14 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>The state of a snapshot in progress, read from its pod.</summary>
 /// <param name="File">The snapshot's file name, or null if the pod does not specify it.</param>
-/// <param name="Fault">The error message from the container that failed, or null if there is no known error.</param>
-public sealed record SnapshotLive(string Uid, string? File, SnapshotState State, bool Terminating, string? Fault = null)
+/// <param name="Error">The error message from the container that failed, or null if there is no known error.</param>
+public sealed record SnapshotLive(
+    string Uid,
+    string? File,
+    SnapshotState State,
+    bool Terminating,
+    [property: JsonPropertyName("Fault")] string? Error = null
+)
 {
     /// <summary>
     /// The pod annotation that contains the snapshot's logical name. The logical name describes why the snapshot was taken.
@@ -16,7 +23,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     public const string FileAnnotation = "gitops-operator.dev/snapshot";
 
     /// <summary>The pod annotation that contains the name of the snapshot file on the PVC.</summary>
-    public const string PlaceAnnotation = "gitops-operator.dev/snapshot-file";
+    public const string PathAnnotation = "gitops-operator.dev/snapshot-file";
 
     /// <summary>The pod annotation that contains <see cref="RestoredBy"/>.</summary>
     public const string ImageAnnotation = "gitops-operator.dev/restored-by";
@@ -39,10 +46,11 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     /// <summary>
     /// The name of the container that queries the test etcd server. If this container exits successfully, the snapshot is verified.
     /// </summary>
-    internal const string ProvingContainer = "prove";
+    internal const string VerifyingContainer = "prove";
 
     /// <summary>The name of the snapshot file on the PVC, or null if that name equals <see cref="File"/>.</summary>
-    public string? Place { get; init; }
+    [JsonPropertyName("Place")]
+    public string? Location { get; init; }
 
     /// <summary>The size of the snapshot file, or null until a restore pod has reported it.</summary>
     public long? Bytes { get; init; }
@@ -95,41 +103,43 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     internal static SnapshotLive Read(V1Pod pod)
     {
         var containers = new ToolContainers(pod);
-        var serving = containers.Find(ServingContainer);
-        var proving = containers.Find(ProvingContainer);
-        var proof = proving?.State?.Terminated is { ExitCode: 0, Message: { } words } ? ReadVerification(words) : null;
-        var isDone = proof is not null || containers.HasEndedWithRestore;
-        var failed = containers.FindFailed();
+        var server = containers.Find(ServingContainer);
+        var verifier = containers.Find(VerifyingContainer);
+        var verification = verifier?.State?.Terminated is { ExitCode: 0, Message: { } json } ? ReadVerification(json) : null;
+        var isDone = verification is not null || containers.HasEndedWithRestore;
+        var failedContainer = containers.FindFailed();
         var causes = EtcdPod.ReadSchedulingCauses(pod);
-        var waitingReason = isDone ? null : EtcdPod.Unscheduled(pod) ?? containers.FindWaitingReason();
+        var waitingReason = isDone ? null : EtcdPod.DescribeUnscheduled(pod) ?? containers.FindWaitingReason();
         return new(
             pod.Metadata.Uid,
             pod.GetAnnotation(FileAnnotation),
-            GetState(pod, isDone, hasFailed: failed is not null),
+            GetState(pod, isDone, hasFailed: failedContainer is not null),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
-            failed?.State.Terminated is { } ended ? $"{failed.Name}: {ended.Message?.Trim() ?? ended.Reason}" : pod.Status?.Message
+            failedContainer?.State.Terminated is { } termination
+                ? $"{failedContainer.Name}: {termination.Message?.Trim() ?? termination.Reason}"
+                : pod.Status?.Message
         )
         {
-            Place = pod.GetAnnotation(PlaceAnnotation),
-            Object = proof?.Object,
+            Location = pod.GetAnnotation(PathAnnotation),
+            Object = verification?.Object,
             Bytes = long.TryParse(containers.Find("check")?.State?.Terminated?.Message, CultureInfo.InvariantCulture, out var bytes)
                 ? bytes
                 : null,
-            Store = proof?.Store,
-            Served = proof?.Served is { } served
-                ? served with
+            Store = verification?.Store,
+            Served = verification?.TestRestore is { } testRestore
+                ? testRestore with
                 {
-                    Seconds = served.Seconds + SecondsOf(containers.Find(RestoringContainer)),
+                    Seconds = testRestore.Seconds + GetRunSeconds(containers.Find(RestoringContainer)),
                 }
                 : null,
-            IsNotServed = serving?.State?.Terminated is not null || EtcdPod.CannotStart(serving),
+            IsNotServed = server?.State?.Terminated is not null || EtcdPod.CannotStart(server),
             RestoredBy = pod.GetAnnotation(ImageAnnotation),
             Commit = pod.GetAnnotation(CommitAnnotation),
-            Taken = containers.Initial.FirstOrDefault()?.State?.Terminated?.FinishedAt,
+            Taken = containers.InitContainers.FirstOrDefault()?.State?.Terminated?.FinishedAt,
             Running =
-                containers.Initial.FirstOrDefault(status => status.State?.Running is not null) is { } running
-                && running.State.Running.StartedAt is { } since
-                    ? new(running.Name, since)
+                containers.InitContainers.FirstOrDefault(status => status.State?.Running is not null) is { } running
+                && running.State.Running.StartedAt is { } startedAt
+                    ? new(running.Name, startedAt)
                     : null,
             WaitingReason = waitingReason,
             SchedulingCauses = causes,
@@ -159,11 +169,11 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         };
     }
 
-    private static SnapshotVerification? ReadVerification(string words)
+    private static SnapshotVerification? ReadVerification(string json)
     {
         try
         {
-            return JsonSerializer.Deserialize<SnapshotVerification>(words);
+            return JsonSerializer.Deserialize<SnapshotVerification>(json);
         }
         catch (JsonException)
         {
@@ -172,8 +182,8 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         }
     }
 
-    private static int SecondsOf(V1ContainerStatus? ended) =>
-        ended?.State?.Terminated is { StartedAt: { } from, FinishedAt: { } to } ? (int)(to - from).TotalSeconds : 0;
+    private static int GetRunSeconds(V1ContainerStatus? container) =>
+        container?.State?.Terminated is { StartedAt: { } start, FinishedAt: { } end } ? (int)(end - start).TotalSeconds : 0;
 }
 
 /// <summary>A running container of a snapshot or restore pod.</summary>

@@ -15,11 +15,11 @@ public sealed record TestRestoreResult([property: JsonPropertyName("Seconds")] i
 }
 
 /// <summary>A summary of the data that an etcd server reports.</summary>
-/// <param name="By">The server's etcd version.</param>
+/// <param name="Version">The server's etcd version.</param>
 /// <param name="Revision">The latest revision.</param>
 /// <param name="Keys">The number of keys at that revision.</param>
 public sealed record TestRestoreContent(
-    [property: JsonPropertyName("By")] EtcdVersion By,
+    [property: JsonPropertyName("By")] EtcdVersion Version,
     [property: JsonPropertyName("Revision")] long Revision,
     [property: JsonPropertyName("Keys")] long Keys
 );
@@ -27,7 +27,7 @@ public sealed record TestRestoreContent(
 /// <summary>The JSON termination message of the container that verifies a snapshot.</summary>
 /// <param name="Object">The snapshot's name in the object store, or null if the manifest specifies no object store.</param>
 internal sealed record SnapshotVerification(
-    [property: JsonPropertyName("Served")] TestRestoreResult Served,
+    [property: JsonPropertyName("Served")] TestRestoreResult TestRestore,
     [property: JsonPropertyName("Object")] string? Object
 )
 {

@@ -21,36 +21,36 @@ internal sealed class ToolContainers(V1Pod pod)
         "keys",
         SnapshotLive.RestoringContainer,
         SnapshotLive.ServingContainer,
-        SnapshotLive.ProvingContainer
+        SnapshotLive.VerifyingContainer
     );
 
-    private readonly IList<V1ContainerStatus> _allInitial = pod.Status?.InitContainerStatuses ?? [];
+    private readonly IList<V1ContainerStatus> _allInit = pod.Status?.InitContainerStatuses ?? [];
     private readonly IList<V1ContainerStatus> _allMain = pod.Status?.ContainerStatuses ?? [];
 
     /// <summary>The operator's init containers, in the order in which they run.</summary>
-    public IEnumerable<V1ContainerStatus> Initial => _allInitial.Where(IsOwn);
+    public IEnumerable<V1ContainerStatus> InitContainers => _allInit.Where(IsOwn);
 
-    private IEnumerable<V1ContainerStatus> Main => _allMain.Where(IsOwn);
+    private IEnumerable<V1ContainerStatus> MainContainers => _allMain.Where(IsOwn);
 
     /// <summary>True if the pod starts no test server and its last command, the restore, has succeeded.</summary>
     public bool HasEndedWithRestore =>
-        Main.Any(status => status is { Name: SnapshotLive.RestoringContainer, State.Terminated.ExitCode: 0 });
+        MainContainers.Any(status => status is { Name: SnapshotLive.RestoringContainer, State.Terminated.ExitCode: 0 });
 
     /// <summary>True if Kubernetes reports an error that prevents any container from starting, including an injected container.</summary>
-    public bool HasStartError => _allInitial.Concat(_allMain).Any(EtcdPod.CannotStart);
+    public bool HasStartError => _allInit.Concat(_allMain).Any(EtcdPod.CannotStart);
 
-    public V1ContainerStatus? Find(string name) => _allInitial.Concat(_allMain).FirstOrDefault(status => status.Name == name);
+    public V1ContainerStatus? Find(string name) => _allInit.Concat(_allMain).FirstOrDefault(status => status.Name == name);
 
     /// <summary>
     /// Returns the container whose exit prevents the pod from finishing its work. An injected init container counts, because the later
     /// containers never start if it fails. An injected sidecar does not count.
     /// </summary>
     public V1ContainerStatus? FindFailed() =>
-        Find(SnapshotLive.ServingContainer) is { State.Terminated: not null } serving
-            ? serving
-            : _allInitial
+        Find(SnapshotLive.ServingContainer) is { State.Terminated: not null } server
+            ? server
+            : _allInit
                 .Where(status => !PodContainers.IsNativeSidecar(pod, status))
-                .Concat(Main)
+                .Concat(MainContainers)
                 .FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
 
     /// <summary>
@@ -58,25 +58,25 @@ internal sealed class ToolContainers(V1Pod pod)
     /// </summary>
     public string? FindWaitingReason()
     {
-        var own = new V1PodStatus
+        var ownStatus = new V1PodStatus
         {
             Phase = pod.Status?.Phase,
-            InitContainerStatuses = [.. Initial],
-            ContainerStatuses = [.. Main],
+            InitContainerStatuses = [.. InitContainers],
+            ContainerStatuses = [.. MainContainers],
         };
-        var reason = EtcdPod.NotStarted(new V1Pod { Spec = pod.Spec, Status = own });
-        if (reason is null || Initial.Concat(Main).Any(EtcdPod.CannotStart))
+        var reason = EtcdPod.DescribeNotStarted(new V1Pod { Spec = pod.Spec, Status = ownStatus });
+        if (reason is null || InitContainers.Concat(MainContainers).Any(EtcdPod.CannotStart))
         {
             return reason;
         }
 
-        if (_allInitial.Concat(_allMain).FirstOrDefault(EtcdPod.CannotStart) is { } faulty)
+        if (_allInit.Concat(_allMain).FirstOrDefault(EtcdPod.CannotStart) is { } failedContainer)
         {
-            return $"the injected container {faulty.Name} cannot start: {faulty.State.Waiting.Reason}";
+            return $"the injected container {failedContainer.Name} cannot start: {failedContainer.State.Waiting.Reason}";
         }
 
-        return _allInitial.FirstOrDefault(DelaysLaterContainers) is { } slow
-            ? $"the pod is waiting for the injected init container {slow.Name}"
+        return _allInit.FirstOrDefault(DelaysLaterContainers) is { } blockingContainer
+            ? $"the pod is waiting for the injected init container {blockingContainer.Name}"
             : reason;
     }
 

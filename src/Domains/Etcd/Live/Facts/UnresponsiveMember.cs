@@ -15,7 +15,7 @@ internal static class UnresponsiveMember
     /// Returns a copy of the member that has been unresponsive for longer than the grace period. If Kubernetes is not running the member,
     /// the copy has <c>CannotStart</c> set instead of <c>BeyondGrace</c>.
     /// </summary>
-    public static MemberLive ForLong(MemberLive member) =>
+    public static MemberLive MakeUnresponsiveForLong(MemberLive member) =>
         MakeUnresponsive(member) with
         {
             Endpoint = member.Pod is null or { NodeNotReadyReason: not null } or { WaitingReason: not null }

@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>A problem with a PVC that Kubernetes does not repair.</summary>
-public enum VolumeFault
+public enum VolumeProblem
 {
     /// <summary>The PVC is terminating. Kubernetes removes it as soon as no pod uses it.</summary>
     Deleted,
@@ -17,12 +17,12 @@ public enum VolumeFault
 public static class VolumeHealth
 {
     /// <summary>Returns the problem with a PVC that must exist, or null if a new pod could mount the PVC.</summary>
-    public static VolumeFault? FaultOf(ClaimLive? claim) =>
+    public static VolumeProblem? FindProblem(ClaimLive? claim) =>
         claim switch
         {
-            null => VolumeFault.Missing,
-            { Terminating: true } => VolumeFault.Deleted,
-            { IsLost: true } => VolumeFault.Lost,
+            null => VolumeProblem.Missing,
+            { Terminating: true } => VolumeProblem.Deleted,
+            { IsLost: true } => VolumeProblem.Lost,
             _ => null,
         };
 
@@ -30,16 +30,16 @@ public static class VolumeHealth
     /// Returns the problem with a member's PVC, or null if there is none. PVCs and pods have separate watches, so the PVC of a new member
     /// can appear after its pod. A PVC therefore counts as missing only if the member has started before.
     /// </summary>
-    public static VolumeFault? FaultOf(MemberLive member) =>
+    public static VolumeProblem? FindProblem(MemberLive member) =>
         member is { Claim: not null } or { StatefulSet.ClaimSize: not null, Boot.Sealed: true, Pod.Phase: PodPhase.Running }
-            ? FaultOf(member.Claim)
+            ? FindProblem(member.Claim)
             : null;
 
     /// <summary>Returns true if the member's data lasts only as long as its current pod.</summary>
     public static bool IsEndangered(MemberLive member) =>
         member is { Pod: { Terminating: false }, StatefulSet: not { Terminating: true } }
         && HoldsData(member)
-        && FaultOf(member) is not null;
+        && FindProblem(member) is not null;
 
     /// <summary>
     /// Returns true if the member's pod preserves the data of a deleted PVC. A pod with an init container returns to Pending after its node
@@ -52,11 +52,11 @@ public static class VolumeHealth
                 or { Pod: { Phase: PodPhase.Pending, Node: not null }, Claim.Terminating: true, Boot.Sealed: true };
 
     /// <summary>Describes a fault as the predicate of a sentence about a PVC.</summary>
-    public static string Describe(VolumeFault fault) =>
-        fault switch
+    public static string Describe(VolumeProblem problem) =>
+        problem switch
         {
-            VolumeFault.Deleted => "is being deleted",
-            VolumeFault.Missing => "no longer exists",
+            VolumeProblem.Deleted => "is being deleted",
+            VolumeProblem.Missing => "no longer exists",
             _ => "has lost its PersistentVolume",
         };
 }

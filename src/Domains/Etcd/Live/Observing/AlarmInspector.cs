@@ -16,7 +16,7 @@ internal sealed class AlarmInspector
         if (live.Alarms.Any(alarm => alarm.Name == MemberAlarm.Corrupt))
         {
             DiscardOutdatedHashes(live);
-            live = live with { Hashes = await _hashes.GetAsync(() => queries.HashesAsync(live, cancellationToken), time) };
+            live = live with { Hashes = await _hashes.GetAsync(() => queries.GetHashesAsync(live, cancellationToken), time) };
         }
         else
         {
@@ -36,7 +36,7 @@ internal sealed class AlarmInspector
             }
             : live with
             {
-                MostKeys = await _prefixes.GetAsync(() => queries.MostKeysAsync(live, cancellationToken), time),
+                LargestKeyPrefixes = await _prefixes.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time),
             };
     }
 
@@ -47,7 +47,7 @@ internal sealed class AlarmInspector
     {
         HashedVoter[] voters =
         [
-            .. live.Voters.Select(voter => new HashedVoter(voter.Pod?.Uid, voter.Pod?.Restarts, MemberHealth.Status(voter)?.Revision)),
+            .. live.Voters.Select(voter => new HashedVoter(voter.Pod?.Uid, voter.Pod?.Restarts, MemberHealth.GetStatus(voter)?.Revision)),
         ];
         if (!voters.SequenceEqual(_hashedVoters))
         {

@@ -14,23 +14,23 @@ internal sealed class EtcdAuthorities
 {
     private readonly EtcdNames _names;
     private readonly EtcdTls? _tls;
-    private readonly ExternalSecrets? _outside;
+    private readonly ExternalSecrets? _external;
     private readonly DateTimeOffset _now;
-    private readonly V1Secret? _own;
-    private readonly LoadedAuthority? _stored;
+    private readonly V1Secret? _ownSecret;
+    private readonly LoadedAuthority? _storedCa;
 
-    /// <param name="own">The Secret that contains the operator's own CA, or null if the Secret does not exist.</param>
+    /// <param name="ownSecret">The Secret that contains the operator's own CA, or null if the Secret does not exist.</param>
     /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
-    /// <param name="outside">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
-    public EtcdAuthorities(EtcdNames names, V1Secret? own, EtcdTls? tls, ExternalSecrets? outside, DateTimeOffset now)
+    /// <param name="external">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
+    public EtcdAuthorities(EtcdNames names, V1Secret? ownSecret, EtcdTls? tls, ExternalSecrets? external, DateTimeOffset now)
     {
         _names = names;
-        _own = own;
+        _ownSecret = ownSecret;
         _tls = tls;
-        _outside = outside;
+        _external = external;
         _now = now;
-        _stored = own is null ? null : LoadedAuthority.Open(own, now);
-        Signer = outside is null ? _stored : OpenIssuer(outside, now);
+        _storedCa = ownSecret is null ? null : LoadedAuthority.Load(ownSecret, now);
+        Signer = external is null ? _storedCa : LoadIssuer(external, now);
     }
 
     /// <summary>The CA that signs new certificates. Null if certificates are provided externally or the CA's Secret is missing.</summary>
@@ -41,70 +41,76 @@ internal sealed class EtcdAuthorities
     /// certificates.
     /// </summary>
     public StoredAuthority? Stored =>
-        _stored is { Fault: null, KeyId: var key, Pem: var pem } ? new(key, pem, _own!.GetAnnotation(EtcdNames.RotationAnnotation)) : null;
+        _storedCa is { Error: null, KeyId: var key, Pem: var pem }
+            ? new(key, pem, _ownSecret!.GetAnnotation(EtcdNames.RotationAnnotation))
+            : null;
 
-    /// <param name="use">The CAs that members and clients currently use.</param>
+    /// <param name="trust">The CAs that members and clients currently use.</param>
     /// <returns>The cluster's CA. Null if the cluster has no CA and no member or client trusts any CA.</returns>
-    public AuthorityLive? Read(TrustInUse use)
+    public AuthorityLive? Read(TrustInUse trust)
     {
-        var authority = ReadSigner(use);
-        if (use.Known.FirstOrDefault(known => known.KeyId == authority?.Former).Pem is not { } pem)
+        var authority = ReadSigner(trust);
+        if (trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.Former).JoinPem is not { } pem)
         {
             return authority;
         }
 
-        using var former = X509Certificate2.CreateFromPem(pem);
+        using var previousCa = X509Certificate2.CreateFromPem(pem);
         return authority! with
         {
-            MustLeaveFormer = _tls?.Certificates is not null || _now < former.NotBefore || _now.AddDays(1) > former.NotAfter,
+            MustLeaveFormer = _tls?.Certificates is not null || _now < previousCa.NotBefore || _now.AddDays(1) > previousCa.NotAfter,
         };
     }
 
-    private AuthorityLive? ReadSigner(TrustInUse use)
+    private AuthorityLive? ReadSigner(TrustInUse trust)
     {
-        if (_outside is { Issuer: { } issuer })
+        if (_external is { Issuer: { } issuer })
         {
-            return Signer is null ? WithSigningError(use, issuer.Fault) : Signing(use, Signer, _stored?.KeyId);
+            return Signer is null ? WithSigningError(trust, issuer.Error) : ReadWithSigner(trust, Signer, _storedCa?.KeyId);
         }
 
-        if (_outside is not null)
+        if (_external is not null)
         {
-            return Given(use, _outside);
+            return ReadExternal(trust, _external);
         }
 
         if (_tls is null)
         {
-            return OnTheWayToPlainText(use);
+            return ReadWhileDisablingTls(trust);
         }
 
-        if (_own is null)
+        if (_ownSecret is null)
         {
-            return Missing(use);
+            return ReadWithoutSecret(trust);
         }
 
-        return Signing(use, _stored!, CertificateSecret.FormerIn(_own) is { } former ? KeyOf(former) : null) with
+        return ReadWithSigner(
+            trust,
+            _storedCa!,
+            CertificateSecret.ReadPreviousCa(_ownSecret) is { } previousCa ? GetKeyId(previousCa) : null
+        ) with
         {
-            Rotation = _own.GetAnnotation(EtcdNames.RotationAnnotation) ?? use.History?.Rotation,
+            Rotation = _ownSecret.GetAnnotation(EtcdNames.RotationAnnotation) ?? trust.History?.Rotation,
         };
     }
 
-    private static LoadedAuthority? OpenIssuer(ExternalSecrets outside, DateTimeOffset now) =>
-        outside.Issuer?.Secret is { } issuer ? LoadedAuthority.Open(issuer, now) : null;
+    private static LoadedAuthority? LoadIssuer(ExternalSecrets external, DateTimeOffset now) =>
+        external.Issuer?.Secret is { } issuer ? LoadedAuthority.Load(issuer, now) : null;
 
     /// <summary>
     /// Returns the CA state while TLS is being disabled. Members need certificates until all peer URLs use plain text. The operator does
     /// not change the trust bundle during this migration, because a change would require additional restarts.
     /// </summary>
-    private AuthorityLive? OnTheWayToPlainText(TrustInUse use)
+    private AuthorityLive? ReadWhileDisablingTls(TrustInUse trust)
     {
-        if (use.Known.Count == 0)
+        if (trust.KnownCas.Count == 0)
         {
             return null;
         }
 
-        return WithSigningError(use, AuthorityLive.NotNamed) with
+        return WithSigningError(trust, AuthorityLive.NotNamed) with
         {
-            Former = _stored is { Fault: null } own ? own.KeyId : null,
+            Former = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
         };
     }
 
@@ -112,140 +118,142 @@ internal sealed class EtcdAuthorities
     /// Returns the CA state if the Secret for the operator's CA is missing. The CA is considered lost if a certificate that it signed is
     /// still in use.
     /// </summary>
-    private AuthorityLive? Missing(TrustInUse use)
+    private AuthorityLive? ReadWithoutSecret(TrustInUse trust)
     {
-        if (use.Known.Count == 0)
+        if (trust.KnownCas.Count == 0)
         {
             return null;
         }
 
-        var isLost = use.Known.Any(one =>
-            (use.Issuers.IsEmpty || use.Issuers.Contains(one.KeyId)) && CertificateAuthority.HasMade(one.Pem, _names.Cluster.Name)
+        var isLost = trust.KnownCas.Any(ca =>
+            (trust.Issuers.IsEmpty || trust.Issuers.Contains(ca.KeyId))
+            && CertificateAuthority.ContainsGeneratedCa(ca.JoinPem, _names.Cluster.Name)
         );
         return isLost
-            ? WithSigningError(use, $"Secret {_names.Authority} is missing") with
+            ? WithSigningError(trust, $"Secret {_names.Authority} is missing") with
             {
-                Rotation = use.History?.Rotation,
+                Rotation = trust.History?.Rotation,
             }
-            : WithSigningError(use, fault: null) with
+            : WithSigningError(trust, error: null) with
             {
                 IsAbsent = true,
             };
     }
 
-    private AuthorityLive Signing(TrustInUse use, LoadedAuthority signer, string? former) =>
+    private AuthorityLive ReadWithSigner(TrustInUse trust, LoadedAuthority signer, string? previousKeyId) =>
         signer.Pem == ""
-            ? WithSigningError(use, signer.Fault)
-            : Beside(use, [(signer.KeyId, signer.Pem)]) with
+            ? WithSigningError(trust, signer.Error)
+            : CombineWithPrevious(trust, [(signer.KeyId, signer.Pem)]) with
             {
-                Fault = signer.Fault,
-                Expires = signer.Expires,
-                Renews = signer.Renews,
-                IsDue = _now >= signer.Renews || (_now < signer.Begins && !signer.WasValidWhenStored),
-                Former = former == signer.KeyId ? null : former,
+                Error = signer.Error,
+                Expires = signer.NotAfter,
+                Renews = signer.RenewsAt,
+                IsDue = _now >= signer.RenewsAt || (_now < signer.NotBefore && !signer.WasValidWhenStored),
+                Former = previousKeyId == signer.KeyId ? null : previousKeyId,
             };
 
     /// <summary>
     /// Returns the CA state for externally provided certificates. The operator does not have the CA's private key in this case.
     /// </summary>
-    private AuthorityLive Given(TrustInUse use, ExternalSecrets given)
+    private AuthorityLive ReadExternal(TrustInUse trust, ExternalSecrets external)
     {
-        var member = Check(given.Member!.Value, serves: true);
-        var client = Check(given.Client!.Value, serves: false);
-        if ((member.Fault ?? client.Fault) is { } fault)
+        var member = ValidateCertificate(external.Member!.Value, isServer: true);
+        var client = ValidateCertificate(external.Client!.Value, isServer: false);
+        if ((member.Error ?? client.Error) is { } error)
         {
-            return WithSigningError(use, fault);
+            return WithSigningError(trust, error);
         }
 
         using var signer = X509Certificate2.CreateFromPem(member.Authority);
-        var current = TrustBundle.Read(member.Authority).Concat(TrustBundle.Read(client.Authority)).DistinctBy(one => one.KeyId);
-        return Beside(use, [.. current]) with
+        var currentCas = TrustBundle.Read(member.Authority).Concat(TrustBundle.Read(client.Authority)).DistinctBy(ca => ca.KeyId);
+        return CombineWithPrevious(trust, [.. currentCas]) with
         {
             Expires = signer.NotAfter,
-            Renews = CertificateAuthority.RenewalOf(signer.NotBefore, signer.NotAfter),
-            Former = _stored is { Fault: null } own ? own.KeyId : null,
+            Renews = CertificateAuthority.ComputeRenewalTime(signer.NotBefore, signer.NotAfter),
+            Former = _storedCa is { Error: null } ownCa ? ownCa.KeyId : null,
         };
     }
 
-    private (string? Authority, string? Fault) Check((V1Secret? Secret, string? Fault) read, bool serves) =>
-        read.Secret is { } secret ? ExternalCertificateValidator.Check(secret, serves, _now) : (null, read.Fault);
+    private (string? Authority, string? Error) ValidateCertificate((V1Secret? Secret, string? Error) result, bool isServer) =>
+        result.Secret is { } secret ? ExternalCertificateValidator.Check(secret, isServer, _now) : (null, result.Error);
 
     /// <summary>Returns the CA state when new certificates cannot be signed. Members keep their current trust bundle.</summary>
-    private AuthorityLive WithSigningError(TrustInUse use, string? fault) => Beside(use, []) with { Fault = fault };
+    private AuthorityLive WithSigningError(TrustInUse trust, string? error) => CombineWithPrevious(trust, []) with { Error = error };
 
-    /// <param name="current">
+    /// <param name="currentCas">
     /// The current signing CA. For externally provided certificates, the CAs that issued those certificates. Empty if no CA is usable.
     /// </param>
-    private AuthorityLive Beside(TrustInUse use, IReadOnlyList<(string KeyId, string Pem)> current)
+    private AuthorityLive CombineWithPrevious(TrustInUse trust, IReadOnlyList<(string KeyId, string JoinPem)> currentCas)
     {
-        var others = use.Known.ExceptBy(current.Select(one => one.KeyId), one => one.KeyId).ToArray();
-        var former = others.Where(one => current.Count == 0 ? !IsRetired(use, one.KeyId) : IsTrusted(use, one.KeyId)).ToArray();
-        var replaced = former
-            .Where(one => current.Count > 0 || use.History?.Replaced?.ContainsKey(one.KeyId) == true)
-            .ToImmutableSortedDictionary(one => one.KeyId, one => ReplacedAt(use, one.KeyId));
-        var overlap = _tls?.TimeToChangeOver ?? EtcdTls.DefaultDuration;
-        var leaving = replaced.Where(one => one.Value + overlap <= _now).Select(one => one.Key).ToArray();
-        (string KeyId, string Pem)[] trusted = [.. current, .. former];
-        return new(current.Select(one => one.KeyId).FirstOrDefault(""), new([.. trusted.Select(one => one.KeyId)]), Pem(trusted))
+        var otherCas = trust.KnownCas.ExceptBy(currentCas.Select(ca => ca.KeyId), ca => ca.KeyId).ToArray();
+        var previousCas = otherCas.Where(ca => currentCas.Count == 0 ? !IsRetired(trust, ca.KeyId) : IsTrusted(trust, ca.KeyId)).ToArray();
+        var replacedAt = previousCas
+            .Where(ca => currentCas.Count > 0 || trust.History?.Replaced?.ContainsKey(ca.KeyId) == true)
+            .ToImmutableSortedDictionary(ca => ca.KeyId, ca => GetReplacementTime(trust, ca.KeyId));
+        var overlap = _tls?.EffectiveOverlap ?? EtcdTls.DefaultDuration;
+        var expiredKeys = replacedAt.Where(ca => ca.Value + overlap <= _now).Select(ca => ca.Key).ToArray();
+        (string KeyId, string JoinPem)[] trustedCas = [.. currentCas, .. previousCas];
+        return new(currentCas.Select(ca => ca.KeyId).FirstOrDefault(""), new([.. trustedCas.Select(ca => ca.KeyId)]), JoinPem(trustedCas))
         {
-            Replaced = replaced,
-            ObservedAt = replaced.IsEmpty ? null : _now,
-            Leaving = new([.. leaving]),
-            Retired = new([.. others.Except(former).Select(one => one.KeyId)]),
-            OverlapEnds = replaced.Count == leaving.Length ? null : replaced.RemoveRange(leaving).Values.Min() + overlap,
+            Replaced = replacedAt,
+            ObservedAt = replacedAt.IsEmpty ? null : _now,
+            Leaving = new([.. expiredKeys]),
+            Retired = new([.. otherCas.Except(previousCas).Select(ca => ca.KeyId)]),
+            OverlapEnds = replacedAt.Count == expiredKeys.Length ? null : replacedAt.RemoveRange(expiredKeys).Values.Min() + overlap,
         };
     }
 
-    private static bool IsRetired(TrustInUse use, string key) => use.History?.Retired?.Contains(key) == true && !use.Issuers.Contains(key);
+    private static bool IsRetired(TrustInUse trust, string key) =>
+        trust.History?.Retired?.Contains(key) == true && !trust.Issuers.Contains(key);
 
     /// <summary>
     /// Returns true if a previous CA is still trusted. The trust history annotation normally decides this, but Secrets from the operator's
     /// first release lack the annotation. Without the annotation, a previous CA is trusted if the signing CA's Secret lists the previous
     /// CA. A previous CA is also trusted while certificates that it signed may still be in use.
     /// </summary>
-    private bool IsTrusted(TrustInUse use, string key) =>
-        use.History is not null
-            ? !IsRetired(use, key)
-            : use.Issuers.Contains(key)
-                || IsListed(_outside is null ? _own : _outside.Issuer?.Secret, key)
-                || (_outside is not null && !use.AreTakenUp);
+    private bool IsTrusted(TrustInUse trust, string key) =>
+        trust.History is not null
+            ? !IsRetired(trust, key)
+            : trust.Issuers.Contains(key)
+                || IsListed(_external is null ? _ownSecret : _external.Issuer?.Secret, key)
+                || (_external is not null && !trust.AreLoaded);
 
     private static bool IsListed(V1Secret? secret, string key) =>
-        secret is not null && TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey)).Any(one => one.KeyId == key);
+        secret is not null && TrustBundle.Read(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey)).Any(ca => ca.KeyId == key);
 
     /// <summary>
     /// Returns the time at which a previous CA was replaced, according to the trust history annotation. If the annotation has no entry but
     /// the Secret of the operator's current CA lists the previous CA, returns the creation time of the current CA. Otherwise, returns the
     /// current time.
     /// </summary>
-    private DateTimeOffset ReplacedAt(TrustInUse use, string key)
+    private DateTimeOffset GetReplacementTime(TrustInUse trust, string key)
     {
-        if (use.History?.Replaced?.TryGetValue(key, out var since) == true)
+        if (trust.History?.Replaced?.TryGetValue(key, out var replacedAt) == true)
         {
-            return since;
+            return replacedAt;
         }
 
-        return _outside is null && _stored is { Fault: null } own && IsListed(_own, key)
-            ? own.Begins + CertificateAuthority.ClockSkew
+        return _external is null && _storedCa is { Error: null } ownCa && IsListed(_ownSecret, key)
+            ? ownCa.NotBefore + CertificateAuthority.ClockSkew
             : _now;
     }
 
-    private static string KeyOf(KeyPair pair) => TrustBundle.Read(pair.Certificate).Select(one => one.KeyId).FirstOrDefault("");
+    private static string GetKeyId(KeyPair pair) => TrustBundle.Read(pair.Certificate).Select(ca => ca.KeyId).FirstOrDefault("");
 
-    private static string Pem(IEnumerable<(string KeyId, string Pem)> authorities) =>
-        string.Concat(authorities.Select(one => one.Pem + "\n"));
+    private static string JoinPem(IEnumerable<(string KeyId, string JoinPem)> authorities) =>
+        string.Concat(authorities.Select(ca => ca.JoinPem + "\n"));
 }
 
 /// <summary>The CAs that the members and clients of a cluster currently use.</summary>
-/// <param name="Known">
+/// <param name="KnownCas">
 /// The CAs that members loaded at startup. If no member is running, the CAs that clients trust are used instead.
 /// </param>
 /// <param name="Issuers">The key IDs of the CAs that signed the current certificates.</param>
-/// <param name="AreTakenUp">True if all members and clients have switched to their current certificates.</param>
+/// <param name="AreLoaded">True if all members and clients have switched to their current certificates.</param>
 /// <param name="History">The history of the cluster's CAs, or null if no Secret has the trust history annotation.</param>
 internal sealed record TrustInUse(
-    IReadOnlyList<(string KeyId, string Pem)> Known,
+    IReadOnlyList<(string KeyId, string JoinPem)> KnownCas,
     ImmutableHashSet<string> Issuers,
-    bool AreTakenUp,
+    bool AreLoaded,
     TrustHistory? History
 );

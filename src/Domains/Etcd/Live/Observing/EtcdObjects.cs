@@ -34,8 +34,8 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
                 return null;
             }
 
-            var policy = Owned(_policies, _names.NetworkPolicy);
-            return new(HashOf(policy), FindOperatorNamespace(policy));
+            var policy = FindOwned(_policies, _names.NetworkPolicy);
+            return new(GetSpecHash(policy), FindOperatorNamespace(policy));
         }
     }
 
@@ -47,22 +47,22 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             .Select(labels => labels?.TryGetValue(NamespaceLabels.Name, out var name) == true ? name : null)
             .FirstOrDefault();
 
-    public V1ConfigMap? Record => Owned(_configMaps, _names.Record);
+    public V1ConfigMap? Record => FindOwned(_configMaps, _names.Record);
 
     public SharedObjectsLive Shared =>
         new(
-            HashOf(Owned(_services, _names.PeerService)),
-            HashOf(Owned(_services, _names.ClientService)),
-            HashOf(Owned(_budgets, _names.DisruptionBudget))
+            GetSpecHash(FindOwned(_services, _names.PeerService)),
+            GetSpecHash(FindOwned(_services, _names.ClientService)),
+            GetSpecHash(FindOwned(_budgets, _names.DisruptionBudget))
         );
 
     /// <summary>The indexes of all members that have at least one Kubernetes object.</summary>
     public ImmutableSortedSet<int> Indexes =>
         field ??= [
-            .. IndexesOf(_statefulSets, "", "", IsOurs),
-            .. IndexesOf(_pods, "", "-0", IsOurs),
-            .. IndexesOf(_claims, "data-", "-0", IsOurs),
-            .. IndexesOf(_configMaps, "", "-boot", IsOurs),
+            .. ListIndexes(_statefulSets, "", "", IsOwned),
+            .. ListIndexes(_pods, "", "-0", IsOwned),
+            .. ListIndexes(_claims, "data-", "-0", IsOwned),
+            .. ListIndexes(_configMaps, "", "-boot", IsOwned),
         ];
 
     /// <summary>
@@ -72,37 +72,37 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     /// <param name="ownIndexes">
     /// The indexes of the members that are in the etcd member list or have an object that the operator owns.
     /// </param>
-    public ImmutableArray<string> Foreign(int nextIndex, IReadOnlySet<int> ownIndexes)
+    public ImmutableArray<string> ListForeignObjects(int nextIndex, IReadOnlySet<int> ownIndexes)
     {
-        var found = ImmutableArray.CreateBuilder<string>();
-        Shared(_configMaps, "ConfigMap", _names.Record);
-        Shared(_services, "Service", _names.PeerService);
-        Shared(_services, "Service", _names.ClientService);
-        Shared(_budgets, "PodDisruptionBudget", _names.DisruptionBudget);
+        var conflicts = ImmutableArray.CreateBuilder<string>();
+        AddSharedConflict(_configMaps, "ConfigMap", _names.Record);
+        AddSharedConflict(_services, "Service", _names.PeerService);
+        AddSharedConflict(_services, "Service", _names.ClientService);
+        AddSharedConflict(_budgets, "PodDisruptionBudget", _names.DisruptionBudget);
         if (_policies is not null)
         {
-            Shared(_policies, "NetworkPolicy", _names.NetworkPolicy);
+            AddSharedConflict(_policies, "NetworkPolicy", _names.NetworkPolicy);
         }
 
-        PerMember(_statefulSets, "StatefulSet", "", "", _names.Member);
-        PerMember(_configMaps, "ConfigMap", "", "-boot", _names.Boot);
-        PerMember(_claims, "PersistentVolumeClaim", "data-", "-0", _names.Claim);
-        PerMember(_pods, "Pod", "", "-0", _names.Pod);
-        return found.ToImmutable();
+        AddMemberConflicts(_statefulSets, "StatefulSet", "", "", _names.GetMemberName);
+        AddMemberConflicts(_configMaps, "ConfigMap", "", "-boot", _names.GetBootName);
+        AddMemberConflicts(_claims, "PersistentVolumeClaim", "data-", "-0", _names.GetClaimName);
+        AddMemberConflicts(_pods, "Pod", "", "-0", _names.GetPodName);
+        return conflicts.ToImmutable();
 
-        void Shared<T>(ObjectsByName<T> objects, string kind, string name)
+        void AddSharedConflict<T>(ObjectsByName<T> objects, string kind, string name)
             where T : class, IKubernetesObject<V1ObjectMeta>
         {
-            if (objects.TryGetValue(new(cluster.Namespace, name), out var item) && !IsOurs(item))
+            if (objects.TryGetValue(new(cluster.Namespace, name), out var item) && !IsOwned(item))
             {
-                found.Add($"{kind}/{name}");
+                conflicts.Add($"{kind}/{name}");
             }
         }
 
-        void PerMember<T>(ObjectsByName<T> objects, string kind, string prefix, string suffix, Func<int, string> name)
+        void AddMemberConflicts<T>(ObjectsByName<T> objects, string kind, string prefix, string suffix, Func<int, string> name)
             where T : class, IKubernetesObject<V1ObjectMeta> =>
-            found.AddRange(
-                IndexesOf(objects, prefix, suffix, item => !IsOurs(item))
+            conflicts.AddRange(
+                ListIndexes(objects, prefix, suffix, item => !IsOwned(item))
                     .Where(index => index >= nextIndex || ownIndexes.Contains(index))
                     .Order()
                     .Select(index => $"{kind}/{name(index)}")
@@ -124,91 +124,100 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         }
     }
 
-    public StatefulSetLive? StatefulSet(int index) =>
-        Owned(_statefulSets, _names.Member(index)) is { } item
+    public StatefulSetLive? ReadStatefulSet(int index) =>
+        FindOwned(_statefulSets, _names.GetMemberName(index)) is { } set
             ? new(
-                item.Metadata.Uid,
-                HashOf(item),
-                VoterRole: HasVoterRole(item.Spec.Template.Metadata),
-                Terminating: item.Metadata.DeletionTimestamp is not null
+                set.Metadata.Uid,
+                GetSpecHash(set),
+                VoterRole: HasVoterRole(set.Spec.Template.Metadata),
+                Terminating: set.Metadata.DeletionTimestamp is not null
             )
             {
-                DesiredHash = item.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-                Image = EtcdPod.ImageOf(item.Spec.Template.Spec),
-                IsScaledToZero = item.Spec.Replicas == 0,
+                DesiredHash = set.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
+                Image = EtcdPod.GetImage(set.Spec.Template.Spec),
+                IsScaledToZero = set.Spec.Replicas == 0,
                 // The controller removes the PVC's owner reference only some time after the policy has changed.
                 DeletesClaim =
-                    item.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete"
-                    || Owned(_claims, _names.Claim(index))?.OwnerReferences()?.Any(reference => reference.Uid == item.Uid()) == true,
-                ClaimSize = ClaimRequest.SizeOf(item.Spec.VolumeClaimTemplates?.FirstOrDefault()),
-                StorageClass = item.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
-                HasPeerCertificates = EtcdPod.HasPeerCertificates(item.Spec.Template.Spec),
-                Clients = EtcdPod.ClientsOf(item.Spec.Template.Spec),
-                Trusted = TrustSet.Parse(Annotation(item.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
-                TrustDigest = EtcdTransport.DigestOf(Annotation(item.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
-                Trust = Annotation(item.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
+                    set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete"
+                    || FindOwned(_claims, _names.GetClaimName(index))?.OwnerReferences()?.Any(reference => reference.Uid == set.Uid())
+                        == true,
+                ClaimSize = ClaimRequest.GetSize(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
+                StorageClass = set.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
+                HasPeerCertificates = EtcdPod.HasPeerCertificates(set.Spec.Template.Spec),
+                Clients = EtcdPod.GetClientTlsMode(set.Spec.Template.Spec),
+                Trusted = TrustSet.Parse(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
+                TrustDigest = EtcdTransport.ComputeDigest(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
+                Trust = GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
             }
             : null;
 
     /// <summary>The distinct PEM trust bundles in the members' pods and pod templates. Empty if no member uses TLS.</summary>
-    public IReadOnlyCollection<string> Trusted =>
+    public IReadOnlyCollection<string> TrustBundles =>
         [
             .. Indexes
                 .SelectMany(index =>
-                    new[] { Owned(_statefulSets, _names.Member(index))?.Spec.Template.Metadata, Owned(_pods, _names.Pod(index))?.Metadata }
+                    new[]
+                    {
+                        FindOwned(_statefulSets, _names.GetMemberName(index))?.Spec.Template.Metadata,
+                        FindOwned(_pods, _names.GetPodName(index))?.Metadata,
+                    }
                 )
-                .Select(metadata => Annotation(metadata, EtcdNames.TrustAnnotation))
+                .Select(metadata => GetAnnotation(metadata, EtcdNames.TrustAnnotation))
                 .OfType<string>()
                 .Distinct(),
         ];
 
-    internal static string? Annotation(V1ObjectMeta? metadata, string name) =>
+    internal static string? GetAnnotation(V1ObjectMeta? metadata, string name) =>
         metadata?.Annotations?.TryGetValue(name, out var value) == true ? value : null;
 
-    public BootLive? Boot(int index) => Owned(_configMaps, _names.Boot(index)) is { } item ? EtcdBoot.Read(_names, index, item.Data) : null;
+    public BootLive? ReadBoot(int index) =>
+        FindOwned(_configMaps, _names.GetBootName(index)) is { } configMap ? EtcdBoot.Read(_names, index, configMap.Data) : null;
 
-    public ClaimLive? Claim(int index) => Claim(_names.Claim(index));
+    public ClaimLive? ReadClaim(int index) => ReadClaim(_names.GetClaimName(index));
 
-    public ClaimLive? SnapshotClaim => Claim(_names.SnapshotClaim);
+    public ClaimLive? SnapshotClaim => ReadClaim(_names.SnapshotClaim);
 
-    private ClaimLive? Claim(string name) =>
-        Owned(_claims, name) is { } item
-            ? new(item.Metadata.Uid, Terminating: item.Metadata.DeletionTimestamp is not null)
+    private ClaimLive? ReadClaim(string name) =>
+        FindOwned(_claims, name) is { } claim
+            ? new(claim.Metadata.Uid, Terminating: claim.Metadata.DeletionTimestamp is not null)
             {
-                IsLost = item.Status?.Phase == "Lost",
-                Size = ClaimRequest.SizeOf(item),
-                Capacity = ClaimRequest.CapacityOf(item),
-                StorageClass = item.Spec?.StorageClassName,
-                GrowthFault =
-                    ClaimRequest.FindExpansionError(item) is { } fault && ClaimRequest.SizeOf(item) is { } asked ? new(fault, asked) : null,
+                IsLost = claim.Status?.Phase == "Lost",
+                Size = ClaimRequest.GetSize(claim),
+                Capacity = ClaimRequest.GetCapacity(claim),
+                StorageClass = claim.Spec?.StorageClassName,
+                ExpansionError =
+                    ClaimRequest.FindExpansionError(claim) is { } error && ClaimRequest.GetSize(claim) is { } size
+                        ? new(error, size)
+                        : null,
             }
             : null;
 
-    public string? AskedSnapshot => SnapshotRequest.Read(Owned(_configMaps, _names.SnapshotRequest));
+    public string? RequestedSnapshot => SnapshotRequest.ReadFileName(FindOwned(_configMaps, _names.SnapshotRequest));
 
-    public SnapshotLive? Snapshot => Owned(_pods, _names.SnapshotPod) is { } pod ? SnapshotLive.Read(pod) : null;
+    public SnapshotLive? Snapshot => FindOwned(_pods, _names.SnapshotPod) is { } pod ? SnapshotLive.Read(pod) : null;
 
-    public SnapshotLive? Restore => Owned(_pods, _names.RestorePod) is { } pod ? SnapshotLive.Read(pod) : null;
+    public SnapshotLive? Restore => FindOwned(_pods, _names.RestorePod) is { } pod ? SnapshotLive.Read(pod) : null;
 
-    public string? NodeOf(string pod) => Owned(_pods, pod)?.Spec?.NodeName;
+    public string? FindNode(string pod) => FindOwned(_pods, pod)?.Spec?.NodeName;
 
-    public PodLive? Pod(int index) => Owned(_pods, _names.Pod(index)) is { } pod ? EtcdPod.Read(pod, SealedAt(index)) : null;
+    public PodLive? ReadPod(int index) =>
+        FindOwned(_pods, _names.GetPodName(index)) is { } pod ? EtcdPod.Read(pod, FindSealTime(index)) : null;
 
     /// <summary>
     /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <c>BootLive.Sealed</c>). The time comes
     /// from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed. Without this
     /// time, the operator cannot determine whether a container started before the ConfigMap was sealed.
     /// </summary>
-    private DateTime? SealedAt(int index) =>
-        Owned(_configMaps, _names.Boot(index)) is { } boot && EtcdBoot.Read(_names, index, boot.Data).Sealed
-            ? DataWrittenAt(boot.Metadata)
+    private DateTime? FindSealTime(int index) =>
+        FindOwned(_configMaps, _names.GetBootName(index)) is { } boot && EtcdBoot.Read(_names, index, boot.Data).Sealed
+            ? FindDataWriteTime(boot.Metadata)
             : null;
 
     /// <summary>
     /// Returns the time at which the operator last wrote the data of a ConfigMap or Secret, according to the managed fields. A patch counts
     /// if it reverted the data, but not if it only added annotations.
     /// </summary>
-    internal static DateTime? DataWrittenAt(V1ObjectMeta metadata) =>
+    internal static DateTime? FindDataWriteTime(V1ObjectMeta metadata) =>
         metadata
             .ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager)
             .Where(entry => entry.Operation != "Update" || $"{entry.FieldsV1}".Contains("\"f:data\"", StringComparison.Ordinal))
@@ -217,30 +226,30 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     internal static bool HasVoterRole(V1ObjectMeta? metadata) =>
         metadata?.Labels is { } labels && labels.TryGetValue(ObjectLabels.Role, out var role) && role == EtcdNames.VoterRole;
 
-    private bool IsOurs(IKubernetesObject<V1ObjectMeta> item) =>
-        Ownership.IsOurs(item.Metadata, _ownerLabel) && (item.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
+    private bool IsOwned(IKubernetesObject<V1ObjectMeta> item) =>
+        Ownership.IsOwned(item.Metadata, _ownerLabel) && (item.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
 
-    private T? Owned<T>(ObjectsByName<T> objects, string name)
+    private T? FindOwned<T>(ObjectsByName<T> objects, string name)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        objects.TryGetValue(new(cluster.Namespace, name), out var item) && IsOurs(item) ? item : null;
+        objects.TryGetValue(new(cluster.Namespace, name), out var item) && IsOwned(item) ? item : null;
 
-    private IEnumerable<int> IndexesOf<T>(ObjectsByName<T> objects, string prefix, string suffix, Predicate<T> where)
+    private IEnumerable<int> ListIndexes<T>(ObjectsByName<T> objects, string prefix, string suffix, Predicate<T> predicate)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var start = $"{prefix}{cluster.Name}-";
-        foreach (var (key, item) in objects.Beginning(cluster.Namespace, start))
+        var namePrefix = $"{prefix}{cluster.Name}-";
+        foreach (var (key, item) in objects.ListByPrefix(cluster.Namespace, namePrefix))
         {
             if (
                 key.Name.EndsWith(suffix, StringComparison.Ordinal)
-                && key.Name.Length > start.Length + suffix.Length
+                && key.Name.Length > namePrefix.Length + suffix.Length
                 && int.TryParse(
-                    key.Name.AsSpan(start.Length..^suffix.Length),
+                    key.Name.AsSpan(namePrefix.Length..^suffix.Length),
                     NumberStyles.None,
                     CultureInfo.InvariantCulture,
                     out var index
                 )
-                && key.Name == $"{prefix}{_names.Member(index)}{suffix}"
-                && where(item)
+                && key.Name == $"{prefix}{_names.GetMemberName(index)}{suffix}"
+                && predicate(item)
             )
             {
                 yield return index;
@@ -248,5 +257,5 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         }
     }
 
-    internal static string? HashOf(IKubernetesObject<V1ObjectMeta>? item) => item?.GetAnnotation(ObjectLabels.SpecHashAnnotation);
+    internal static string? GetSpecHash(IKubernetesObject<V1ObjectMeta>? item) => item?.GetAnnotation(ObjectLabels.SpecHashAnnotation);
 }

@@ -7,38 +7,38 @@ public sealed partial class EtcdObserver
     /// the connections between voters.
     /// </summary>
     private async Task<EtcdLive> RunAdditionalQueriesAsync(
-        EtcdLive seen,
+        EtcdLive live,
         EtcdRecord? record,
-        MemberQueries questions,
+        MemberQueries queries,
         EtcdHistory history,
         CancellationToken cancellationToken
     )
     {
         if (record is null or { HasAuth: true } or { Accepted.Spec.Auth: not null })
         {
-            var said = history.AuthOf == record?.ClusterId ? history.Auth : null;
-            history.Auth = await questions.GetAuthAsync(seen, said, cancellationToken);
-            history.AuthOf = record?.ClusterId;
-            seen = seen with { Auth = await VerifyPasswordsAsync(seen, questions, history, cancellationToken) };
+            var previousAuth = history.AuthClusterId == record?.ClusterId ? history.Auth : null;
+            history.Auth = await queries.GetAuthAsync(live, previousAuth, cancellationToken);
+            history.AuthClusterId = record?.ClusterId;
+            live = live with { Auth = await VerifyPasswordsAsync(live, queries, history, cancellationToken) };
         }
 
-        seen = await history.Alarms.InspectAsync(seen, questions, time, cancellationToken);
-        return history.AdditionPendingFor(seen, time) is { } pending && pending >= options.Settle
-            ? seen with
+        live = await history.Alarms.InspectAsync(live, queries, time, cancellationToken);
+        return history.MeasurePendingAddition(live, time) is { } pendingFor && pendingFor >= options.Settle
+            ? live with
             {
-                MissingConnections = await questions.FindMissingConnectionsAsync(seen, cancellationToken) is { Length: > 0 } pairs
-                    ? new(pairs, RestartIsDue: pending >= options.Reconnect.After(record!.Reconnects + 1))
+                MissingConnections = await queries.FindMissingConnectionsAsync(live, cancellationToken) is { Length: > 0 } pairs
+                    ? new(pairs, RestartIsDue: pendingFor >= options.Reconnect.GetDelay(record!.Reconnects + 1))
                     : null,
             }
-            : seen;
+            : live;
     }
 
     /// <summary>
     /// Compares the passwords with the Secrets of the accepted manifest. A proposed manifest never causes a Secret to be read.
     /// </summary>
     private async Task<AuthLive?> VerifyPasswordsAsync(
-        EtcdLive seen,
-        MemberQueries questions,
+        EtcdLive live,
+        MemberQueries queries,
         EtcdHistory history,
         CancellationToken cancellationToken
     )
@@ -48,14 +48,14 @@ public sealed partial class EtcdObserver
             return null;
         }
 
-        return await questions.CallUsersAsync(
-            seen,
+        return await queries.CallUsersAsync(
+            live,
             users =>
                 history.Passwords.VerifyAsync(
                     state,
-                    seen.Record?.Accepted?.Spec.Auth,
+                    live.Record?.Accepted?.Spec.Auth,
                     users,
-                    (name, last) => secrets.ReadAsync(seen.Cluster.Namespace, name, cancellationToken, last),
+                    (name, previous) => secrets.ReadAsync(live.Cluster.Namespace, name, cancellationToken, previous),
                     time.GetUtcNow(),
                     cancellationToken
                 )

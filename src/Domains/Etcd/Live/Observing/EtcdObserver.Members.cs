@@ -24,30 +24,30 @@ public sealed partial class EtcdObserver
     /// Returns the state of an unresponsive member's node. The node's state indicates whether the member could still be running. Returns
     /// null if the member responds or its pod is not scheduled.
     /// </summary>
-    private async Task<NodeState?> NodeAsync(PodLive? pod, bool answers, CancellationToken cancellationToken) =>
-        !answers && pod is { Node: { } node } ? await nodes.ReadAsync(node, cancellationToken) : null;
+    private async Task<NodeState?> ReadNodeAsync(PodLive? pod, bool responds, CancellationToken cancellationToken) =>
+        !responds && pod is { Node: { } node } ? await nodes.ReadAsync(node, cancellationToken) : null;
 
-    private MemberLive Evaluate(MemberLive member, EndpointLive? answer, NodeState? node, EtcdHistory history, WaitLimits limits)
+    private MemberLive EvaluateMember(MemberLive member, EndpointLive? response, NodeState? node, EtcdHistory history, WaitLimits limits)
     {
-        var startedSealed = history.Pods.IsStartedSealed(member.Index, member.Boot, member.Pod);
+        var startedSealed = history.Pods.TrackStartedSealed(member.Index, member.Boot, member.Pod);
         var isUnscheduledForLong = member.Pod is not null && history.Pods.IsUnscheduledForLong(member.Index, member.Pod, time);
-        var pod = member.Pod is { } seen
-            ? seen with
+        var pod = member.Pod is { } livePod
+            ? livePod with
             {
-                DataLost = seen.DataLost && startedSealed,
-                IsStarting = history.Pods.IsStarting(member.Index, seen, responds: answer is not null),
+                DataLost = livePod.DataLost && startedSealed,
+                IsStarting = history.Pods.TrackStarting(member.Index, livePod, responds: response is not null),
                 IsUnscheduledForLong = isUnscheduledForLong,
-                IsAwaitingNode = seen.IsAwaitingNode && !isUnscheduledForLong,
-                StuckOn = history.Pods.IsStuck(member.Index, seen, time) ? seen.Node : null,
-                NodeNotReadyReason = seen.NodeNotReadyReason ?? node?.NotReadyReason,
+                IsAwaitingNode = livePod.IsAwaitingNode && !isUnscheduledForLong,
+                StuckOn = history.Pods.IsStuck(member.Index, livePod, time) ? livePod.Node : null,
+                NodeNotReadyReason = livePod.NodeNotReadyReason ?? node?.NotReadyReason,
                 Outage = node?.Outage,
             }
             : null;
-        history.NoteTemplate(member.Index, member.StatefulSet);
+        history.RecordTemplate(member.Index, member.StatefulSet);
         return member with
         {
             Pod = pod,
-            Endpoint = history.Evaluate(member.Index, answer, EtcdRun.FromPod(pod, node?.Since), limits, time),
+            Endpoint = history.ApplyGracePeriod(member.Index, response, EtcdRun.FromPod(pod, node?.Since), limits, time),
         };
     }
 }

@@ -24,11 +24,11 @@ public sealed partial class EtcdObserver
         return live with
         {
             Members = members,
-            RescueSnapshotFault = FindRescueSnapshotFault(live, history),
+            RescueSnapshotError = FindRescueSnapshotError(live, history),
         };
     }
 
-    private string? FindRescueSnapshotFault(EtcdLive live, EtcdHistory history)
+    private string? FindRescueSnapshotError(EtcdLive live, EtcdHistory history)
     {
         if (live.Record?.Rescue is not { HasSnapshotEnded: false, Snapshot: var file })
         {
@@ -36,13 +36,16 @@ public sealed partial class EtcdObserver
         }
 
         // The rescue also waits for a backup that is in progress, because the cluster has only one snapshot pod.
-        if (live.Snapshot is not { State: SnapshotState.UnderWay, File: var running } || (running != file && running != live.AskedSnapshot))
+        if (
+            live.Snapshot is not { State: SnapshotState.UnderWay, File: var activeFile }
+            || (activeFile != file && activeFile != live.RequestedSnapshot)
+        )
         {
-            return history.Refusals.FindSnapshot(file);
+            return history.Refusals.FindSnapshotError(file);
         }
 
         var name = new EtcdNames(live.Cluster).SnapshotPod;
-        var bytes = live.Members.Max(member => MemberHealth.Status(member)?.DbSizeBytes) ?? 0;
+        var bytes = live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes) ?? 0;
         var limit = RescueSnapshotTime + (RescueSnapshotTimePerGibibyte * (bytes / (double)(1 << 30)));
         var age = time.GetUtcNow().UtcDateTime - view.Pods.Find(live.Cluster.Namespace, name)?.Metadata.CreationTimestamp;
         return age > limit ? $"pod {name} did not finish in time" : null;

@@ -20,7 +20,7 @@ public sealed partial class EtcdObserver
     {
         if (
             pod is { State: SnapshotState.UnderWay, Terminating: false }
-            && objects.NodeOf(name) is { } node
+            && objects.FindNode(name) is { } node
             && await nodes.ReadAsync(node, cancellationToken) is { Uid: not null, NotReadyReason: { } reason }
         )
         {
@@ -32,5 +32,5 @@ public sealed partial class EtcdObserver
 
     /// <summary>The size of a snapshot is unknown before the download, but a usable snapshot fits the quota.</summary>
     private static long EstimateRestoreBytes(EtcdRecord? record) =>
-        (record?.Successor?.Accepted ?? record?.Accepted) is { Spec: var spec } ? EtcdVolumeSizing.QuotaOf(spec, isFitted: false) : 0;
+        (record?.Successor?.Accepted ?? record?.Accepted) is { Spec: var spec } ? EtcdVolumeSizing.GetQuota(spec, isFitted: false) : 0;
 }

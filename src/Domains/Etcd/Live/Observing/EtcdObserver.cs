@@ -27,14 +27,14 @@ public sealed partial class EtcdObserver(
 
     /// <param name="grace">The time after which an unresponsive member may be considered lost, or null to use the default.</param>
     /// <param name="import">The external etcd cluster that the manifest specifies for import, or null if no import is requested.</param>
-    /// <param name="mayBegin">True if a new import is allowed to start.</param>
+    /// <param name="mayStartImport">True if a new import is allowed to start.</param>
     public async Task<EtcdLive> ObserveAsync(
         ClusterKey cluster,
         OwnerId owner,
         CancellationToken cancellationToken,
         TimeSpan? grace = null,
         RequestedImport? import = null,
-        bool mayBegin = true
+        bool mayStartImport = true
     )
     {
         view.EnsureFresh();
@@ -42,8 +42,8 @@ public sealed partial class EtcdObserver(
             cluster,
             _ => new() { Writers = new(options.Writer), Refusals = new(options.RefusalRetry, time) }
         );
-        return await history.InTurnAsync(
-            () => ObserveAsync(cluster, owner, history, grace ?? options.Grace, import, mayBegin, cancellationToken),
+        return await history.RunExclusiveAsync(
+            () => ObserveAsync(cluster, owner, history, grace ?? options.Grace, import, mayStartImport, cancellationToken),
             cancellationToken
         );
     }
@@ -53,56 +53,60 @@ public sealed partial class EtcdObserver(
         OwnerId owner,
         EtcdHistory history,
         TimeSpan grace,
-        RequestedImport? askedImport,
-        bool mayBegin,
+        RequestedImport? requestedImport,
+        bool mayStartImport,
         CancellationToken cancellationToken
     )
     {
         var names = new EtcdNames(cluster);
         var endpoints = allEndpoints.ForCluster(cluster);
-        var questions = new MemberQueries(endpoints, names);
+        var queries = new MemberQueries(endpoints, names);
         var objects = new EtcdObjects(view, cluster, owner);
-        var known = objects.Indexes;
-        var pods = known.ToDictionary(index => index, objects.Pod);
+        var knownIndexes = objects.Indexes;
+        var pods = knownIndexes.ToDictionary(index => index, objects.ReadPod);
 
-        var certificates = view.Secrets is { } own ? new EtcdCertificates(own.Objects, names, owner, time.GetUtcNow()) : null;
-        foreach (var index in known)
+        var certificates = view.Secrets is { } secretCache
+            ? new EtcdCertificates(secretCache.Objects, names, owner, time.GetUtcNow())
+            : null;
+        foreach (var index in knownIndexes)
         {
-            endpoints.Identify(names.ClientUrl(index), pods[index] is { ServesTls: true } ? certificates?.Identity() : null);
+            endpoints.SetIdentity(names.GetClientUrl(index), pods[index] is { ServesTls: true } ? certificates?.FindIdentity() : null);
         }
 
-        var running = known.Where(index => pods[index] is { Phase: PodPhase.Running });
-        var answers = await questions.GetEndpointsAsync([.. running], cancellationToken);
-        var (membership, otherLists) = await questions.ListMembersAsync(answers, cancellationToken);
-        var (record, fault) = objects.Record is { } configMap ? history.Read(configMap) : (null, null);
-        var foreign = new ForeignMemberQueries(endpoints, questions, secrets, history.ForeignAddresses, cluster.Namespace);
-        var (import, lists) = await foreign.QueryAsync(
+        var runningIndexes = knownIndexes.Where(index => pods[index] is { Phase: PodPhase.Running });
+        var responses = await queries.GetEndpointsAsync([.. runningIndexes], cancellationToken);
+        var (membership, otherLists) = await queries.ListMembersAsync(responses, cancellationToken);
+        var (record, recordError) = objects.Record is { } configMap ? history.ReadRecord(configMap) : (null, null);
+        var foreignQueries = new ForeignMemberQueries(endpoints, queries, secrets, history.ForeignAddresses, cluster.Namespace);
+        var (import, foreignLists) = await foreignQueries.QueryAsync(
             record,
-            askedImport,
-            isNew: known.IsEmpty && mayBegin,
+            requestedImport,
+            isNew: knownIndexes.IsEmpty && mayStartImport,
             membership,
             cancellationToken
         );
-        import = import is null ? null : history.Evaluate(import, grace, time);
-        membership = ForeignMemberQueries.Agreed(membership, lists);
-        var listOfOne =
+        import = import is null ? null : history.ApplyGracePeriod(import, grace, time);
+        membership = ForeignMemberQueries.FindAgreedMembership(membership, foreignLists);
+        var localMembership =
             membership is null && record is { Encrypted: not null }
-                ? await questions.GetNewestMembershipAsync(answers, cancellationToken)
+                ? await queries.GetNewestMembershipAsync(responses, cancellationToken)
                 : null;
 
-        CloseOthers(
+        CloseStaleConnections(
             endpoints,
             history,
-            running.Select(index => names.ClientUrl(index)).Concat(import?.Members.Select(member => member.Url) ?? [])
+            runningIndexes.Select(index => names.GetClientUrl(index)).Concat(import?.Members.Select(member => member.Url) ?? [])
         );
         var tls = record?.Accepted?.Spec.Tls;
-        history.Outside = certificates is null ? null : await OutsideAsync(cluster.Namespace, tls, history.Outside, cancellationToken);
+        history.ExternalSecrets = certificates is null
+            ? null
+            : await ReadExternalSecretsAsync(cluster.Namespace, tls, history.ExternalSecrets, cancellationToken);
         var successor =
-            certificates is not null && record?.Successor is { Accepted.Spec.Tls: var next }
-                ? (next, await OutsideAsync(cluster.Namespace, next, last: null, cancellationToken))
+            certificates is not null && record?.Successor is { Accepted.Spec.Tls: var successorTls }
+                ? (successorTls, await ReadExternalSecretsAsync(cluster.Namespace, successorTls, previous: null, cancellationToken))
                 : ((EtcdTls? Tls, ExternalSecrets? Outside)?)null;
 
-        var listed = MemberListComparison.WithAuthoritativeList(
+        var baseState = MemberListComparison.WithAuthoritativeList(
             new EtcdLive
             {
                 Cluster = cluster,
@@ -110,31 +114,31 @@ public sealed partial class EtcdObserver(
                 Import = import,
                 Members =
                 [
-                    .. from index in known
-                    let set = objects.StatefulSet(index)
-                    let claim = objects.Claim(index)
+                    .. from index in knownIndexes
+                    let set = objects.ReadStatefulSet(index)
+                    let claim = objects.ReadClaim(index)
                     select new MemberLive(index)
                     {
                         StatefulSet = set,
-                        Boot = objects.Boot(index),
+                        Boot = objects.ReadBoot(index),
                         Pod = pods[index],
                         Claim = history.Refusals.WithExpansionError(claim),
                         IsSetRefused = history.Refusals.IsSetRefused(index, set),
-                        DefragmentationFault = history.Refusals.FindDefragmentation(index, claim),
+                        DefragmentationError = history.Refusals.FindDefragmentationError(index, claim),
                     },
                 ],
                 Settled = false,
             },
             membership
         );
-        var indexes = listed.Members.Select(member => member.Index).ToHashSet();
+        var indexes = baseState.Members.Select(member => member.Index).ToHashSet();
         history.ForgetAllBut(indexes);
-        var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(answers.Values, record));
-        var live = listed with
+        var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(responses.Values, record));
+        var live = baseState with
         {
             RecordVersion = objects.Record?.Metadata.ResourceVersion,
-            RecordFault = fault,
-            RecordGone = fault is null ? history.RecordGone(record) : null,
+            RecordError = recordError,
+            DeletedRecord = recordError is null ? history.TrackRecordDeletion(record) : null,
             OtherWriter = history.Writers.DetectRivalOperator(
                 objects.Record?.GetAnnotation(EtcdRecordStore.WriterAnnotation),
                 objects.Record?.GetAnnotation(EtcdRecordStore.ContenderAnnotation),
@@ -142,19 +146,19 @@ public sealed partial class EtcdObserver(
                 time
             ),
             Certificates = certificates?.Read(
-                objects.Trusted,
+                objects.TrustBundles,
                 tls,
-                history.Outside,
-                index => Shown(answers.GetValueOrDefault(index)),
+                history.ExternalSecrets,
+                index => GetPresentedSerial(responses.GetValueOrDefault(index)),
                 successor
             ),
-            Foreign = objects.Foreign(record?.NextIndex ?? 0, indexes),
+            Foreign = objects.ListForeignObjects(record?.NextIndex ?? 0, indexes),
             Namesake = objects.Namesake,
             Shared = objects.Shared,
             NetworkPolicy = objects.NetworkPolicy,
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
             OtherLists = otherLists,
-            ListOfOne = listOfOne,
+            ListOfOne = localMembership,
             Snapshot = await ObserveToolPodAsync(
                 names.SnapshotPod,
                 objects.Snapshot,
@@ -171,112 +175,117 @@ public sealed partial class EtcdObserver(
                 new(grace, EstimateRestoreBytes(record)),
                 cancellationToken
             ),
-            IsSnapshotOld = history.Kept.IsOld(record?.Snapshot?.Taken, time),
-            IsRestoreOld = history.Restored.IsOld(objects.Restore is { State: SnapshotState.Verified } done ? done.Taken : null, time),
+            IsSnapshotOld = history.StoredSnapshotAge.IsOld(record?.Snapshot?.TakenAt, time),
+            IsRestoreOld = history.RestoreAge.IsOld(
+                objects.Restore is { State: SnapshotState.Verified } restore ? restore.Taken : null,
+                time
+            ),
             SnapshotClaim = objects.SnapshotClaim,
-            RefusedClientService = history.Refusals.FindClientService(),
-            AskedSnapshot =
-                objects.AskedSnapshot is { } asked && record?.Answered?.File != asked
-                    ? asked
-                    : BackupSchedule.Due(record, objects.Snapshot?.File, time.GetUtcNow(), IsClaimGone(objects, history))
-                        ?? objects.AskedSnapshot,
+            RefusedClientService = history.Refusals.FindServiceRefusal(),
+            RequestedSnapshot =
+                objects.RequestedSnapshot is { } requestedFile && record?.LastRequestResult?.File != requestedFile
+                    ? requestedFile
+                    : BackupSchedule.FindDueSnapshot(record, objects.Snapshot?.File, time.GetUtcNow(), IsClaimDeleted(objects, history))
+                        ?? objects.RequestedSnapshot,
             Members =
             [
                 .. await Task.WhenAll(
-                    listed.Members.Select(async member =>
-                        Evaluate(
+                    baseState.Members.Select(async member =>
+                        EvaluateMember(
                             await WithRefusalAsync(cluster, member, history, cancellationToken),
-                            answers.GetValueOrDefault(member.Index),
-                            await NodeAsync(member.Pod, answers.ContainsKey(member.Index), cancellationToken),
+                            responses.GetValueOrDefault(member.Index),
+                            await ReadNodeAsync(member.Pod, responses.ContainsKey(member.Index), cancellationToken),
                             history,
-                            record?.Defragmenting == member.Index ? limits.DuringDefragmentation() : limits
+                            record?.Defragmenting == member.Index ? limits.ExtendForDefragmentation() : limits
                         )
                     )
                 ),
             ],
-            MaintenanceDue = MaintenanceSchedule.Due(record, time.GetUtcNow()),
+            MaintenanceDue = MaintenanceSchedule.FindDueTime(record, time.GetUtcNow()),
             JoinIsDue = history.IsJoinDue(record?.FailedJoins ?? 0, options.JoinRetry, time),
         };
-        live = live with { AskedSnapshotFault = history.Refusals.FindSnapshot(live.AskedSnapshot) };
+        live = live with { RequestedSnapshotError = history.Refusals.FindSnapshotError(live.RequestedSnapshot) };
         live = await WithRisksAsync(live, history, cancellationToken);
-        foreach (var (index, _) in live.Certificates?.Members.Where(member => !member.Value.IsTakenUp) ?? [])
+        foreach (var (index, _) in live.Certificates?.Members.Where(member => !member.Value.IsLoaded) ?? [])
         {
             // A member presents its certificate only during the TLS handshake, so the next observation needs a new connection.
-            endpoints.Close(names.ClientUrl(index));
+            endpoints.Close(names.GetClientUrl(index));
         }
 
-        var left = history.Settling.SettlesIn(live, options.Settle, time);
-        var seen = RetainedClaims.SetApart(live) with { Settled = left is null, SettlesIn = left };
-        return await RunAdditionalQueriesAsync(seen, record, questions, history, cancellationToken);
+        var settlesIn = history.Settling.MeasureTimeToSettle(live, options.Settle, time);
+        var observation = RetainedClaims.SeparateVolumes(live) with { Settled = settlesIn is null, SettlesIn = settlesIn };
+        return await RunAdditionalQueriesAsync(observation, record, queries, history, cancellationToken);
     }
 
-    /// <param name="last">The externally managed Secrets from the previous observation.</param>
-    private async Task<ExternalSecrets?> OutsideAsync(
+    /// <param name="previous">The externally managed Secrets from the previous observation.</param>
+    private async Task<ExternalSecrets?> ReadExternalSecretsAsync(
         string @namespace,
         EtcdTls? tls,
-        ExternalSecrets? last,
+        ExternalSecrets? previous,
         CancellationToken cancellationToken
     )
     {
         if (tls?.Issuer is { } issuer)
         {
-            return new(await secrets.ReadAsync(@namespace, issuer, cancellationToken, last?.Issuer?.Secret));
+            return new(await secrets.ReadAsync(@namespace, issuer, cancellationToken, previous?.Issuer?.Secret));
         }
 
-        return tls?.Certificates is { } given
+        return tls?.Certificates is { } certificates
             ? new(
                 Issuer: null,
-                await secrets.ReadAsync(@namespace, given.MemberSecret, cancellationToken, last?.Member?.Secret),
-                await secrets.ReadAsync(@namespace, given.ClientSecret, cancellationToken, last?.Client?.Secret)
+                await secrets.ReadAsync(@namespace, certificates.MemberSecret, cancellationToken, previous?.Member?.Secret),
+                await secrets.ReadAsync(@namespace, certificates.ClientSecret, cancellationToken, previous?.Client?.Secret)
             )
             : null;
     }
 
     /// <summary>Returns the serial number of the certificate that a member presented during the TLS handshake.</summary>
-    private static string? Shown(EndpointLive? answer) => (answer as EndpointLive.Reachable)?.Status.Certificate;
+    private static string? GetPresentedSerial(EndpointLive? response) => (response as EndpointLive.Reachable)?.Status.Certificate;
 
     /// <summary>
     /// Returns true if the snapshot PVC is missing and was presumably deleted. Returns false if the PVC was never created because the
     /// snapshot could not be started.
     /// </summary>
-    private static bool IsClaimGone(EtcdObjects objects, EtcdHistory history) =>
+    private static bool IsClaimDeleted(EtcdObjects objects, EtcdHistory history) =>
         objects.SnapshotClaim is null && !history.Refusals.IsSnapshotRefused;
 
     /// <summary>
     /// Returns the operations that Kubernetes or etcd recently rejected for a cluster. Returns null if the cluster has not been observed.
     /// </summary>
-    internal RememberedRefusals? RefusalsOf(ClusterKey cluster) => _histories.GetValueOrDefault(cluster)?.Refusals;
+    internal RefusalCache? FindRefusals(ClusterKey cluster) => _histories.GetValueOrDefault(cluster)?.Refusals;
 
     /// <summary>Returns the cluster's record from the watch cache, or null if the record is missing or unreadable.</summary>
-    public EtcdRecord? RecordOf(ClusterKey cluster, OwnerId owner) =>
+    public EtcdRecord? FindRecord(ClusterKey cluster, OwnerId owner) =>
         new EtcdObjects(view, cluster, owner).Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
 
     /// <inheritdoc cref="EtcdLive.KeptElsewhere"/>
-    public KeptSnapshot? FindKeptElsewhere(EtcdLive live, OwnerId owner, EtcdRestore? named)
+    public KeptSnapshot? FindSnapshotInOtherCluster(EtcdLive live, OwnerId owner, EtcdRestore? restore)
     {
         if (
-            named is not { Claim: { } claim }
-            || EtcdNames.ClusterOfSnapshotClaim(live.Cluster.Namespace, claim) is not { } other
-            || other == live.Cluster
-            || (live.Record is { ClusterId: not null, Accepted: { } accepted } && named.IsSameDataAs(accepted.Spec.Restore))
+            restore is not { Claim: { } claim }
+            || EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, claim) is not { } sourceCluster
+            || sourceCluster == live.Cluster
+            || (live.Record is { ClusterId: not null, Accepted: { } accepted } && restore.IsSameDataAs(accepted.Spec.Restore))
         )
         {
             return null;
         }
 
-        var objects = new EtcdObjects(view, other, owner);
+        var objects = new EtcdObjects(view, sourceCluster, owner);
         return objects.Record is { } configMap && EtcdRecordJson.Read(configMap).Record is { } record
-            ? KeptSnapshot.AllOf(record).FirstOrDefault(kept => kept.File == named.File && kept.IsOn(objects.SnapshotClaim))
+            ? KeptSnapshot
+                .ListAll(record)
+                .FirstOrDefault(snapshot => snapshot.File == restore.File && snapshot.IsStoredOn(objects.SnapshotClaim))
             : null;
     }
 
     /// <summary>Closes the connections to members that are no longer running.</summary>
-    private static void CloseOthers(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> running)
+    private static void CloseStaleConnections(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> runningUrls)
     {
-        var urls = running.ToHashSet(StringComparer.Ordinal);
-        foreach (var gone in history.Urls.Except(urls))
+        var urls = runningUrls.ToHashSet(StringComparer.Ordinal);
+        foreach (var staleUrl in history.Urls.Except(urls))
         {
-            endpoints.Close(gone);
+            endpoints.Close(staleUrl);
         }
 
         history.Urls = urls;

@@ -8,12 +8,12 @@ public sealed record EtcdObserverOptions
     /// <summary>
     /// The minimum value of <c>Settle</c>. etcd considers a peer connected only after 5 seconds and rejects membership changes before then.
     /// </summary>
-    public static readonly TimeSpan ShortestSettle = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan MinSettle = TimeSpan.FromSeconds(5);
 
     private readonly TimeSpan _settle = TimeSpan.FromSeconds(10);
 
     /// <summary>The name that identifies this operator process as the writer of a cluster's record ConfigMap.</summary>
-    public string Writer { get; init; } = RecordWriters.NewName();
+    public string Writer { get; init; } = RecordWriters.GenerateName();
 
     /// <summary>The time after which an unresponsive member may be considered lost. The default is 30 seconds.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
@@ -45,12 +45,12 @@ public sealed record EtcdObserverOptions
         get => _settle;
         init =>
             _settle =
-                value >= ShortestSettle
+                value >= MinSettle
                     ? value
                     : throw new ArgumentOutOfRangeException(
                         nameof(value),
                         value,
-                        $"The settle time must be at least {ShortestSettle.TotalSeconds} s"
+                        $"The settle time must be at least {MinSettle.TotalSeconds} s"
                     );
     }
 }

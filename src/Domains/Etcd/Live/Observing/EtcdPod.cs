@@ -44,10 +44,10 @@ internal static class EtcdPod
     public const string ListenClients = "--listen-client-urls";
     public const string PeerTrust = "--peer-trusted-ca-file";
 
-    private const int Longest = 300;
+    private const int MaxMessageLength = 300;
 
     /// <summary>The resolution of Kubernetes timestamps. The order of two events within the same second is unknown.</summary>
-    private static readonly TimeSpan ClockGrain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ClockResolution = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// The extra time that a kubelet gets to report a pod's termination after the pod's termination grace period has ended. After this
@@ -67,47 +67,49 @@ internal static class EtcdPod
         var node = pod.Spec?.NodeName is { Length: > 0 } name ? name : null;
         return new(
             pod.Metadata.Uid,
-            PhaseOf(pod.Status?.Phase),
+            ParsePhase(pod.Status?.Phase),
             ready,
             container?.RestartCount ?? 0,
             EtcdObjects.HasVoterRole(pod.Metadata),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
-            DataLost: !ready && sealedAt is { } since && ReportsDataLoss(pod, container, since),
+            DataLost: !ready && sealedAt is { } sealTime && ReportsDataLoss(pod, container, sealTime),
             message
         )
         {
-            Made = pod.Metadata.CreationTimestamp,
-            SpecHash = EtcdObjects.HashOf(pod),
+            CreatedAt = pod.Metadata.CreationTimestamp,
+            SpecHash = EtcdObjects.GetSpecHash(pod),
             DesiredHash = pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-            Image = ImageOf(pod.Spec),
+            Image = GetImage(pod.Spec),
             HasPeerCertificates = HasPeerCertificates(pod.Spec),
             Trusted = TrustSet.Parse(pod.GetAnnotation(EtcdNames.TrustedKeysAnnotation)),
-            ServesTls = ClientsOf(pod.Spec) != TlsMode.Disabled,
-            Fault = ready ? null : FindError(container, ImageOf(pod.Spec)),
+            ServesTls = GetClientTlsMode(pod.Spec) != TlsMode.Disabled,
+            Problem = ready ? null : FindError(container, GetImage(pod.Spec)),
             WasOomKilled = (container?.State?.Terminated ?? container?.LastState?.Terminated) is { Reason: "OOMKilled" },
             IsStarting = !ready && container?.State?.Running is not null,
-            EndsWithin = pod.Metadata.DeletionTimestamp is null
+            TerminationTimeout = pod.Metadata.DeletionTimestamp is null
                 ? null
                 : TimeSpan.FromSeconds(pod.Metadata.DeletionGracePeriodSeconds ?? 0) + EndTimeout,
             Node = node,
-            NodeNotReadyReason = Unscheduled(pod),
+            NodeNotReadyReason = DescribeUnscheduled(pod),
             SchedulingCauses = ReadSchedulingCauses(pod),
-            WaitingReason = WaitingReason(pod, container),
+            WaitingReason = FindWaitingReason(pod, container),
             // A new node does not help a pod that only its volume keeps from being scheduled.
             IsAwaitingNode = FindSchedulingFailure(pod) is not null && ReadSchedulingCauses(pod) != SchedulingCauses.Volume,
             IsImageUnavailable = container?.State?.Waiting?.Reason?.Contains("Image", StringComparison.Ordinal) == true,
-            MissingConfigMap = container?.State?.Waiting?.Message?.Split('"') is ["configmap ", var missing, " not found"] ? missing : null,
+            MissingConfigMap = container?.State?.Waiting?.Message?.Split('"') is ["configmap ", var configMap, " not found"]
+                ? configMap
+                : null,
         };
     }
 
-    public static string? ImageOf(V1PodSpec? spec) => Container(spec)?.Image;
+    public static string? GetImage(V1PodSpec? spec) => FindContainer(spec)?.Image;
 
-    public static bool HasPeerCertificates(V1PodSpec? spec) => Argument(spec, PeerTrust) is not null;
+    public static bool HasPeerCertificates(V1PodSpec? spec) => FindArgument(spec, PeerTrust) is not null;
 
     /// <summary>Returns the TLS mode for client connections to the etcd container.</summary>
-    public static TlsMode ClientsOf(V1PodSpec? spec)
+    public static TlsMode GetClientTlsMode(V1PodSpec? spec)
     {
-        if (Argument(spec, ListenClients) is not { } addresses || !addresses.Contains("https:", StringComparison.Ordinal))
+        if (FindArgument(spec, ListenClients) is not { } addresses || !addresses.Contains("https:", StringComparison.Ordinal))
         {
             return TlsMode.Disabled;
         }
@@ -115,13 +117,13 @@ internal static class EtcdPod
         return addresses.Contains("http:", StringComparison.Ordinal) ? TlsMode.Allowed : TlsMode.Required;
     }
 
-    private static V1Container? Container(V1PodSpec? spec) =>
+    private static V1Container? FindContainer(V1PodSpec? spec) =>
         spec?.Containers?.FirstOrDefault(container => container.Name == ContainerName);
 
-    private static string? Argument(V1PodSpec? spec, string flag)
+    private static string? FindArgument(V1PodSpec? spec, string flag)
     {
         var prefix = $"{flag}=";
-        return Container(spec)?.Args?.FirstOrDefault(argument => argument.StartsWith(prefix, StringComparison.Ordinal));
+        return FindContainer(spec)?.Args?.FirstOrDefault(argument => argument.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     /// <summary>
@@ -130,30 +132,30 @@ internal static class EtcdPod
     /// </summary>
     private static bool ReportsDataLoss(V1Pod pod, V1ContainerStatus? container, DateTime sealedAt) =>
         pod.Metadata.DeletionTimestamp is null
-        && Crash(container) is { Message: { } message, StartedAt: { } started }
-        && started >= sealedAt + ClockGrain
-        && DataLossMessages.Any(words => message.Contains(words, StringComparison.Ordinal));
+        && FindCrash(container) is { Message: { } message, StartedAt: { } startedAt }
+        && startedAt >= sealedAt + ClockResolution
+        && DataLossMessages.Any(text => message.Contains(text, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns the termination state of a container that has exited and has not been restarted yet. Returns null otherwise.
     /// </summary>
-    private static V1ContainerStateTerminated? Crash(V1ContainerStatus? container) =>
+    private static V1ContainerStateTerminated? FindCrash(V1ContainerStatus? container) =>
         container?.State switch
         {
-            { Terminated: { } ended } => ended,
+            { Terminated: { } termination } => termination,
             { Waiting.Reason: "CrashLoopBackOff" } => container.LastState?.Terminated,
             _ => null,
         };
 
-    private static string? WaitingReason(V1Pod pod, V1ContainerStatus? container) =>
-        PhaseOf(pod.Status?.Phase) switch
+    private static string? FindWaitingReason(V1Pod pod, V1ContainerStatus? container) =>
+        ParsePhase(pod.Status?.Phase) switch
         {
             _ when pod.Metadata.DeletionTimestamp is not null => "its pod is terminating",
-            PodPhase.Ended => $"its pod has terminated: {Cut(pod.Status?.Message ?? pod.Status?.Reason ?? "no reason was reported")}",
+            PodPhase.Ended => $"its pod has terminated: {Truncate(pod.Status?.Message ?? pod.Status?.Reason ?? "no reason was reported")}",
             PodPhase.Unknown => "the kubelet is not reporting the pod's status",
-            _ when container?.State is { Running: not null } or { Terminated: not null } || Crash(container) is not null => null,
+            _ when container?.State is { Running: not null } or { Terminated: not null } || FindCrash(container) is not null => null,
             _ when container?.State?.Waiting is { Reason: { Length: > 0 } } waiting =>
-                $"its container has not started: {DescribeWaiting(waiting, ImageOf(pod.Spec))}",
+                $"its container has not started: {DescribeWaiting(waiting, GetImage(pod.Spec))}",
             _ => "its container has not started",
         };
 
@@ -168,7 +170,7 @@ internal static class EtcdPod
             return $"ErrImagePull: cannot pull image {image}";
         }
 
-        return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}" : waiting.Reason;
+        return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Truncate(message)}" : waiting.Reason;
     }
 
     /// <summary>Returns whether Kubernetes reports an error that prevents the container from starting.</summary>
@@ -179,41 +181,41 @@ internal static class EtcdPod
     /// Returns the reason why the next container in the pod's startup sequence has not started. Returns null if all containers are running
     /// or have finished.
     /// </summary>
-    public static string? NotStarted(V1Pod pod)
+    public static string? DescribeNotStarted(V1Pod pod)
     {
         V1ContainerStatus[] statuses = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];
-        if (statuses.FirstOrDefault(CannotStart) is { } faulty)
+        if (statuses.FirstOrDefault(CannotStart) is { } failedContainer)
         {
-            return NotStarted(pod, faulty);
+            return DescribeNotStarted(pod, failedContainer);
         }
 
-        if (PhaseOf(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0)
+        if (ParsePhase(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0)
         {
             return null;
         }
 
-        if (statuses.FirstOrDefault(status => status.State?.Terminated is null) is not { } next)
+        if (statuses.FirstOrDefault(status => status.State?.Terminated is null) is not { } nextContainer)
         {
             return "the kubelet has not started the pod yet";
         }
 
-        return next.State?.Waiting is { Reason: { Length: > 0 } } ? NotStarted(pod, next) : null;
+        return nextContainer.State?.Waiting is { Reason: { Length: > 0 } } ? DescribeNotStarted(pod, nextContainer) : null;
     }
 
-    private static string NotStarted(V1Pod pod, V1ContainerStatus container) =>
+    private static string DescribeNotStarted(V1Pod pod, V1ContainerStatus container) =>
         "its container has not started: "
-        + DescribeWaiting(container.State.Waiting, container.Image is { Length: > 0 } image ? image : ImageOf(pod, container.Name));
+        + DescribeWaiting(container.State.Waiting, container.Image is { Length: > 0 } image ? image : GetImage(pod, container.Name));
 
-    private static string? ImageOf(V1Pod pod, string container) =>
-        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).FirstOrDefault(one => one.Name == container)?.Image;
+    private static string? GetImage(V1Pod pod, string container) =>
+        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).FirstOrDefault(candidate => candidate.Name == container)?.Image;
 
-    private static string Cut(string words) => words.Length <= Longest ? words : words[..Longest] + "…";
+    private static string Truncate(string text) => text.Length <= MaxMessageLength ? text : text[..MaxMessageLength] + "…";
 
     /// <summary>
     /// Returns the scheduler's message for an unscheduled pod, or null if the scheduler reports no problem. The message is truncated,
     /// because it can list many reasons.
     /// </summary>
-    public static string? Unscheduled(V1Pod pod)
+    public static string? DescribeUnscheduled(V1Pod pod)
     {
         if (FindSchedulingFailure(pod) is not { } condition)
         {
@@ -222,7 +224,7 @@ internal static class EtcdPod
 
         return condition.Message is not { Length: > 0 } message
             ? $"its pod cannot be scheduled: {condition.Reason}"
-            : $"its pod cannot be scheduled: {Cut(message)}";
+            : $"its pod cannot be scheduled: {Truncate(message)}";
     }
 
     public static SchedulingCauses ReadSchedulingCauses(V1Pod pod) => SchedulerMessage.Classify(FindSchedulingFailure(pod)?.Message);
@@ -232,12 +234,14 @@ internal static class EtcdPod
 
     private static string? FindError(V1ContainerStatus? container, string? image)
     {
-        var ended = container?.State?.Terminated ?? container?.LastState?.Terminated;
-        var how = ended is null ? null : string.Create(CultureInfo.InvariantCulture, $"etcd exited with code {ended.ExitCode}");
-        return CannotStart(container) ? how ?? DescribeWaiting(container!.State.Waiting, image) : how;
+        var termination = container?.State?.Terminated ?? container?.LastState?.Terminated;
+        var exitMessage = termination is null
+            ? null
+            : string.Create(CultureInfo.InvariantCulture, $"etcd exited with code {termination.ExitCode}");
+        return CannotStart(container) ? exitMessage ?? DescribeWaiting(container!.State.Waiting, image) : exitMessage;
     }
 
-    private static PodPhase PhaseOf(string? phase) =>
+    private static PodPhase ParsePhase(string? phase) =>
         phase switch
         {
             "Pending" or null or "" => PodPhase.Pending,

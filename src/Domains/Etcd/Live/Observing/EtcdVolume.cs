@@ -10,21 +10,21 @@ public static class EtcdVolume
     /// class, so those changes require replacing the member.
     /// </summary>
     /// <param name="claim">The member's PVC, or null if the member has no PVC.</param>
-    /// <param name="asked">The storage settings with which the PVC was created.</param>
-    public static bool Keeps(ClaimLive? claim, EtcdStorage asked, EtcdStorage wanted) =>
-        (asked, wanted) switch
+    /// <param name="original">The storage settings with which the PVC was created.</param>
+    public static bool CanKeep(ClaimLive? claim, EtcdStorage original, EtcdStorage desired) =>
+        (original, desired) switch
         {
-            (EtcdStorage.Persistent before, EtcdStorage.Persistent now) => HasStorageClass(claim, before, now)
-                && (before.Size <= now.Size || (claim?.Capacity ?? claim?.Size) <= now.Size),
-            _ => asked == wanted,
+            (EtcdStorage.Persistent before, EtcdStorage.Persistent after) => HasStorageClass(claim, before, after)
+                && (before.Size <= after.Size || (claim?.Capacity ?? claim?.Size) <= after.Size),
+            _ => original == desired,
         };
 
     /// <summary>
     /// Returns true if a PVC has the desired storage class. A PVC can have a class that the manifest never specified, because Kubernetes
     /// assigns the default class at creation time.
     /// </summary>
-    private static bool HasStorageClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent now) =>
-        now.StorageClassName is { } wanted && claim?.StorageClass is { } has
-            ? has == wanted
-            : before.StorageClassName == now.StorageClassName;
+    private static bool HasStorageClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent after) =>
+        after.StorageClassName is { } desiredClass && claim?.StorageClass is { } liveClass
+            ? liveClass == desiredClass
+            : before.StorageClassName == after.StorageClassName;
 }

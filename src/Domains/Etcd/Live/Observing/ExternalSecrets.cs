@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="Member">The members' server certificate.</param>
 /// <param name="Client">The operator's client certificate.</param>
 internal sealed record ExternalSecrets(
-    (V1Secret? Secret, string? Fault)? Issuer,
-    (V1Secret? Secret, string? Fault)? Member = null,
-    (V1Secret? Secret, string? Fault)? Client = null
+    (V1Secret? Secret, string? Error)? Issuer,
+    (V1Secret? Secret, string? Error)? Member = null,
+    (V1Secret? Secret, string? Error)? Client = null
 );

@@ -17,88 +17,88 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </param>
 internal sealed class ForeignMemberQueries(
     EtcdEndpoints endpoints,
-    MemberQueries questions,
+    MemberQueries queries,
     SecretReader secrets,
     Dictionary<ulong, string> addresses,
     string @namespace
 )
 {
-    /// <param name="asked">The import that the manifest requests, or null if the manifest requests no import.</param>
+    /// <param name="request">The import that the manifest requests, or null if the manifest requests no import.</param>
     /// <param name="isNew">True if the cluster has no Kubernetes objects yet.</param>
-    /// <param name="own">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
+    /// <param name="ownMembership">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
     /// <returns>
     /// The state of the imported members, and the etcd member list from each member that has a quorum. The state is null if no import is in
     /// progress.
     /// </returns>
     public async Task<(ImportLive? Import, ImmutableArray<MembershipLive?> Lists)> QueryAsync(
         EtcdRecord? record,
-        RequestedImport? asked,
+        RequestedImport? request,
         bool isNew,
-        MembershipLive? own,
+        MembershipLive? ownMembership,
         CancellationToken cancellationToken
     )
     {
         if (record?.Import is { } import)
         {
-            return asked?.From.Endpoint == import.From.Endpoint
-                ? await ContinueAsync(asked, import.Members, own, cancellationToken)
-                : Unasked(import.Members, $"spec.importFrom in Git no longer points to {import.From.Endpoint}");
+            return request?.From.Endpoint == import.From.Endpoint
+                ? await QueryActiveImportAsync(request, import.Members, ownMembership, cancellationToken)
+                : CreateUnqueried(import.Members, $"spec.importFrom in Git no longer points to {import.From.Endpoint}");
         }
 
         addresses.Clear();
-        var begins = record is null ? isNew : record.Deleted is not null;
-        return asked is not null && begins ? await BeginAsync(asked, cancellationToken) : (null, []);
+        var canStart = record is null ? isNew : record.Deleted is not null;
+        return request is not null && canStart ? await QueryNewImportAsync(request, cancellationToken) : (null, []);
     }
 
-    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> BeginAsync(
-        RequestedImport asked,
+    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> QueryNewImportAsync(
+        RequestedImport request,
         CancellationToken cancellationToken
     )
     {
-        if (!asked.MayCall(asked.From.Endpoint))
+        if (!request.MayCall(request.From.Endpoint))
         {
-            return (new([]) { IsAskedAfterMerge = true }, []);
+            return (new([]) { IsQueriedAfterMerge = true }, []);
         }
 
-        var (identity, fault) = await IdentifyAsync(asked.From, cancellationToken);
-        var list = fault is null ? await ListAsync(asked.From.Endpoint, identity, cancellationToken) : (null, fault);
+        var (identity, error) = await LoadIdentityAsync(request.From, cancellationToken);
+        var list = error is null ? await ListMembersAsync(request.From.Endpoint, identity, cancellationToken) : (null, error);
         if (list.Membership is not { } membership)
         {
-            return Unasked([], list.Fault);
+            return CreateUnqueried([], list.Error);
         }
 
-        Learn(membership);
-        return await QueryMembersAsync(asked, [.. membership.Entries.Select(Member)], identity, cancellationToken);
+        StoreAddresses(membership);
+        return await QueryMembersAsync(request, [.. membership.Entries.Select(ToForeignMember)], identity, cancellationToken);
     }
 
-    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> ContinueAsync(
-        RequestedImport asked,
+    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> QueryActiveImportAsync(
+        RequestedImport request,
         IReadOnlyList<ForeignMember> members,
-        MembershipLive? own,
+        MembershipLive? ownMembership,
         CancellationToken cancellationToken
     )
     {
-        var (identity, fault) = await IdentifyAsync(asked.From, cancellationToken);
-        if (fault is not null)
+        var (identity, error) = await LoadIdentityAsync(request.From, cancellationToken);
+        if (error is not null)
         {
-            return Unasked(members, fault);
+            return CreateUnqueried(members, error);
         }
 
-        Learn(own);
+        StoreAddresses(ownMembership);
         if (members.All(member => addresses.ContainsKey(member.Id)))
         {
-            return await QueryMembersAsync(asked, members, identity, cancellationToken);
+            return await QueryMembersAsync(request, members, identity, cancellationToken);
         }
 
-        var list = asked.MayCall(asked.From.Endpoint)
-            ? await ListAsync(asked.From.Endpoint, identity, cancellationToken)
-            : (null, NotAllowed(asked.From.Endpoint));
-        Learn(list.Membership);
-        var (import, lists) = await QueryMembersAsync(asked, members, identity, cancellationToken);
-        return (import with { Fault = import.Fault ?? list.Fault }, lists);
+        var list = request.MayCall(request.From.Endpoint)
+            ? await ListMembersAsync(request.From.Endpoint, identity, cancellationToken)
+            : (null, DescribeForbiddenUrl(request.From.Endpoint));
+        StoreAddresses(list.Membership);
+        var (import, lists) = await QueryMembersAsync(request, members, identity, cancellationToken);
+        return (import with { Error = import.Error ?? list.Error }, lists);
     }
 
-    private void Learn(MembershipLive? list)
+    private void StoreAddresses(MembershipLive? list)
     {
         foreach (var entry in list?.Entries ?? [])
         {
@@ -106,7 +106,7 @@ internal sealed class ForeignMemberQueries(
         }
     }
 
-    private async Task<(MembershipLive? Membership, string? Fault)> ListAsync(
+    private async Task<(MembershipLive? Membership, string? Error)> ListMembersAsync(
         string url,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
@@ -114,12 +114,12 @@ internal sealed class ForeignMemberQueries(
     {
         try
         {
-            endpoints.Identify(url, identity);
-            return (await endpoints.At(url).MembershipAsync(cancellationToken), null);
+            endpoints.SetIdentity(url, identity);
+            return (await endpoints.GetEndpoint(url).GetMembershipAsync(cancellationToken), null);
         }
-        catch (EtcdCallException e)
+        catch (EtcdCallException exception)
         {
-            return (null, e.Message);
+            return (null, exception.Message);
         }
         finally
         {
@@ -129,20 +129,27 @@ internal sealed class ForeignMemberQueries(
     }
 
     private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> QueryMembersAsync(
-        RequestedImport asked,
+        RequestedImport request,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
     )
     {
-        var all = await GetEndpointsAsync(asked, members, identity, cancellationToken);
-        var lists = all.Where(member => member.IsHealthy)
+        var liveMembers = await GetEndpointsAsync(request, members, identity, cancellationToken);
+        var lists = liveMembers
+            .Where(member => member.IsHealthy)
             .OrderByDescending(member => member.Status!.LeaderId == member.Id)
-            .Select(member => questions.GetMembershipAtAsync(member.Url, cancellationToken));
+            .Select(member => queries.GetMembershipAtAsync(member.Url, cancellationToken));
         // A member may advertise addresses that are reachable only from certain networks. It is sufficient that the operator may connect to
         // one address of each member.
-        var refused = members.Where(member => !Urls(member).Any(url => asked.MayCall(url))).SelectMany(Urls).FirstOrDefault();
-        return (new(all) { Fault = refused is null ? null : NotAllowed(refused) }, [.. await Task.WhenAll(lists)]);
+        var forbiddenUrl = members
+            .Where(member => !ListUrls(member).Any(url => request.MayCall(url)))
+            .SelectMany(ListUrls)
+            .FirstOrDefault();
+        return (
+            new(liveMembers) { Error = forbiddenUrl is null ? null : DescribeForbiddenUrl(forbiddenUrl) },
+            [.. await Task.WhenAll(lists)]
+        );
     }
 
     /// <summary>
@@ -151,76 +158,76 @@ internal sealed class ForeignMemberQueries(
     /// timeouts do not add up.
     /// </summary>
     private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
-        RequestedImport asked,
+        RequestedImport request,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
     )
     {
         var urls = members
-            .SelectMany(Urls)
-            .Where(url => asked.MayCall(url))
+            .SelectMany(ListUrls)
+            .Where(url => request.MayCall(url))
             .CountBy(url => url)
             .OrderBy(url => url.Value)
             .Select(url => url.Key)
             .ToArray();
-        var answers = await Task.WhenAll(
+        var responses = await Task.WhenAll(
             urls.Select(async url =>
             {
-                endpoints.Identify(url, identity);
-                return (Url: url, Endpoint: await questions.QueryAsync(url, cancellationToken));
+                endpoints.SetIdentity(url, identity);
+                return (Url: url, Endpoint: await queries.QueryEndpointAsync(url, cancellationToken));
             })
         );
         return
         [
             .. members.Select(member =>
-                answers
-                    .Where(answer => answer.Endpoint is not null && Urls(member).Contains(answer.Url))
-                    .Select(answer => new ForeignMemberLive(member, answer.Url, answer.Endpoint!))
-                    .FirstOrDefault(answer => answer.Endpoint is EndpointLive.Closed || answer.Status?.MemberId == member.Id)
-                ?? Unasked(member)
+                responses
+                    .Where(response => response.Endpoint is not null && ListUrls(member).Contains(response.Url))
+                    .Select(response => new ForeignMemberLive(member, response.Url, response.Endpoint!))
+                    .FirstOrDefault(response => response.Endpoint is EndpointLive.Closed || response.Status?.MemberId == member.Id)
+                ?? CreateUnqueried(member)
             ),
         ];
     }
 
-    private static string NotAllowed(string url) =>
+    private static string DescribeForbiddenUrl(string url) =>
         $"this repository is not allowed to import from {url}. To allow the URL, add it to repositories.allow.importFrom in "
         + "the operator's configuration";
 
-    private (ImportLive Import, ImmutableArray<MembershipLive?> Lists) Unasked(IEnumerable<ForeignMember> members, string? fault) =>
-        (new([.. members.Select(Unasked)]) { Fault = fault }, []);
+    private (ImportLive Import, ImmutableArray<MembershipLive?> Lists) CreateUnqueried(IEnumerable<ForeignMember> members, string? error) =>
+        (new([.. members.Select(CreateUnqueried)]) { Error = error }, []);
 
-    private ForeignMemberLive Unasked(ForeignMember member) =>
-        new(member, Urls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(false));
+    private ForeignMemberLive CreateUnqueried(ForeignMember member) =>
+        new(member, ListUrls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(false));
 
     /// <summary>Returns a member's valid client URLs. A member can advertise arbitrary strings, so invalid URLs are ignored.</summary>
-    private IEnumerable<string> Urls(ForeignMember member) =>
-        (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(EtcdFormats.IsServer);
+    private IEnumerable<string> ListUrls(ForeignMember member) =>
+        (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(EtcdFormats.IsServerUrl);
 
-    private static ForeignMember Member(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
+    private static ForeignMember ToForeignMember(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
 
-    private async Task<(EtcdIdentity? Identity, string? Fault)> IdentifyAsync(ExternalEtcd from, CancellationToken cancellationToken)
+    private async Task<(EtcdIdentity? Identity, string? Error)> LoadIdentityAsync(ExternalEtcd source, CancellationToken cancellationToken)
     {
-        if (from.Secret is not { } name)
+        if (source.Secret is not { } name)
         {
             return (null, null);
         }
 
-        var read = await secrets.ReadAsync(@namespace, name, cancellationToken);
-        if (read.Secret is not { } secret)
+        var result = await secrets.ReadAsync(@namespace, name, cancellationToken);
+        if (result.Secret is not { } secret)
         {
-            return (null, read.Fault);
+            return (null, result.Error);
         }
 
-        var (certificate, fault) = CertificateSecret.Open(secret);
+        var (certificate, error) = CertificateSecret.LoadCertificate(secret);
         certificate?.Dispose();
-        if (fault is not null)
+        if (error is not null)
         {
-            return (null, fault);
+            return (null, error);
         }
 
-        return CertificateSecret.TextOf(secret, CertificateSecret.TrustKey) is { } trust
-            ? (new(CertificateSecret.PairIn(secret)!, trust), null)
+        return CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) is { } trust
+            ? (new(CertificateSecret.ReadKeyPair(secret)!, trust), null)
             : (null, $"Secret {secret.Metadata.Name} has no {CertificateSecret.TrustKey}");
     }
 
@@ -228,10 +235,10 @@ internal sealed class ForeignMemberQueries(
     /// Returns the etcd member list if all members with a quorum report the same list, or null if their lists differ. The lists differ
     /// briefly during a membership change. The lists also differ if a member was forced to form a new single-member cluster.
     /// </summary>
-    /// <param name="own">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
-    public static MembershipLive? Agreed(MembershipLive? own, ImmutableArray<MembershipLive?> foreign)
+    /// <param name="ownMembership">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
+    public static MembershipLive? FindAgreedMembership(MembershipLive? ownMembership, ImmutableArray<MembershipLive?> foreignLists)
     {
-        MembershipLive[] all = [.. foreign.Prepend(own).OfType<MembershipLive>()];
-        return all.DistinctBy(MemberListComparison.Key).Skip(1).Any() ? null : all.FirstOrDefault();
+        MembershipLive[] lists = [.. foreignLists.Prepend(ownMembership).OfType<MembershipLive>()];
+        return lists.DistinctBy(MemberListComparison.ComputeKey).Skip(1).Any() ? null : lists.FirstOrDefault();
     }
 }

@@ -9,18 +9,18 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 internal static class MemberListComparison
 {
-    /// <param name="given">
+    /// <param name="responses">
     /// The etcd member lists from the members that serve linearizable reads. The most trusted list comes first. A list is null if the
     /// member did not return one.
     /// </param>
     /// <returns>The first list that is not null, and the members that returned a different list or no list.</returns>
     public static (MembershipLive? List, ImmutableArray<OtherListLive> Others) Compare(
-        IReadOnlyList<(int Index, MembershipLive? List)> given
+        IReadOnlyList<(int Index, MembershipLive? List)> responses
     )
     {
-        var list = given.Select(answer => answer.List).FirstOrDefault(some => some is not null);
-        var others = given.Where(answer => !IsSame(answer.List, list)).OrderBy(answer => answer.Index);
-        return (list, [.. others.Select(answer => new OtherListLive(answer.Index, answer.List))]);
+        var list = responses.Select(response => response.List).FirstOrDefault(candidate => candidate is not null);
+        var mismatches = responses.Where(response => !IsSame(response.List, list)).OrderBy(response => response.Index);
+        return (list, [.. mismatches.Select(response => new OtherListLive(response.Index, response.List))]);
     }
 
     /// <summary>
@@ -30,15 +30,16 @@ internal static class MemberListComparison
     public static EtcdLive WithAuthoritativeList(EtcdLive live, MembershipLive? list)
     {
         var names = new EtcdNames(live.Cluster);
-        var known = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
+        var knownIndexes = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
 
         // If a peer URL has an index that the operator has not assigned yet, the member was added externally and is treated as unknown.
         var entries = (list?.Entries ?? []).ToLookup(entry =>
-            names.IndexOfPeerUrl(entry.PeerUrl) is { } index && (known.Contains(index) || index < (live.Record?.NextIndex ?? int.MaxValue))
+            names.ParsePeerIndex(entry.PeerUrl) is { } index
+            && (knownIndexes.Contains(index) || index < (live.Record?.NextIndex ?? int.MaxValue))
                 ? index
                 : (int?)null
         );
-        var indexes = known.Union(entries.Select(group => group.Key).OfType<int>()).Order();
+        var indexes = knownIndexes.Union(entries.Select(group => group.Key).OfType<int>()).Order();
         return live with
         {
             Membership = list,
@@ -65,7 +66,7 @@ internal static class MemberListComparison
     /// <summary>
     /// Returns a key for comparing etcd member lists. The key consists of the cluster ID and each member's ID and learner flag.
     /// </summary>
-    public static string Key(MembershipLive list)
+    public static string ComputeKey(MembershipLive list)
     {
         var ids = list.Entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{(entry.IsLearner ? "L" : "")}"));
         return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: ") + string.Join(' ', ids.Order(StringComparer.Ordinal));
@@ -75,6 +76,6 @@ internal static class MemberListComparison
     /// Returns whether two etcd member lists match. Member names are ignored, because etcd lists a name only after the member's first
     /// start.
     /// </summary>
-    private static bool IsSame(MembershipLive? one, MembershipLive? other) =>
-        one is not null && other is not null && Key(one) == Key(other);
+    private static bool IsSame(MembershipLive? first, MembershipLive? second) =>
+        first is not null && second is not null && ComputeKey(first) == ComputeKey(second);
 }

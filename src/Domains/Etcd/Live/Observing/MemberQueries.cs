@@ -15,19 +15,21 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         CancellationToken cancellationToken
     )
     {
-        var answers = await Task.WhenAll(
-            indexes.Select(async index => (index, Answer: await QueryAsync(names.ClientUrl(index), cancellationToken)))
+        var responses = await Task.WhenAll(
+            indexes.Select(async index => (index, Response: await QueryEndpointAsync(names.GetClientUrl(index), cancellationToken)))
         );
-        return answers.Where(asked => asked.Answer is not null).ToImmutableDictionary(asked => asked.index, asked => asked.Answer!);
+        return responses
+            .Where(result => result.Response is not null)
+            .ToImmutableDictionary(result => result.index, result => result.Response!);
     }
 
     /// <summary>Returns etcd's users and roles, or null if they cannot be read safely from a voter.</summary>
-    /// <param name="known">The previous result, which avoids rereading unchanged users and roles.</param>
-    public async Task<AuthLive?> GetAuthAsync(EtcdLive live, AuthLive? known, CancellationToken cancellationToken)
+    /// <param name="previous">The previous result, which avoids rereading unchanged users and roles.</param>
+    public async Task<AuthLive?> GetAuthAsync(EtcdLive live, AuthLive? previous, CancellationToken cancellationToken)
     {
         if (AuthStatusSupport.IsSafe(live))
         {
-            return await CallUsersAsync(live, users => users.ReadAsync(known, cancellationToken));
+            return await CallUsersAsync(live, users => users.ReadAsync(previous, cancellationToken));
         }
 
         // Rebuilding a lost record cannot wait until all members are upgraded and responsive, because both can depend on the record.
@@ -44,9 +46,9 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     public Task<bool> HasHistoryAsync(EtcdLive live, CancellationToken cancellationToken) =>
         CallVoterAsync(live, voter => voter.HasHistoryAsync(cancellationToken), false);
 
-    /// <inheritdoc cref="EtcdLive.MostKeys"/>
-    public Task<string?> MostKeysAsync(EtcdLive live, CancellationToken cancellationToken) =>
-        CallVoterAsync(live, voter => voter.MostKeysAsync(cancellationToken), null);
+    /// <inheritdoc cref="EtcdLive.LargestKeyPrefixes"/>
+    public Task<string?> DescribeTopPrefixesAsync(EtcdLive live, CancellationToken cancellationToken) =>
+        CallVoterAsync(live, voter => voter.DescribeTopPrefixesAsync(cancellationToken), null);
 
     /// <summary>
     /// Returns the missing peer connections that the voters report. The result is empty if no connection is known to be missing.
@@ -54,43 +56,49 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     public async Task<ImmutableArray<MissingConnection>> FindMissingConnectionsAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         var voters = live.Voters.ToArray();
-        var missing = await Task.WhenAll(
+        var missingByVoter = await Task.WhenAll(
             voters.Select(async voter =>
-                await endpoints.ActivePeersAsync(names.MetricsUrl(voter.Index), cancellationToken) is { } active
+                await endpoints.ReadActivePeersAsync(names.GetMetricsUrl(voter.Index), cancellationToken) is { } activePeers
                     ? voters
-                        .Where(peer => peer.Index != voter.Index && !active.Contains(peer.Entry!.Id))
+                        .Where(peer => peer.Index != voter.Index && !activePeers.Contains(peer.Entry!.Id))
                         .Select(peer => new MissingConnection(voter.Index, peer.Index))
                     : []
             )
         );
-        return [.. missing.SelectMany(pairs => pairs)];
+        return [.. missingByVoter.SelectMany(pairs => pairs)];
     }
 
     /// <summary>
     /// Returns the hash of each voter's data. etcd rejects writes during a <c>CORRUPT</c> alarm, so the data does not change. Members with
     /// intact data therefore report the same hash and compaction revision once they reach the same applied index.
     /// </summary>
-    public async Task<MemberHashes> HashesAsync(EtcdLive live, CancellationToken cancellationToken)
+    public async Task<MemberHashes> GetHashesAsync(EtcdLive live, CancellationToken cancellationToken)
     {
-        var applied = live.Voters.Max(voter => MemberHealth.Status(voter)?.AppliedIndex ?? 0);
-        var answers = await Task.WhenAll(
+        var appliedIndex = live.Voters.Max(voter => MemberHealth.GetStatus(voter)?.AppliedIndex ?? 0);
+        var responses = await Task.WhenAll(
             live.Voters.Where(voter => !MemberHealth.IsUnresponsive(voter))
-                .Select(async voter => (voter.Index, Answer: await HashAsync(names.ClientUrl(voter.Index), applied, cancellationToken)))
+                .Select(async voter =>
+                    (voter.Index, Response: await GetHashAsync(names.GetClientUrl(voter.Index), appliedIndex, cancellationToken))
+                )
         );
         return new(
-            answers.Where(asked => asked.Answer.Hash is not null).ToDictionary(asked => asked.Index, asked => asked.Answer.Hash!),
-            answers.Where(asked => asked.Answer.Refusal is not null).ToDictionary(asked => asked.Index, asked => asked.Answer.Refusal!)
+            responses
+                .Where(result => result.Response.Hash is not null)
+                .ToDictionary(result => result.Index, result => result.Response.Hash!),
+            responses
+                .Where(result => result.Response.Refusal is not null)
+                .ToDictionary(result => result.Index, result => result.Response.Refusal!)
         );
     }
 
     /// <returns>
     /// The hash or etcd's error message. Both are null if the member is unreachable or has not reached the applied index.
     /// </returns>
-    private async Task<(DataHash? Hash, string? Refusal)> HashAsync(string url, ulong applied, CancellationToken cancellationToken)
+    private async Task<(DataHash? Hash, string? Refusal)> GetHashAsync(string url, ulong appliedIndex, CancellationToken cancellationToken)
     {
         try
         {
-            if ((await endpoints.At(url).StatusAsync(cancellationToken)).AppliedIndex < applied)
+            if ((await endpoints.GetEndpoint(url).GetStatusAsync(cancellationToken)).AppliedIndex < appliedIndex)
             {
                 return default;
             }
@@ -102,11 +110,11 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
 
         try
         {
-            return (await endpoints.At(url).HashAsync(cancellationToken), null);
+            return (await endpoints.GetEndpoint(url).GetHashAsync(cancellationToken), null);
         }
-        catch (EtcdCallException e)
+        catch (EtcdCallException exception)
         {
-            return e.Failure == EtcdFailure.Unreachable ? default : (null, e.Detail);
+            return exception.Failure == EtcdFailure.Unreachable ? default : (null, exception.Detail);
         }
     }
 
@@ -116,20 +124,22 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// query.
     /// </summary>
     public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> ListMembersAsync(
-        ImmutableDictionary<int, EndpointLive> answers,
+        ImmutableDictionary<int, EndpointLive> responses,
         CancellationToken cancellationToken
     )
     {
-        var able = answers
-            .Select(answer => (Index: answer.Key, (answer.Value as EndpointLive.Reachable)?.Status))
-            .Where(answer => answer.Status is { LinearizableRead: true })
-            .OrderByDescending(answer => answer.Status!.LeaderId == answer.Status.MemberId)
-            .ThenBy(answer => answer.Index)
-            .Select(answer => answer.Index);
-        var told = await Task.WhenAll(
-            able.Select(async index => (Index: index, List: await GetMembershipAtAsync(names.ClientUrl(index), cancellationToken)))
+        var indexesWithQuorum = responses
+            .Select(response => (Index: response.Key, (response.Value as EndpointLive.Reachable)?.Status))
+            .Where(response => response.Status is { LinearizableRead: true })
+            .OrderByDescending(response => response.Status!.LeaderId == response.Status.MemberId)
+            .ThenBy(response => response.Index)
+            .Select(response => response.Index);
+        var lists = await Task.WhenAll(
+            indexesWithQuorum.Select(async index =>
+                (Index: index, List: await GetMembershipAtAsync(names.GetClientUrl(index), cancellationToken))
+            )
         );
-        return MemberListComparison.Compare(told);
+        return MemberListComparison.Compare(lists);
     }
 
     /// <summary>
@@ -137,19 +147,21 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// responding member with the highest applied index. The operator uses the copy when quorum is lost.
     /// </summary>
     public async Task<MembershipLive?> GetNewestMembershipAsync(
-        ImmutableDictionary<int, EndpointLive> answers,
+        ImmutableDictionary<int, EndpointLive> responses,
         CancellationToken cancellationToken
     )
     {
-        var one = answers
-            .Select(answer => (Index: answer.Key, (answer.Value as EndpointLive.Reachable)?.Status))
-            .Where(answer => answer.Status is not null)
-            .OrderByDescending(answer => answer.Status!.AppliedIndex)
-            .ThenBy(answer => answer.Index)
+        var newestMember = responses
+            .Select(response => (Index: response.Key, (response.Value as EndpointLive.Reachable)?.Status))
+            .Where(response => response.Status is not null)
+            .OrderByDescending(response => response.Status!.AppliedIndex)
+            .ThenBy(response => response.Index)
             .FirstOrDefault();
         try
         {
-            return one.Status is null ? null : await endpoints.At(names.ClientUrl(one.Index)).OwnListAsync(cancellationToken);
+            return newestMember.Status is null
+                ? null
+                : await endpoints.GetEndpoint(names.GetClientUrl(newestMember.Index)).GetLocalMembershipAsync(cancellationToken);
         }
         catch (EtcdCallException)
         {
@@ -165,7 +177,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     {
         try
         {
-            return await endpoints.At(url).MembershipAsync(cancellationToken);
+            return await endpoints.GetEndpoint(url).GetMembershipAsync(cancellationToken);
         }
         catch (EtcdCallException)
         {
@@ -174,14 +186,14 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>Returns the endpoint state of exactly one member, or null if the member does not respond.</summary>
-    public async Task<EndpointLive?> QueryAsync(string url, CancellationToken cancellationToken)
+    public async Task<EndpointLive?> QueryEndpointAsync(string url, CancellationToken cancellationToken)
     {
         EndpointStatus? status;
         try
         {
-            status = await endpoints.At(url).StatusAsync(cancellationToken);
+            status = await endpoints.GetEndpoint(url).GetStatusAsync(cancellationToken);
         }
-        catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
+        catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.NeedsUser)
         {
             status = null;
         }
@@ -196,41 +208,41 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
             return new EndpointLive.Reachable(status);
         }
 
-        var (hasQuorum, needsUser) = await ReadAsync(url, cancellationToken);
+        var (hasQuorum, needsUser) = await ProbeQuorumAsync(url, cancellationToken);
         return status is null
             ? new EndpointLive.Closed(hasQuorum)
             : new EndpointLive.Reachable(status with { LinearizableRead = hasQuorum, NeedsUser = needsUser });
     }
 
-    private async Task<(bool HasQuorum, bool NeedsUser)> ReadAsync(string url, CancellationToken cancellationToken)
+    private async Task<(bool HasQuorum, bool NeedsUser)> ProbeQuorumAsync(string url, CancellationToken cancellationToken)
     {
         try
         {
-            await endpoints.At(url).ReadLinearizablyAsync(cancellationToken);
+            await endpoints.GetEndpoint(url).ReadLinearizablyAsync(cancellationToken);
             return (true, false);
         }
-        catch (EtcdCallException e)
+        catch (EtcdCallException exception)
         {
             // etcd checks permissions after the quorum read, so an authentication error proves quorum. Any other error means that the
             // quorum read failed.
-            return (e.Failure == EtcdFailure.NeedsUser, e.Failure == EtcdFailure.NeedsUser);
+            return (exception.Failure == EtcdFailure.NeedsUser, exception.Failure == EtcdFailure.NeedsUser);
         }
     }
 
-    private async Task<T> CallVoterAsync<T>(EtcdLive live, Func<IEtcdEndpoint, Task<T>> ask, T otherwise)
+    private async Task<T> CallVoterAsync<T>(EtcdLive live, Func<IEtcdEndpoint, Task<T>> query, T fallback)
     {
         if (live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is not { } voter)
         {
-            return otherwise;
+            return fallback;
         }
 
         try
         {
-            return await ask(endpoints.At(names.ClientUrl(voter.Index)));
+            return await query(endpoints.GetEndpoint(names.GetClientUrl(voter.Index)));
         }
         catch (EtcdCallException)
         {
-            return otherwise;
+            return fallback;
         }
     }
 }

@@ -13,18 +13,18 @@ internal sealed class NodeZones(NodeStates nodes, TimeProvider time)
     /// <summary>Returns the zone of a node, or null if the node has no zone label or has never been readable.</summary>
     public async Task<string?> FindAsync(string node, CancellationToken cancellationToken)
     {
-        if (_zones.TryGetValue(node, out var known) && time.GetElapsedTime(known.ReadAt) < MaxAge)
+        if (_zones.TryGetValue(node, out var cached) && time.GetElapsedTime(cached.ReadAt) < MaxAge)
         {
-            return known.Zone;
+            return cached.Zone;
         }
 
         // Forget the nodes that no member uses anymore, because an autoscaler keeps creating new names.
-        foreach (var unused in _zones.Where(entry => time.GetElapsedTime(entry.Value.ReadAt) > 2 * MaxAge))
+        foreach (var staleEntry in _zones.Where(entry => time.GetElapsedTime(entry.Value.ReadAt) > 2 * MaxAge))
         {
-            _zones.TryRemove(unused);
+            _zones.TryRemove(staleEntry);
         }
 
-        var zone = await nodes.ReadZoneAsync(node, cancellationToken) ?? known.Zone;
+        var zone = await nodes.ReadZoneAsync(node, cancellationToken) ?? cached.Zone;
         _zones[node] = (zone, time.GetTimestamp());
         return zone;
     }

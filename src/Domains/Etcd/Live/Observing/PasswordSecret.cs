@@ -9,10 +9,10 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal static class PasswordSecret
 {
     /// <summary>etcd hashes passwords with bcrypt, which rejects longer input.</summary>
-    private const int MostBytes = 72;
+    private const int MaxBytes = 72;
 
     /// <summary>Returns the password, or the reason why the Secret has no usable one. The reason contains no Secret data.</summary>
-    public static (string? Password, string? Fault) Read(V1Secret? secret, EtcdPassword source)
+    public static (string? Password, string? Error) Read(V1Secret? secret, EtcdPassword source)
     {
         if (secret is null)
         {
@@ -24,12 +24,12 @@ internal static class PasswordSecret
             return (null, $"Secret {source.Secret} has no key {source.Key}");
         }
 
-        var value = $"the value of key {source.Key} in Secret {source.Secret}";
+        var subject = $"the value of key {source.Key} in Secret {source.Secret}";
         return bytes switch
         {
-            null or [] => (null, $"{value} is empty"),
-            { Length: > MostBytes } => (null, $"{value} is longer than etcd's limit of {MostBytes} bytes"),
-            _ when !Utf8.IsValid(bytes) => (null, $"{value} is not valid UTF-8 text"),
+            null or [] => (null, $"{subject} is empty"),
+            { Length: > MaxBytes } => (null, $"{subject} is longer than etcd's limit of {MaxBytes} bytes"),
+            _ when !Utf8.IsValid(bytes) => (null, $"{subject} is not valid UTF-8 text"),
             _ => (Encoding.UTF8.GetString(bytes), null),
         };
     }

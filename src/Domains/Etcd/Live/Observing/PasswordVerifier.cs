@@ -19,9 +19,9 @@ internal sealed class PasswordVerifier
 
     /// <summary>The last login of each user. Logins are slow, so they are repeated only if the password or etcd's users change.</summary>
     private readonly Dictionary<string, (string Password, bool IsAccepted)> _logins = [];
-    private AuthLive? _loginsAt;
+    private AuthLive? _loginState;
     private (DateTimeOffset Until, string Error)? _pause;
-    private Dictionary<string, (V1Secret? Secret, string? Fault)> _secrets = [];
+    private Dictionary<string, (V1Secret? Secret, string? Error)> _secrets = [];
 
     /// <summary>
     /// Returns the state with the location of each password that matches its Secret, and with the Secrets that are unusable. A password
@@ -31,21 +31,21 @@ internal sealed class PasswordVerifier
     /// <param name="readSecret">Reads a Secret by name. The second argument is the result to use if the API server is unavailable.</param>
     public async Task<AuthLive> VerifyAsync(
         AuthLive state,
-        EtcdAuth? wanted,
+        EtcdAuth? desired,
         IEtcdUsers etcd,
-        Func<string, V1Secret?, Task<(V1Secret? Secret, string? Fault)>> readSecret,
+        Func<string, V1Secret?, Task<(V1Secret? Secret, string? Error)>> readSecret,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
-        if (!ReferenceEquals(state, _loginsAt))
+        if (!ReferenceEquals(state, _loginState))
         {
             _logins.Clear();
-            _loginsAt = state;
+            _loginState = state;
         }
 
-        var users = wanted?.Users.Where(user => user.Password is not null).ToArray() ?? [];
-        var secrets = new Dictionary<string, (V1Secret? Secret, string? Fault)>();
+        var users = desired?.Users.Where(user => user.Password is not null).ToArray() ?? [];
+        var secrets = new Dictionary<string, (V1Secret? Secret, string? Error)>();
         foreach (var name in users.Select(user => user.Password!.Secret).Distinct())
         {
             secrets[name] = await readSecret(name, _secrets.GetValueOrDefault(name).Secret);
@@ -69,11 +69,11 @@ internal sealed class PasswordVerifier
         CancellationToken cancellationToken
     )
     {
-        var (secret, unread) = _secrets[source.Secret];
-        var (password, fault) = PasswordSecret.Read(secret, source);
-        if (fault is not null)
+        var (secret, readError) = _secrets[source.Secret];
+        var (password, secretError) = PasswordSecret.Read(secret, source);
+        if (secretError is not null)
         {
-            state = state with { PasswordFaults = state.PasswordFaults.Add(new(source, unread ?? fault)) };
+            state = state with { PasswordFaults = state.PasswordFaults.Add(new(source, readError ?? secretError)) };
         }
 
         if (state.FindUser(name) is not { Password: not null } user)
@@ -100,7 +100,7 @@ internal sealed class PasswordVerifier
         {
             Granted = state.Granted with
             {
-                Users = [.. state.Granted.Users.Select(one => one == user ? user with { Password = source } : one)],
+                Users = [.. state.Granted.Users.Select(other => other == user ? user with { Password = source } : other)],
             },
         };
     }
@@ -130,10 +130,10 @@ internal sealed class PasswordVerifier
             _logins[name] = (password, isAccepted);
             return (!isAccepted, null);
         }
-        catch (EtcdCallException e)
+        catch (EtcdCallException exception)
         {
-            var error = $"the login failed ({e.Detail})";
-            if (e.Failure == EtcdFailure.TimedOut)
+            var error = $"the login failed ({exception.Detail})";
+            if (exception.Failure == EtcdFailure.TimedOut)
             {
                 _pause = (now + PauseAfterTimeout, error);
             }

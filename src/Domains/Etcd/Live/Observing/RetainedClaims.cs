@@ -12,10 +12,10 @@ internal static class RetainedClaims
     /// Finds the removed members that have no Kubernetes objects left except a retained PVC. Moves those members from <c>Members</c> to
     /// <c>RetainedVolumes</c> or <c>FormerVolumes</c>.
     /// </summary>
-    public static EtcdLive SetApart(EtcdLive live)
+    public static EtcdLive SeparateVolumes(EtcdLive live)
     {
-        var (retained, left) = Find(live, live.Record?.Retained, live.RetainedVolumes);
-        var (former, members) = Find(live with { Members = left }, live.Record?.Former, live.FormerVolumes);
+        var (retained, remainingMembers) = PartitionMembers(live, live.Record?.Retained, live.RetainedVolumes);
+        var (former, members) = PartitionMembers(live with { Members = remainingMembers }, live.Record?.Former, live.FormerVolumes);
         return members == live.Members && retained == live.RetainedVolumes && former == live.FormerVolumes
             ? live
             : live with
@@ -29,30 +29,32 @@ internal static class RetainedClaims
     /// <summary>
     /// Splits the members into two groups: the retained volumes that the cluster record lists, and all remaining members.
     /// </summary>
-    private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) Find(
+    private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) PartitionMembers(
         EtcdLive live,
-        RetainedVolumes? named,
-        ImmutableArray<RetainedVolumeLive> known
+        RetainedVolumes? recordedVolumes,
+        ImmutableArray<RetainedVolumeLive> knownVolumes
     )
     {
-        if (named is null)
+        if (recordedVolumes is null)
         {
-            return (known.IsEmpty ? known : [], live.Members);
+            return (knownVolumes.IsEmpty ? knownVolumes : [], live.Members);
         }
 
-        var apart = live.Members.Where(member => IsVolumeAlone(member) && named.Members.Any(volume => volume.IsOf(member))).ToArray();
+        var removedMembers = live
+            .Members.Where(member => HasOnlyVolume(member) && recordedVolumes.Members.Any(volume => volume.BelongsTo(member)))
+            .ToArray();
         return (
             [
-                .. known
-                    .Where(kept => named.Members.Any(volume => volume.Index == kept.Index))
-                    .Concat(apart.Select(member => new RetainedVolumeLive(member.Index, member.Claim!)))
-                    .DistinctBy(kept => kept.Index)
-                    .OrderBy(kept => kept.Index),
+                .. knownVolumes
+                    .Where(retained => recordedVolumes.Members.Any(volume => volume.Index == retained.Index))
+                    .Concat(removedMembers.Select(member => new RetainedVolumeLive(member.Index, member.Claim!)))
+                    .DistinctBy(retained => retained.Index)
+                    .OrderBy(retained => retained.Index),
             ],
-            live.Members.RemoveAll(apart.Contains)
+            live.Members.RemoveAll(removedMembers.Contains)
         );
     }
 
-    private static bool IsVolumeAlone(MemberLive member) =>
+    private static bool HasOnlyVolume(MemberLive member) =>
         member is { Entry: null, StatefulSet: null, Boot: null, Pod: null, Claim: not null };
 }

@@ -35,5 +35,5 @@ public sealed record AcceptedSpec(
     /// Returns a copy that contains only the accepted portion of the manifest. A partially accepted spec does not match any Git blob, so
     /// its blob ID is empty.
     /// </summary>
-    public AcceptedSpec InPart(EtcdSpec spec) => spec == Spec ? this : this with { BlobId = "", Spec = spec };
+    public AcceptedSpec WithPartialSpec(EtcdSpec spec) => spec == Spec ? this : this with { BlobId = "", Spec = spec };
 }

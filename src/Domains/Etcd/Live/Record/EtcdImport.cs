@@ -24,7 +24,7 @@ public sealed record ImportedCluster(
     /// cluster, and the original members remain.
     /// </summary>
     [JsonPropertyName("IsGivenBack")]
-    public bool IsGivenBack { get; init; }
+    public bool IsCanceled { get; init; }
 }
 
 /// <summary>An original member of an imported cluster, as listed by etcd. The operator identifies the member only by its ID.</summary>
@@ -45,13 +45,15 @@ public sealed record ImportLive(ImmutableArray<ForeignMemberLive> Members)
     /// <summary>
     /// The reason why the imported cluster cannot be queried, or null if there is no error. The text has no trailing period.
     /// </summary>
-    public string? Fault { get; init; }
+    [JsonPropertyName("Fault")]
+    public string? Error { get; init; }
 
     /// <summary>
     /// True if the operator will not query the imported cluster until the manifest is merged. For a pull request, the operator connects
     /// only to addresses that the operator configuration allows.
     /// </summary>
-    public bool IsAskedAfterMerge { get; init; }
+    [JsonPropertyName("IsAskedAfterMerge")]
+    public bool IsQueriedAfterMerge { get; init; }
 }
 
 /// <param name="Url">The client URL at which this specific member responds.</param>

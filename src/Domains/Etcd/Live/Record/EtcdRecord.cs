@@ -74,14 +74,14 @@ public sealed record EtcdRecord
     /// </summary>
     [AlwaysStored]
     [JsonPropertyName("Unreached")]
-    public bool Unreached { get; init; }
+    public bool IsPartlyApplied { get; init; }
 
     /// <summary>
     /// True if the operator has started to restart or remove members in order to apply the accepted manifest. Once this rollout has
     /// started, it continues even after the maintenance window closes.
     /// </summary>
     [JsonPropertyName("HasBegun")]
-    public bool HasBegun { get; init; }
+    public bool HasStarted { get; init; }
 
     /// <summary>True if the operator has enabled etcd authentication, or was about to enable it when this record was written.</summary>
     [JsonPropertyName("HasAuth")]
@@ -116,7 +116,7 @@ public sealed record EtcdRecord
 
     /// <summary>The result of the last snapshot request, or null if no snapshot has been requested.</summary>
     [JsonPropertyName("Answered")]
-    public SnapshotRequestResult? Answered { get; init; }
+    public SnapshotRequestResult? LastRequestResult { get; init; }
 
     /// <summary>The result of the last scheduled snapshot, or null before the first scheduled snapshot.</summary>
     [JsonPropertyName("Scheduled")]
@@ -142,7 +142,7 @@ public sealed record EtcdRecord
 
     /// <summary>The scheduled time of the last completed maintenance, or null before the first maintenance.</summary>
     [JsonPropertyName("Maintained")]
-    public DateTimeOffset? Maintained { get; init; }
+    public DateTimeOffset? LastMaintenance { get; init; }
 
     /// <summary>
     /// The index of the member that is being defragmented, or null if no defragmentation is pending. A healthy member can be unresponsive
@@ -204,7 +204,7 @@ public sealed record EtcdRecord
 
     /// <summary>The cluster's Raft log position when the record was written, or null if no leader has been observed yet.</summary>
     [JsonPropertyName("Reached")]
-    public LogPosition? Reached { get; init; }
+    public LogPosition? LastLogPosition { get; init; }
 
     /// <summary>
     /// The number of consecutive new members that failed to join and were removed. A successful join or a newly accepted manifest resets
@@ -228,10 +228,10 @@ public sealed record EtcdRecord
     /// spec equals the accepted spec. It also applies if the manifest requests a hibernation or deletion that the cluster record already
     /// contains.
     /// </summary>
-    internal bool IsCarriedOut(EtcdClusterDocument document) =>
+    internal bool IsAlreadyApplied(EtcdClusterDocument document) =>
         document.Spec.Suspend
         || (document.Spec.Hibernate && Hibernates)
-        || (Deleted is { BeginsAnew: false } && document.Tombstone == Incarnation)
+        || (Deleted is { IsRecreated: false } && document.Tombstone == Incarnation)
         || document.Spec == Accepted?.Spec;
 }
 

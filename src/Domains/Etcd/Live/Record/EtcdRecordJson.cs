@@ -17,7 +17,7 @@ public static class EtcdRecordJson
 
     /// <summary>
     /// The maximum size of a cluster record in bytes. Kubernetes limits a ConfigMap to 1 MiB. Most of a record's size comes from specs. A
-    /// record holds up to four specs, each limited to <see cref="EtcdSpecSize.Most"/>, and a few small ones.
+    /// record holds up to four specs, each limited to <see cref="EtcdSpecSize.MaxBytes"/>, and a few small ones.
     /// </summary>
     private const int SizeLimit = 1_000_000;
 
@@ -38,7 +38,7 @@ public static class EtcdRecordJson
     }
 
     /// <returns>The cluster record, or the reason why the record cannot be read.</returns>
-    public static (EtcdRecord? Record, string? Fault) Read(V1ConfigMap configMap)
+    public static (EtcdRecord? Record, string? Error) Read(V1ConfigMap configMap)
     {
         if (configMap.Data is null || !configMap.Data.TryGetValue(Key, out var json))
         {
@@ -71,12 +71,12 @@ public static class EtcdRecordJson
                 return (null, "the record is empty");
             }
 
-            return Contradiction(record) is { } contradiction ? (null, contradiction) : (record, null);
+            return FindRecordError(record) is { } error ? (null, error) : (record, null);
         }
-        catch (Exception e) when (e is JsonException or NotSupportedException)
+        catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
             // The serializer throws NotSupportedException for an intent without a type discriminator.
-            return (null, $"invalid JSON: {e.Message}");
+            return (null, $"invalid JSON: {exception.Message}");
         }
     }
 
@@ -84,7 +84,7 @@ public static class EtcdRecordJson
     /// Returns an error if the cluster record contains values that the operator never writes, or null if the record is valid. This check is
     /// needed because any user who can edit ConfigMaps can change the record.
     /// </summary>
-    private static string? Contradiction(EtcdRecord record)
+    private static string? FindRecordError(EtcdRecord record)
     {
         if (record.OwnerId.Length == 0 || record.Incarnation.Length == 0)
         {
@@ -116,14 +116,14 @@ public static class EtcdRecordJson
             return $"the accepted cluster size ({record.Accepted.Spec.Size}) must be between 1 and {MaxSize}";
         }
 
-        if (Specs(record).SelectMany(PodSettings).Any(text => !IsObject(text)))
+        if (ListSpecs(record).SelectMany(ListPodSettings).Any(text => !IsJsonObject(text)))
         {
             return "the pod settings in a stored spec are not valid JSON objects";
         }
 
-        if (Specs(record).Select(Unusable).FirstOrDefault(fault => fault is not null) is { } fault)
+        if (ListSpecs(record).Select(FindSpecError).FirstOrDefault(error => error is not null) is { } error)
         {
-            return $"a stored spec contains {fault}";
+            return $"a stored spec contains {error}";
         }
 
         if (record.Intent is { } intent && (intent.Index < 0 || intent.Index >= Math.Max(1, record.NextIndex)))
@@ -137,68 +137,72 @@ public static class EtcdRecordJson
         }
 
         if (
-            HasGaps(record.Earlier?.Files)
-            || HasGaps(record.Discarded?.Members)
-            || HasGaps(record.Retained?.Members)
-            || HasGaps(record.Former?.Members)
-            || HasGaps(record.Import?.Members)
-            || HasGaps(record.Waiting?.Intermediate)
+            ContainsNull(record.Earlier?.Files)
+            || ContainsNull(record.Discarded?.Members)
+            || ContainsNull(record.Retained?.Members)
+            || ContainsNull(record.Former?.Members)
+            || ContainsNull(record.Import?.Members)
+            || ContainsNull(record.Waiting?.Intermediate)
         )
         {
             return "a list of volumes, snapshots, members or manifests contains a null entry";
         }
 
         if (
-            record.Successor is { } next
-            && (next.Seed < 0 || next.Seed >= record.NextIndex || (next.From is null && (next.Survivor is null || next.IsRestored)))
+            record.Successor is { } successor
+            && (
+                successor.Seed < 0
+                || successor.Seed >= record.NextIndex
+                || (successor.From is null && (successor.Survivor is null || successor.IsRestored))
+            )
         )
         {
-            return $"the pending replacement cluster has either no data source or an invalid first member index ({next.Seed})";
+            return $"the pending replacement cluster has either no data source or an invalid first member index ({successor.Seed})";
         }
 
         if (
             new[] { record.Discarded?.Members, record.Retained?.Members, record.Former?.Members }
                 .OfType<IReadOnlyList<MemberVolume>>()
-                .SelectMany(some => some)
-                .FirstOrDefault(some => some.Index < 0 || some.Index >= record.NextIndex) is
-            { Index: var gone }
+                .SelectMany(volumes => volumes)
+                .FirstOrDefault(volume => volume.Index < 0 || volume.Index >= record.NextIndex) is
+            { Index: var invalidIndex }
         )
         {
-            return $"a volume refers to unassigned member index {gone} (the next free index is {record.NextIndex})";
+            return $"a volume refers to unassigned member index {invalidIndex} (the next free index is {record.NextIndex})";
         }
 
         return null;
     }
 
-    private static bool HasGaps<T>(IEnumerable<T>? some)
-        where T : class => some?.Any(one => one is null) == true;
+    private static bool ContainsNull<T>(IEnumerable<T>? items)
+        where T : class => items?.Any(item => item is null) == true;
 
     /// <summary>Returns every spec in the cluster record that the operator may use to create members.</summary>
-    private static IEnumerable<EtcdSpec> Specs(EtcdRecord record) =>
-        new[] { record.Accepted?.Spec, record.Waiting?.Run.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }
+    private static IEnumerable<EtcdSpec> ListSpecs(EtcdRecord record) =>
+        new[] { record.Accepted?.Spec, record.Waiting?.Previous.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }
             .Concat(record.Waiting?.Intermediate?.Select(source => source?.Spec) ?? [])
             .OfType<EtcdSpec>();
 
     /// <summary>Returns an error for a spec that manifest validation would have rejected, or null for a valid spec.</summary>
-    private static string? Unusable(EtcdSpec spec)
+    private static string? FindSpecError(EtcdSpec spec)
     {
-        if (spec.Auth is { } auth && !IsWhole(auth))
+        if (spec.Auth is { } auth && !IsValidAuth(auth))
         {
             return "invalid users or roles";
         }
 
-        return spec.Clients is { } clients && !ArePeers(clients) ? "invalid NetworkPolicy clients" : null;
+        return spec.Clients is { } clients && !AreValidPeers(clients) ? "invalid NetworkPolicy clients" : null;
     }
 
-    private static bool IsWhole(EtcdAuth auth) =>
+    private static bool IsValidAuth(EtcdAuth auth) =>
         auth.Users.All(user => user is not null && user.Roles.All(role => role is not null))
         && auth.Users.All(user => user.Password is null or { Secret.Length: > 0, Key.Length: > 0 })
         && auth.Roles.All(role =>
             role is not null
-            && role.Permissions.All(one => one is not null && KeyRange.IsWritten(one.Keys.Key) && KeyRange.IsWritten(one.Keys.End))
+            && role.Permissions.All(grant => grant is not null && KeyRange.IsEscaped(grant.Keys.Key) && KeyRange.IsEscaped(grant.Keys.End))
         );
 
-    private static bool ArePeers(string text)
+    private static bool AreValidPeers(string text)
     {
         try
         {
@@ -210,16 +214,16 @@ public static class EtcdRecordJson
         }
     }
 
-    private static string[] PodSettings(EtcdSpec spec) =>
+    private static string[] ListPodSettings(EtcdSpec spec) =>
         [
             spec.Pods.Spec,
             spec.Pods.Labels,
             spec.Pods.Annotations,
-            spec.Pods.Template ?? EtcdPodSettings.Nothing,
-            spec.ClientService?.Annotations ?? EtcdPodSettings.Nothing,
+            spec.Pods.Template ?? EtcdPodSettings.EmptyJson,
+            spec.ClientService?.Annotations ?? EtcdPodSettings.EmptyJson,
         ];
 
-    private static bool IsObject(string text)
+    private static bool IsJsonObject(string text)
     {
         try
         {

@@ -60,17 +60,17 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
                 cancellationToken: cancellationToken
             );
         }
-        catch (HttpOperationException e)
-            when (e.Response.StatusCode is HttpStatusCode.Conflict
-                || (version is not null && e.Response.StatusCode is HttpStatusCode.NotFound)
+        catch (HttpOperationException exception)
+            when (exception.Response.StatusCode is HttpStatusCode.Conflict
+                || (version is not null && exception.Response.StatusCode is HttpStatusCode.NotFound)
             )
         {
             // NotFound indicates a conflict only for an update. For a create request, NotFound means that the namespace does not exist.
             return null;
         }
-        catch (HttpOperationException e)
+        catch (HttpOperationException exception)
         {
-            throw new KubernetesCallException($"write ConfigMap/{cluster.Namespace}/{configMap.Metadata.Name}", e);
+            throw new KubernetesCallException($"write ConfigMap/{cluster.Namespace}/{configMap.Metadata.Name}", exception);
         }
     }
 
@@ -95,11 +95,11 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
             );
             return false;
         }
-        catch (HttpOperationException e)
+        catch (HttpOperationException exception)
         {
             // Ignore errors other than NotFound, because they may affect only the current caller, such as a user with read-only access. If
             // the same error affects the operator, the operator reports the error when it creates the cluster record.
-            return e.Response.StatusCode == HttpStatusCode.NotFound;
+            return exception.Response.StatusCode == HttpStatusCode.NotFound;
         }
     }
 

@@ -18,7 +18,7 @@ public sealed record LogPosition([property: JsonPropertyName("Term")] ulong Term
     public static LogPosition? FromCluster(EtcdLive live) =>
         live
             .Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index))
-            .Select(MemberHealth.Status)
+            .Select(MemberHealth.GetStatus)
             .FirstOrDefault(status => status is { LinearizableRead: true } && status.LeaderId == status.MemberId)
             is { } leader
             ? FromStatus(leader)

@@ -7,33 +7,33 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// concurrently. If two operators take turns writing, they must have the same operator ID but different leases. Without this detection, the
 /// two operators would silently undo each other's changes.
 /// </summary>
-internal sealed class RecordWriters(string own)
+internal sealed class RecordWriters(string ownName)
 {
     /// <summary>
     /// How many times another operator must overwrite this operator's cluster record before a conflict is reported. Once is not enough,
     /// because an operator that has just lost its lease may still have one write in flight.
     /// </summary>
-    private const int Limit = 2;
+    private const int OverwriteLimit = 2;
 
     /// <summary>The time without writes to the cluster record after which the other operator is assumed to have stopped.</summary>
-    public static readonly TimeSpan Quiet = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan QuietPeriod = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// How often this operator refreshes the conflict annotation on the cluster record while a conflict lasts. The interval must be much
-    /// shorter than <c>Quiet</c>. Otherwise, the other operator would resume writing and the conflict would repeat.
+    /// shorter than <c>QuietPeriod</c>. Otherwise, the other operator would resume writing and the conflict would repeat.
     /// </summary>
-    private static readonly TimeSpan Reminder = Quiet / 3;
+    private static readonly TimeSpan ReminderInterval = QuietPeriod / 3;
 
     private string? _version;
-    private bool _isOurs;
-    private bool _isNotice;
-    private long _oursSince;
-    private int _turns;
-    private string? _other;
-    private long _otherSince;
+    private bool _isOwnWrite;
+    private bool _isConflictFlagged;
+    private long _ownWriteAt;
+    private int _overwrites;
+    private string? _otherWriter;
+    private long _otherWriteAt;
 
     /// <summary>Creates a unique name for this operator process. In Kubernetes, the host name is the pod name.</summary>
-    public static string NewName() => $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+    public static string GenerateName() => $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
 
     /// <param name="writer">The operator that last wrote the cluster record, or null if the record does not name a writer.</param>
     /// <param name="contender">The operator that the writer is notifying of a conflict, or null if the record flags no conflict.</param>
@@ -44,26 +44,28 @@ internal sealed class RecordWriters(string own)
         if (version != _version && version is not null)
         {
             _version = version;
-            _isNotice = contender is not null;
-            if (writer == own)
+            _isConflictFlagged = contender is not null;
+            if (writer == ownName)
             {
-                _isOurs = true;
-                _oursSince = time.GetTimestamp();
+                _isOwnWrite = true;
+                _ownWriteAt = time.GetTimestamp();
             }
-            else if (writer is not null && (_isOurs || _turns > 0 || contender == own))
+            else if (writer is not null && (_isOwnWrite || _overwrites > 0 || contender == ownName))
             {
-                _turns = contender == own ? Limit : _turns + (_isOurs ? 1 : 0);
-                _other = writer;
-                _otherSince = time.GetTimestamp();
-                _isOurs = false;
+                _overwrites = contender == ownName ? OverwriteLimit : _overwrites + (_isOwnWrite ? 1 : 0);
+                _otherWriter = writer;
+                _otherWriteAt = time.GetTimestamp();
+                _isOwnWrite = false;
             }
         }
 
-        if (_turns > 0 && time.GetElapsedTime(_otherSince) >= Quiet)
+        if (_overwrites > 0 && time.GetElapsedTime(_otherWriteAt) >= QuietPeriod)
         {
-            _turns = 0;
+            _overwrites = 0;
         }
 
-        return _turns >= Limit ? new(_other!, IsTold: _isNotice && time.GetElapsedTime(_oursSince) < Reminder) : null;
+        return _overwrites >= OverwriteLimit
+            ? new(_otherWriter!, IsReported: _isConflictFlagged && time.GetElapsedTime(_ownWriteAt) < ReminderInterval)
+            : null;
     }
 }

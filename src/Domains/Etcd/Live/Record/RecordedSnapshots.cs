@@ -7,14 +7,14 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>A verified snapshot on the cluster's snapshot PVC.</summary>
 /// <param name="File">The name of the file on the PVC.</param>
-/// <param name="Of">The etcd version of the member from which the snapshot was taken. Use the same version to restore the snapshot.</param>
-public sealed record KeptSnapshot([property: JsonPropertyName("File")] string File, [property: JsonPropertyName("Of")] EtcdVersion Of)
+/// <param name="Version">The etcd version of the member from which the snapshot was taken. Use the same version to restore the snapshot.</param>
+public sealed record KeptSnapshot([property: JsonPropertyName("File")] string File, [property: JsonPropertyName("Of")] EtcdVersion Version)
 {
     private const string Prefix = "snapshot-";
 
     /// <summary>The reason why the snapshot was taken, or null if the file name already describes the reason.</summary>
     [JsonPropertyName("For")]
-    public string? For { get; init; }
+    public string? Purpose { get; init; }
 
     /// <summary>The UID of the PVC that contains the file. Null if an older operator wrote the record without this field.</summary>
     [JsonPropertyName("Claim")]
@@ -36,11 +36,11 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// server.
     /// </summary>
     [JsonPropertyName("Served")]
-    public TestRestoreResult? Served { get; init; }
+    public TestRestoreResult? TestRestore { get; init; }
 
     /// <summary>The time at which the snapshot was taken according to the node's clock, or null if it is unknown.</summary>
     [JsonPropertyName("Taken")]
-    public DateTimeOffset? Taken { get; init; }
+    public DateTimeOffset? TakenAt { get; init; }
 
     /// <summary>The smallest database size among the members when the snapshot was stored, or null if it is unknown.</summary>
     [JsonPropertyName("Bytes")]
@@ -50,17 +50,17 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// True if etcd authentication is enabled in the snapshot's data. Null if the setting is unknown because no test server was started.
     /// </summary>
     [JsonIgnore]
-    public bool? HasAuth => Served is null ? null : Served.Content is null;
+    public bool? HasAuth => TestRestore is null ? null : TestRestore.Content is null;
 
     /// <summary>Returns the snapshots that a cluster record lists, newest first.</summary>
-    public static IEnumerable<KeptSnapshot> AllOf(EtcdRecord record) =>
+    public static IEnumerable<KeptSnapshot> ListAll(EtcdRecord record) =>
         (record.Snapshot is { } newest ? (KeptSnapshot[])[newest] : []).Concat(record.Earlier?.Files ?? []);
 
     /// <summary>
     /// Returns true if the snapshot file is on the specified PVC. This method compares UIDs, because the original PVC may have been
     /// replaced by a PVC with the same name.
     /// </summary>
-    public bool IsOn(ClaimLive? claim) => claim is { Terminating: false, Uid: var uid } && (Claim is null || Claim == uid);
+    public bool IsStoredOn(ClaimLive? claim) => claim is { Terminating: false, Uid: var uid } && (Claim is null || Claim == uid);
 
     /// <summary>
     /// Returns the file name for the next snapshot. The names are reused in rotation, so a new snapshot overwrites the oldest file. Old
@@ -68,19 +68,19 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// </summary>
     /// <param name="last">The most recently stored snapshot, or null before the first snapshot.</param>
     /// <param name="count">The number of snapshots to keep.</param>
-    public static string FileAfter(KeptSnapshot? last, int count)
+    public static string GetNextFileName(KeptSnapshot? last, int count)
     {
-        for (var turn = 1; turn < count; turn++)
+        for (var slot = 1; slot < count; slot++)
         {
-            if (last?.File == FileOf(turn))
+            if (last?.File == FormatFileName(slot))
             {
-                return FileOf(turn + 1);
+                return FormatFileName(slot + 1);
             }
         }
 
-        return FileOf(1);
+        return FormatFileName(1);
 
-        static string FileOf(int turn) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{turn}.db");
+        static string FormatFileName(int slot) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{slot}.db");
     }
 }
 
@@ -88,13 +88,13 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
 public sealed record EarlierSnapshots([property: JsonPropertyName("Files")] ValueList<KeptSnapshot> Files);
 
 /// <summary>The result of a scheduled snapshot.</summary>
-/// <param name="Tried">The start time of this attempt.</param>
-/// <param name="Kept">The start time of the last successful scheduled snapshot, or null if no attempt has succeeded.</param>
-/// <param name="Fault">The reason why this attempt failed, or null if it succeeded.</param>
+/// <param name="AttemptedAt">The start time of this attempt.</param>
+/// <param name="LastSuccess">The start time of the last successful scheduled snapshot, or null if no attempt has succeeded.</param>
+/// <param name="Error">The reason why this attempt failed, or null if it succeeded.</param>
 public sealed record ScheduledSnapshot(
-    [property: JsonPropertyName("Tried")] DateTimeOffset Tried,
-    [property: JsonPropertyName("Kept")] DateTimeOffset? Kept,
-    [property: JsonPropertyName("Fault")] string? Fault
+    [property: JsonPropertyName("Tried")] DateTimeOffset AttemptedAt,
+    [property: JsonPropertyName("Kept")] DateTimeOffset? LastSuccess,
+    [property: JsonPropertyName("Fault")] string? Error
 )
 {
     /// <summary>Whether this attempt failed because no node could attach the snapshot volume.</summary>
@@ -108,13 +108,13 @@ public sealed record ScheduledSnapshot(
 
 /// <summary>The result of a snapshot that a user requested.</summary>
 /// <param name="File">The file name in the request.</param>
-/// <param name="Fault">The reason why the snapshot failed, or null if it was stored.</param>
+/// <param name="Error">The reason why the snapshot failed, or null if it was stored.</param>
 public sealed record SnapshotRequestResult(
     [property: JsonPropertyName("File")] string File,
-    [property: JsonPropertyName("Fault")] string? Fault
+    [property: JsonPropertyName("Fault")] string? Error
 )
 {
     /// <summary>The name of the snapshot file on the PVC. Null if no file was stored or the name equals <see cref="File"/>.</summary>
     [JsonPropertyName("Place")]
-    public string? Place { get; init; }
+    public string? Path { get; init; }
 }

@@ -15,18 +15,18 @@ public sealed record DeletedCluster(
 {
     /// <summary>True if the cluster is deleted because it has lost its data, and a new cluster will replace it.</summary>
     [JsonPropertyName("BeginsAnew")]
-    public bool BeginsAnew { get; init; }
+    public bool IsRecreated { get; init; }
 }
 
 /// <summary>
 /// The side of a diverged (split-brain) cluster that a user has chosen to discard. The operator deletes the data of the members on this
 /// side.
 /// </summary>
-/// <param name="Kept">
+/// <param name="KeptIds">
 /// The etcd IDs of the members on the side that is kept, in ascending order. Empty if that side's member list could not be read.
 /// </param>
 public sealed record DiscardedHistory(
-    [property: JsonPropertyName("Kept")] ValueList<ulong> Kept,
+    [property: JsonPropertyName("Kept")] ValueList<ulong> KeptIds,
     [property: JsonPropertyName("Members")] ValueList<MemberVolume> Members
 );
 
@@ -44,5 +44,5 @@ public sealed record MemberVolume(
     /// Returns whether this volume belongs to the specified member. The operator never reuses indexes, but a user can create another PVC
     /// with the same name. This method therefore also compares the PVC's UID.
     /// </summary>
-    public bool IsOf(MemberLive member) => member.Index == Index && (member.Claim is null || member.Claim.Uid == ClaimUid);
+    public bool BelongsTo(MemberLive member) => member.Index == Index && (member.Claim is null || member.Claim.Uid == ClaimUid);
 }

@@ -18,7 +18,7 @@ internal sealed record TrustHistory
 
     /// <summary>The time at which the Secret was written, according to the operator's clock.</summary>
     [JsonPropertyName("written")]
-    public DateTimeOffset Written { get; init; }
+    public DateTimeOffset WrittenAt { get; init; }
 
     /// <summary>The last value of <c>spec.tls.rotate</c> that was applied, or null if no rotation has been requested.</summary>
     [JsonPropertyName("rotation")]
@@ -37,7 +37,7 @@ internal sealed record TrustHistory
     public static TrustHistory FromAuthority(AuthorityLive authority, DateTimeOffset now) =>
         new()
         {
-            Written = now,
+            WrittenAt = now,
             Rotation = authority.Rotation,
             Replaced = authority.Replaced.IsEmpty ? null : authority.Replaced,
             Retired = authority.Retired.IsEmpty ? null : [.. authority.Retired.Keys],

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal static class BackupSchedule
 {
     /// <summary>The delay before a failed snapshot is retried.</summary>
-    private static readonly TimeSpan Retry = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
 
     private const string Prefix = "scheduled-";
     private const string Suffix = ".db";
@@ -16,11 +16,11 @@ internal static class BackupSchedule
     /// Returns the file name of the snapshot that is due, or null if no snapshot is due. If several scheduled times were missed, only one
     /// snapshot is taken.
     /// </summary>
-    /// <param name="underWay">The file name of the snapshot in progress, or null if no snapshot is in progress.</param>
-    /// <param name="isClaimGone">
+    /// <param name="activeFile">The file name of the snapshot in progress, or null if no snapshot is in progress.</param>
+    /// <param name="isClaimDeleted">
     /// True if the snapshot PVC is missing. A snapshot is then due immediately, because the earlier snapshots were deleted with the PVC.
     /// </param>
-    public static string? Due(EtcdRecord? record, string? underWay, DateTimeOffset now, bool isClaimGone = false)
+    public static string? FindDueSnapshot(EtcdRecord? record, string? activeFile, DateTimeOffset now, bool isClaimDeleted = false)
     {
         if (record is not { ClusterId: not null, Accepted.Spec.Backup: { } backup })
         {
@@ -28,27 +28,27 @@ internal static class BackupSchedule
         }
 
         // Always finish a snapshot that has started, even if the schedule has changed.
-        if (underWay is not null && TimeOf(underWay) is { } begun && begun != record.Scheduled?.Tried)
+        if (activeFile is not null && ParseStartTime(activeFile) is { } startedAt && startedAt != record.Scheduled?.AttemptedAt)
         {
-            return underWay;
+            return activeFile;
         }
 
-        var due = record.Scheduled switch
+        var dueAt = record.Scheduled switch
         {
             null => now,
 
             // The last attempt has a timestamp in the future, because the clock was ahead at that time. Take a snapshot now, because no
             // backups would run while the operator waited for that timestamp.
-            { Tried: var tried } when tried > now => now,
-            _ when isClaimGone => now,
-            { Fault: not null } failed => failed.Tried + Retry,
-            var kept => backup.Next(kept.Tried, record.Incarnation),
+            { AttemptedAt: var attemptedAt } when attemptedAt > now => now,
+            _ when isClaimDeleted => now,
+            { Error: not null } failure => failure.AttemptedAt + RetryDelay,
+            var success => backup.GetNextStart(success.AttemptedAt, record.Incarnation),
         };
-        return due is null || due > now ? null : $"{Prefix}{now.UtcDateTime.ToString(Format, CultureInfo.InvariantCulture)}{Suffix}";
+        return dueAt is null || dueAt > now ? null : $"{Prefix}{now.UtcDateTime.ToString(Format, CultureInfo.InvariantCulture)}{Suffix}";
     }
 
     /// <summary>Parses the start time from the file name of a scheduled snapshot. Returns null for any other file name.</summary>
-    public static DateTimeOffset? TimeOf(string file) =>
+    public static DateTimeOffset? ParseStartTime(string file) =>
         file.StartsWith(Prefix, StringComparison.Ordinal)
         && file.EndsWith(Suffix, StringComparison.Ordinal)
         && DateTimeOffset.TryParseExact(

@@ -18,12 +18,12 @@ internal sealed class ConditionTimer<TKey>
         }
 
         var now = time.GetTimestamp();
-        if (!_observed.TryGetValue(key, out var first) || !first.Condition.Equals(condition))
+        if (!_observed.TryGetValue(key, out var entry) || !entry.Condition.Equals(condition))
         {
-            _observed[key] = first = (condition, now);
+            _observed[key] = entry = (condition, now);
         }
 
-        return time.GetElapsedTime(first.Since, now);
+        return time.GetElapsedTime(entry.Since, now);
     }
 
     public void ForgetAllBut(IReadOnlySet<TKey> keys) => _observed.KeepOnly(keys);

@@ -12,31 +12,31 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class EtcdHistory
 #pragma warning restore CA1001
 {
-    private readonly Dictionary<int, UnresponsiveMemberTimer> _silences = [];
+    private readonly Dictionary<int, UnresponsiveMemberTimer> _unresponsiveTimers = [];
     private readonly Dictionary<int, (string? SpecHash, bool? IsScaledToZero)> _templates = [];
-    private readonly ConditionTimer<ulong> _foreignSilences = new();
+    private readonly ConditionTimer<ulong> _foreignTimers = new();
     private readonly ConditionTimer _failedJoins = new();
-    private readonly ConditionTimer _addition = new();
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly ConditionTimer _additionTimer = new();
+    private readonly SemaphoreSlim _gate = new(1, 1);
     private DeletedRecord? _lastRecord;
-    private (V1ConfigMap From, EtcdRecord? Record, string? Fault)? _read;
+    private (V1ConfigMap From, EtcdRecord? Record, string? Error)? _cachedRecord;
     private long? _databaseBytes;
 
     /// <summary>Detects other operators that write the cluster's record ConfigMap.</summary>
     public required RecordWriters Writers { get; init; }
 
     /// <summary>The operations that Kubernetes or etcd recently rejected for this cluster.</summary>
-    public required RememberedRefusals Refusals { get; init; }
+    public required RefusalCache Refusals { get; init; }
 
     public PodHistory Pods { get; } = new();
 
     public SettleTimer Settling { get; } = new();
 
     /// <summary>The age of the most recently stored snapshot.</summary>
-    public SnapshotAge Kept { get; } = new();
+    public SnapshotAge StoredSnapshotAge { get; } = new();
 
     /// <summary>The age of the restored snapshot.</summary>
-    public SnapshotAge Restored { get; } = new();
+    public SnapshotAge RestoreAge { get; } = new();
 
     /// <summary>The client URLs of an imported cluster's members, by member ID. See <see cref="ForeignMemberQueries"/>.</summary>
     public Dictionary<ulong, string> ForeignAddresses { get; } = [];
@@ -48,14 +48,14 @@ internal sealed class EtcdHistory
     /// The ID of the etcd cluster that reported <c>Auth</c>. The ID is needed because a different cluster, such as a restored one, can have
     /// the same authentication revision.
     /// </summary>
-    public ulong? AuthOf { get; set; }
+    public ulong? AuthClusterId { get; set; }
 
     public PasswordVerifier Passwords { get; } = new();
 
     public AlarmInspector Alarms { get; } = new();
 
     /// <summary>The user-provided Secrets from the last observation, or null if the manifest references no Secrets.</summary>
-    public ExternalSecrets? Outside { get; set; }
+    public ExternalSecrets? ExternalSecrets { get; set; }
 
     /// <summary>The URLs of the members that were queried in the last observation.</summary>
     public HashSet<string> Urls { get; set; } = [];
@@ -64,16 +64,16 @@ internal sealed class EtcdHistory
     /// Runs observations of a cluster one at a time. Otherwise, an observation that computes a plan could interfere with a concurrent
     /// observation by the reconcile loop.
     /// </summary>
-    public async Task<T> InTurnAsync<T>(Func<Task<T>> look, CancellationToken cancellationToken)
+    public async Task<T> RunExclusiveAsync<T>(Func<Task<T>> observe, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _gate.WaitAsync(cancellationToken);
         try
         {
-            return await look();
+            return await observe();
         }
         finally
         {
-            _turn.Release();
+            _gate.Release();
         }
     }
 
@@ -81,19 +81,19 @@ internal sealed class EtcdHistory
     /// Calls <see cref="EtcdRecordJson.Read"/> and caches the result. Objects in the watch cache are immutable, so each version of the
     /// ConfigMap is parsed only once.
     /// </summary>
-    public (EtcdRecord? Record, string? Fault) Read(V1ConfigMap configMap)
+    public (EtcdRecord? Record, string? Error) ReadRecord(V1ConfigMap configMap)
     {
-        if (_read is not var (from, record, fault) || from != configMap)
+        if (_cachedRecord is not var (source, record, error) || source != configMap)
         {
-            (record, fault) = EtcdRecordJson.Read(configMap);
-            _read = (configMap, record, fault);
+            (record, error) = EtcdRecordJson.Read(configMap);
+            _cachedRecord = (configMap, record, error);
         }
 
-        return (record, fault);
+        return (record, error);
     }
 
     /// <returns>The last known details of a deleted cluster record. Null if the record exists or was never observed.</returns>
-    public DeletedRecord? RecordGone(EtcdRecord? record)
+    public DeletedRecord? TrackRecordDeletion(EtcdRecord? record)
     {
         if (record is null)
         {
@@ -113,44 +113,44 @@ internal sealed class EtcdHistory
     /// Returns the size of the largest database that the members last reported. If no member has responded to this process, the quota is
     /// the best estimate, unless the cluster has no data yet.
     /// </summary>
-    public long EstimateDatabaseBytes(IEnumerable<EndpointLive> answers, EtcdRecord? record)
+    public long EstimateDatabaseBytes(IEnumerable<EndpointLive> responses, EtcdRecord? record)
     {
-        _databaseBytes = answers.Max(answer => (answer as EndpointLive.Reachable)?.Status.DbSizeBytes) ?? _databaseBytes;
+        _databaseBytes = responses.Max(response => (response as EndpointLive.Reachable)?.Status.DbSizeBytes) ?? _databaseBytes;
         var mayHaveData = record is { ClusterId: not null } or { Accepted.Spec.Restore: not null };
         return _databaseBytes
-            ?? (mayHaveData && record!.Accepted is { Spec: var spec } ? EtcdVolumeSizing.QuotaOf(spec, record.FitsQuota) : 0);
+            ?? (mayHaveData && record!.Accepted is { Spec: var spec } ? EtcdVolumeSizing.GetQuota(spec, record.FitsQuota) : 0);
     }
 
     /// <summary>Returns a member's endpoint state, taking into account how long the member has been unresponsive.</summary>
     /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
-    /// <param name="answer">The member's response, or null if it did not respond.</param>
-    public EndpointLive Evaluate(int index, EndpointLive? answer, EtcdRun? run, WaitLimits limits, TimeProvider time)
+    /// <param name="response">The member's response, or null if it did not respond.</param>
+    public EndpointLive ApplyGracePeriod(int index, EndpointLive? response, EtcdRun? run, WaitLimits limits, TimeProvider time)
     {
-        if (answer is not null)
+        if (response is not null)
         {
-            _silences.Remove(index);
-            return answer;
+            _unresponsiveTimers.Remove(index);
+            return response;
         }
 
         var now = time.GetTimestamp();
-        if (!_silences.TryGetValue(index, out var silence))
+        if (!_unresponsiveTimers.TryGetValue(index, out var timer))
         {
-            _silences[index] = silence = new(run, now);
+            _unresponsiveTimers[index] = timer = new(run, now);
         }
 
-        return silence.RecordUnresponsiveObservation(run, limits, now, time);
+        return timer.RecordUnresponsiveObservation(run, limits, now, time);
     }
 
     /// <summary>
     /// Resets the member's unresponsiveness timer if the member's StatefulSet differs from the previous observation. A recreated or
     /// scaled-up member therefore gets the full grace period.
     /// </summary>
-    public void NoteTemplate(int index, StatefulSetLive? set)
+    public void RecordTemplate(int index, StatefulSetLive? set)
     {
         var current = (set?.SpecHash, set?.IsScaledToZero);
         if (_templates.TryGetValue(index, out var before) && before != current)
         {
-            _silences.Remove(index);
+            _unresponsiveTimers.Remove(index);
         }
 
         _templates[index] = current;
@@ -160,14 +160,14 @@ internal sealed class EtcdHistory
     /// Applies the grace period to the original members of an imported cluster. The operator cannot see their pods, so it considers only
     /// whether the members respond.
     /// </summary>
-    public ImportLive Evaluate(ImportLive import, TimeSpan grace, TimeProvider time) =>
+    public ImportLive ApplyGracePeriod(ImportLive import, TimeSpan grace, TimeProvider time) =>
         import with
         {
-            Members = [.. import.Members.Select(member => Evaluate(member, grace, time))],
+            Members = [.. import.Members.Select(member => ApplyGracePeriod(member, grace, time))],
         };
 
-    private ForeignMemberLive Evaluate(ForeignMemberLive member, TimeSpan grace, TimeProvider time) =>
-        _foreignSilences.Measure(member.Id, member.Endpoint is EndpointLive.Unreachable ? true : null, time) is { } unresponsiveFor
+    private ForeignMemberLive ApplyGracePeriod(ForeignMemberLive member, TimeSpan grace, TimeProvider time) =>
+        _foreignTimers.Measure(member.Id, member.Endpoint is EndpointLive.Unreachable ? true : null, time) is { } unresponsiveFor
             ? member with
             {
                 Endpoint = new EndpointLive.Unreachable(unresponsiveFor > grace),
@@ -178,30 +178,30 @@ internal sealed class EtcdHistory
     {
         Refusals.ForgetAllBut(indexes);
         Pods.ForgetAllBut(indexes);
-        _silences.KeepOnly(indexes);
+        _unresponsiveTimers.KeepOnly(indexes);
         _templates.KeepOnly(indexes);
     }
 
     /// <summary>
     /// Returns whether the backoff after repeated failed joins has elapsed. Each additional failure starts a new backoff period.
     /// </summary>
-    public bool IsJoinDue(int failed, Backoff retry, TimeProvider time)
+    public bool IsJoinDue(int failedJoins, Backoff retry, TimeProvider time)
     {
-        var sinceFailure = _failedJoins.Measure(failed, time);
-        var paused = failed - EtcdRecord.JoinsBeforePause + 1;
-        return paused > 0 && sinceFailure >= retry.After(paused);
+        var sinceFailure = _failedJoins.Measure(failedJoins, time);
+        var backoffAttempt = failedJoins - EtcdRecord.JoinsBeforePause + 1;
+        return backoffAttempt > 0 && sinceFailure >= retry.GetDelay(backoffAttempt);
     }
 
     /// <returns>
     /// How long the operator has been waiting for a new member to appear in the etcd member list. The timer runs only while the cluster is
     /// stable and all voters are healthy. Null if no member is being added or the timer is not running.
     /// </returns>
-    public TimeSpan? AdditionPendingFor(EtcdLive live, TimeProvider time)
+    public TimeSpan? MeasurePendingAddition(EtcdLive live, TimeProvider time)
     {
         var isPending =
             live is { Settled: true, Record.Intent: EtcdIntent.Add { Index: var index } }
             && live.Members.All(member => member.Index != index)
             && live.Voters.All(MemberHealth.IsHealthyVoter);
-        return _addition.Measure(isPending ? live.Record!.Intent!.Index : null, time);
+        return _additionTimer.Measure(isPending ? live.Record!.Intent!.Index : null, time);
     }
 }

@@ -14,24 +14,26 @@ internal static class MaintenanceSchedule
     /// <c>Window</c>, returns the latest one. A last maintenance time in the future is ignored, because the clock must have been ahead when
     /// that time was recorded.
     /// </summary>
-    public static DateTimeOffset? Due(EtcdRecord? record, DateTimeOffset now)
+    public static DateTimeOffset? FindDueTime(EtcdRecord? record, DateTimeOffset now)
     {
         if (record?.Accepted?.Spec.Maintenance is not { } schedule)
         {
             return null;
         }
 
-        var begin = now - Window;
-        DateTimeOffset? due = null;
+        var windowStart = now - Window;
+        DateTimeOffset? dueAt = null;
         for (
-            var next = schedule.Next(record.Maintained is { } done && done > begin && done <= now ? done : begin);
+            var next = schedule.GetNextOccurrence(
+                record.LastMaintenance is { } lastRun && lastRun > windowStart && lastRun <= now ? lastRun : windowStart
+            );
             next <= now;
-            next = schedule.Next(next.Value)
+            next = schedule.GetNextOccurrence(next.Value)
         )
         {
-            due = next;
+            dueAt = next;
         }
 
-        return due;
+        return dueAt;
     }
 }

@@ -3,9 +3,9 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>Tracks across observations whether a cluster's pods are missing, waiting, starting or terminating.</summary>
 internal sealed class PodHistory
 {
-    private readonly Dictionary<int, (string PodUid, int Restarts)> _sealedDuring = [];
-    private readonly Dictionary<int, (string PodUid, int Restarts)> _started = [];
-    private readonly ConditionTimer<int> _ending = new();
+    private readonly Dictionary<int, (string PodUid, int Restarts)> _runsAtSeal = [];
+    private readonly Dictionary<int, (string PodUid, int Restarts)> _startedRuns = [];
+    private readonly ConditionTimer<int> _terminating = new();
     private readonly ConditionTimer<int> _missing = new();
     private readonly ConditionTimer<int> _unscheduled = new();
     private readonly ConditionTimer<string> _waiting = new();
@@ -17,31 +17,31 @@ internal sealed class PodHistory
     /// Returns false for a container that existed at the first such observation, because that container may have started before the
     /// ConfigMap was sealed.
     /// </summary>
-    public bool IsStartedSealed(int index, BootLive? boot, PodLive? pod)
+    public bool TrackStartedSealed(int index, BootLive? boot, PodLive? pod)
     {
         if (boot is not { Sealed: true })
         {
-            _sealedDuring.Remove(index);
+            _runsAtSeal.Remove(index);
             return false;
         }
 
-        if (!_sealedDuring.TryGetValue(index, out var then))
+        if (!_runsAtSeal.TryGetValue(index, out var runAtSeal))
         {
-            _sealedDuring[index] = then = (pod?.Uid ?? "", pod?.Restarts ?? 0);
+            _runsAtSeal[index] = runAtSeal = (pod?.Uid ?? "", pod?.Restarts ?? 0);
         }
 
-        return pod is not null && (pod.Uid != then.PodUid || pod.Restarts > then.Restarts);
+        return pod is not null && (pod.Uid != runAtSeal.PodUid || pod.Restarts > runAtSeal.Restarts);
     }
 
     /// <summary>Returns whether the member's container is running, but has neither responded nor been ready since it started.</summary>
-    public bool IsStarting(int index, PodLive pod, bool responds)
+    public bool TrackStarting(int index, PodLive pod, bool responds)
     {
         if (responds || pod.Ready)
         {
-            _started[index] = (pod.Uid, pod.Restarts);
+            _startedRuns[index] = (pod.Uid, pod.Restarts);
         }
 
-        return pod.IsStarting && _started.GetValueOrDefault(index) != (pod.Uid, pod.Restarts);
+        return pod.IsStarting && _startedRuns.GetValueOrDefault(index) != (pod.Uid, pod.Restarts);
     }
 
     /// <summary>
@@ -49,7 +49,7 @@ internal sealed class PodHistory
     /// clock skew has no effect.
     /// </summary>
     public bool IsStuck(int index, PodLive pod, TimeProvider time) =>
-        _ending.Measure(index, pod.EndsWithin is null ? null : pod.Uid, time) > pod.EndsWithin;
+        _terminating.Measure(index, pod.TerminationTimeout is null ? null : pod.Uid, time) > pod.TerminationTimeout;
 
     /// <summary>Returns whether a member's pod has been without a node for longer than an autoscaler needs to add a node.</summary>
     public bool IsUnscheduledForLong(int index, PodLive pod, TimeProvider time) =>
@@ -69,25 +69,25 @@ internal sealed class PodHistory
             return pod! with
             {
                 State = SnapshotState.Failed,
-                Fault = $"pod {name} exceeded its time limit. For slow storage, raise spec.grace",
+                Error = $"pod {name} exceeded its time limit. For slow storage, raise spec.grace",
             };
         }
 
-        return _waiting.Measure(name, isWaiting ? pod!.Uid : null, time) is { } waited
+        return _waiting.Measure(name, isWaiting ? pod!.Uid : null, time) is { } waitTime
             ? pod! with
             {
-                CannotStart = waited >= limits.Grace,
-                IsProvisioning = pod.IsProvisioning && waited < WaitLimits.Provisioning,
+                CannotStart = waitTime >= limits.Grace,
+                IsProvisioning = pod.IsProvisioning && waitTime < WaitLimits.Provisioning,
             }
             : pod;
     }
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
-        _sealedDuring.KeepOnly(indexes);
-        _started.KeepOnly(indexes);
+        _runsAtSeal.KeepOnly(indexes);
+        _startedRuns.KeepOnly(indexes);
         _missing.ForgetAllBut(indexes);
-        _ending.ForgetAllBut(indexes);
+        _terminating.ForgetAllBut(indexes);
         _unscheduled.ForgetAllBut(indexes);
     }
 }

@@ -11,23 +11,23 @@ internal sealed class SnapshotAge
     /// The maximum age of a snapshot that serves as the rollback point for a change. If the existing snapshot is older, the operator takes
     /// a new one.
     /// </summary>
-    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(15);
 
-    private bool _hasLooked;
-    private DateTimeOffset? _taken;
-    private DateTimeOffset? _since;
+    private bool _hasObserved;
+    private DateTimeOffset? _takenAt;
+    private DateTimeOffset? _ageStart;
 
-    /// <param name="taken">The time at which the snapshot was taken. Null if there is no snapshot or the time is unknown.</param>
-    public bool IsOld(DateTimeOffset? taken, TimeProvider time)
+    /// <param name="takenAt">The time at which the snapshot was taken. Null if there is no snapshot or the time is unknown.</param>
+    public bool IsOld(DateTimeOffset? takenAt, TimeProvider time)
     {
         var now = time.GetUtcNow();
-        if (taken != _taken)
+        if (takenAt != _takenAt)
         {
-            _taken = taken;
-            _since = _hasLooked ? now : taken;
+            _takenAt = takenAt;
+            _ageStart = _hasObserved ? now : takenAt;
         }
 
-        _hasLooked = true;
-        return taken is not null && now - _since > Recent;
+        _hasObserved = true;
+        return takenAt is not null && now - _ageStart > MaxAge;
     }
 }

@@ -13,17 +13,17 @@ internal sealed class UnresponsiveMemberTimer
     /// </summary>
     private const int MaxFreshStarts = 3;
 
-    private readonly long _since;
-    private long? _countedSince;
+    private readonly long _unresponsiveSince;
+    private long? _graceStart;
     private EtcdRun? _run;
     private int _freshStarts;
 
     /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
     public UnresponsiveMemberTimer(EtcdRun? run, long now)
     {
-        _since = now;
+        _unresponsiveSince = now;
         _run = run;
-        _countedSince = run is null ? null : now;
+        _graceStart = run is null ? null : now;
     }
 
     /// <summary>Records another observation in which the member was unresponsive, and returns the resulting endpoint state.</summary>
@@ -31,23 +31,26 @@ internal sealed class UnresponsiveMemberTimer
     {
         if (run is null)
         {
-            _countedSince = null;
+            _graceStart = null;
         }
-        else if (_countedSince is null || _run is not { } last || !run.Value.IsContinuationOf(last))
+        else if (_graceStart is null || _run is not { } previousRun || !run.Value.IsContinuationOf(previousRun))
         {
-            _countedSince = now;
+            _graceStart = now;
             _freshStarts = 0;
         }
-        else if (run.Value.Restarts != last.Restarts && _freshStarts < MaxFreshStarts)
+        else if (run.Value.Restarts != previousRun.Restarts && _freshStarts < MaxFreshStarts)
         {
-            _countedSince = now;
+            _graceStart = now;
             _freshStarts = _freshStarts + 1;
         }
 
         _run = run;
         var limit = run is { IsStarting: true } && _freshStarts < MaxFreshStarts ? limits.Startup : limits.Grace;
-        var beyond = _countedSince is { } counted && time.GetElapsedTime(counted, now) >= limit;
-        return new EndpointLive.Unreachable(beyond) { CannotStart = !beyond && time.GetElapsedTime(_since, now) >= limit };
+        var isBeyondGrace = _graceStart is { } graceStart && time.GetElapsedTime(graceStart, now) >= limit;
+        return new EndpointLive.Unreachable(isBeyondGrace)
+        {
+            CannotStart = !isBeyondGrace && time.GetElapsedTime(_unresponsiveSince, now) >= limit,
+        };
     }
 }
 
@@ -74,5 +77,5 @@ internal readonly record struct EtcdRun(string PodUid, int Restarts, DateTime? N
     /// <summary>
     /// Returns true if both runs belong to the same pod and the node remained ready between them. The container may have restarted.
     /// </summary>
-    public bool IsContinuationOf(EtcdRun last) => PodUid == last.PodUid && NodeReadySince == last.NodeReadySince;
+    public bool IsContinuationOf(EtcdRun previousRun) => PodUid == previousRun.PodUid && NodeReadySince == previousRun.NodeReadySince;
 }

@@ -16,17 +16,17 @@ internal readonly record struct WaitLimits(TimeSpan Grace, long DatabaseBytes)
     /// <summary>A new member writes the database to disk and then reads it, which takes about a third of this time at 125 MB/s.</summary>
     private const long LoadedBytesPerSecond = 20 << 20;
 
-    private const long LongestLoadSeconds = 3600;
+    private const long MaxLoadSeconds = 3600;
 
     /// <summary>
     /// How long a starting member may be unresponsive. etcd answers no request, not even Status, until it has received and loaded the whole
     /// database.
     /// </summary>
-    public TimeSpan Startup => Grace + TimeSpan.FromSeconds(Math.Min(DatabaseBytes / LoadedBytesPerSecond, LongestLoadSeconds));
+    public TimeSpan Startup => Grace + TimeSpan.FromSeconds(Math.Min(DatabaseBytes / LoadedBytesPerSecond, MaxLoadSeconds));
 
     /// <summary>How long a snapshot or restore pod may run. The limit allows one second for each mebibyte.</summary>
     public TimeSpan ToolPod => TimeSpan.FromMinutes(15) + Grace + TimeSpan.FromSeconds(Math.Min(DatabaseBytes >> 20, int.MaxValue));
 
     /// <summary>The limits for a member that is being defragmented, and therefore answers no request.</summary>
-    public WaitLimits DuringDefragmentation() => this with { Grace = Grace + EtcdEndpoint.LongDeadline };
+    public WaitLimits ExtendForDefragmentation() => this with { Grace = Grace + EtcdEndpoint.LongDeadline };
 }

@@ -26,41 +26,47 @@ internal static class AcceptanceRules
             || IsHistoryInDoubt(context)
             // Reject the whole manifest if any field is rejected. Otherwise a commit could be half applied, such as a new size without the
             // new version.
-            || VersionChangeRules.ChangeRefused(context) is not null
+            || VersionChangeRules.FindRefusal(context) is not null
         )
         {
             return null;
         }
 
-        var taken = Taken(context);
-        if (taken.Spec == context.Accepted.Spec && taken != context.Desired.Source)
+        var acceptable = GetAcceptableSpec(context);
+        if (acceptable.Spec == context.Accepted.Spec && acceptable != context.Desired.Source)
         {
             return null;
         }
 
-        return context.WorseThanReviewed is { } worse
-            ? ReviewRules.Postpone(context, worse)
-            : Accept(context with { Desired = context.Desired with { Source = taken } }, isWhole: taken == context.Desired.Source);
+        return context.AddedRisk is { } addedRisk
+            ? ReviewRules.PostponeChange(context, addedRisk)
+            : AcceptManifest(
+                context with
+                {
+                    Desired = context.Desired with { Source = acceptable },
+                },
+                isComplete: acceptable == context.Desired.Source
+            );
     }
 
     /// <summary>
     /// Returns a message suffix that lists the deferred fields of the newest manifest, or an empty string if no field is deferred.
     /// </summary>
-    public static string Waiting(EtcdPlanningContext context)
+    public static string DescribeDeferredFields(EtcdPlanningContext context)
     {
-        if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.ChangeRefused(context) is not null)
+        if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.FindRefusal(context) is not null)
         {
             return "";
         }
 
-        var was = context.Accepted.Spec;
-        var asked = context.Desired.Spec;
-        string[] parts =
+        var previous = context.Accepted.Spec;
+        var requested = context.Desired.Spec;
+        string[] fields =
         [
-            .. was.Version == asked.Version ? Array.Empty<string>() : [$"spec.version {asked.Version}"],
-            .. was.Storage == asked.Storage ? Array.Empty<string>() : ["spec.storage"],
+            .. previous.Version == requested.Version ? Array.Empty<string>() : [$"spec.version {requested.Version}"],
+            .. previous.Storage == requested.Storage ? Array.Empty<string>() : ["spec.storage"],
         ];
-        return parts.Length == 0 ? "" : $". The latest change to {string.Join(" and ", parts)} is deferred until all members respond";
+        return fields.Length == 0 ? "" : $". The latest change to {string.Join(" and ", fields)} is deferred until all members respond";
     }
 
     /// <summary>
@@ -71,8 +77,8 @@ internal static class AcceptanceRules
     private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
         (context.Live.Membership is null || !context.HasHealthyQuorum)
         && !context.Live.Members.Any(member => member.IsSetRefused)
-        && ObjectRules.NetworkPolicy(context) is not Decision<EtcdStep>.Blocked
-        && CertificateRules.Certificates(context) is not Decision<EtcdStep>.Blocked
+        && ObjectRules.ApplyNetworkPolicy(context) is not Decision<EtcdStep>.Blocked
+        && CertificateRules.IssueCertificates(context) is not Decision<EtcdStep>.Blocked
         && (!context.Live.Members.Any(MemberHealth.IsUnresponsiveForLong) || ObjectRules.RestoreMember(context) is not null);
 
     /// <summary>
@@ -83,15 +89,15 @@ internal static class AcceptanceRules
         context.Live.Membership is not null
         && (
             context.Live.OtherLists.Any(other => other.List is not null)
-            || (context.Record.Reached is { } reached && context.Position?.IsBehind(reached) == true)
+            || (context.Record.LastLogPosition is { } recordedPosition && context.Position?.IsBehind(recordedPosition) == true)
         );
 
     /// <summary>Returns the newest manifest, without the changes that must be deferred.</summary>
-    public static AcceptedSpec Taken(EtcdPlanningContext context)
+    public static AcceptedSpec GetAcceptableSpec(EtcdPlanningContext context)
     {
-        var asked = context.Desired.Spec;
-        var spec = IsVersionDue(context) ? asked : WithVersion(context, GetInterimVersion(context));
-        if (!IsStorageDue(context))
+        var requested = context.Desired.Spec;
+        var spec = CanAcceptVersion(context) ? requested : WithVersion(context, GetInterimVersion(context));
+        if (!CanAcceptStorage(context))
         {
             spec = spec with { Storage = GetInterimStorage(context) };
         }
@@ -106,7 +112,7 @@ internal static class AcceptanceRules
             };
         }
 
-        return context.Desired.Source.InPart(spec);
+        return context.Desired.Source.WithPartialSpec(spec);
     }
 
     /// <summary>
@@ -114,16 +120,19 @@ internal static class AcceptanceRules
     /// member change or import is in progress. This is because the operator must check the new version against the lowest running version,
     /// and test it on a snapshot of the data. Reverting a version change is allowed at any time.
     /// </summary>
-    private static bool IsVersionDue(EtcdPlanningContext context)
+    private static bool CanAcceptVersion(EtcdPlanningContext context)
     {
-        var asked = context.Desired.Spec.Version;
-        return asked == GetInterimVersion(context)
-            || (context.Intent is EtcdIntent.Update { From: var before } && (asked == before || asked == context.Accepted.Spec.Version))
+        var requested = context.Desired.Spec.Version;
+        return requested == GetInterimVersion(context)
             || (
-                IsAtRest(context)
+                context.Intent is EtcdIntent.Update { From: var before }
+                && (requested == before || requested == context.Accepted.Spec.Version)
+            )
+            || (
+                HasNoMemberChange(context)
                 && context is { Record.Import: null, Live.Membership: not null }
                 && context.Live.Members.All(member => member.Entry is not null)
-                && context.Voters.All(voter => context.Target(voter).DataVersion is not null)
+                && context.Voters.All(voter => context.GetTarget(voter).DataVersion is not null)
             );
     }
 
@@ -135,14 +144,15 @@ internal static class AcceptanceRules
     private static EtcdVersion GetInterimVersion(EtcdPlanningContext context)
     {
         var accepted = context.Accepted.Spec.Version;
-        if (context.Intent is EtcdIntent.Update { Index: var index } && context.Member(index) is { } restarted)
+        if (context.Intent is EtcdIntent.Update { Index: var index } && context.FindMember(index) is { } restarted)
         {
-            return MemberHealth.IsUnresponsiveForLong(restarted) ? context.Target(restarted).DataVersion ?? accepted : accepted;
+            return MemberHealth.IsUnresponsiveForLong(restarted) ? context.GetTarget(restarted).DataVersion ?? accepted : accepted;
         }
 
         return
-            context.StoppedVoters.Any() && context.Live.Members.Select(m => context.Target(m).LastVersion).Distinct().ToArray() is [{ } all]
-            ? all
+            context.StoppedVoters.Any()
+            && context.Live.Members.Select(member => context.GetTarget(member).LastVersion).Distinct().ToArray() is [{ } commonVersion]
+            ? commonVersion
             : accepted;
     }
 
@@ -152,17 +162,22 @@ internal static class AcceptanceRules
     /// </summary>
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
-        var asked = context.Desired.Spec;
+        var requested = context.Desired.Spec;
         var isPrevious = context.Accepted.Spec.Version != version && context.PreviousSpec.Version == version;
-        var former = isPrevious ? context.PreviousSpec : context.Accepted.Spec;
-        var spec = asked with { Version = version };
-        if (asked.ImageDetails is { Tag: not null } or { Digest: not null })
+        var previous = isPrevious ? context.PreviousSpec : context.Accepted.Spec;
+        var spec = requested with { Version = version };
+        if (requested.ImageDetails is { Tag: not null } or { Digest: not null })
         {
-            spec = asked with { Version = former.Version, ImageRepository = former.ImageRepository, ImageDetails = former.ImageDetails };
+            spec = requested with
+            {
+                Version = previous.Version,
+                ImageRepository = previous.ImageRepository,
+                ImageDetails = previous.ImageDetails,
+            };
         }
 
-        var isSupported = EtcdFlags.TakenBy(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count;
-        return isSupported ? spec : spec with { Options = spec.Options with { ExtraFlags = former.Options.ExtraFlags } };
+        var isSupported = EtcdFlags.FilterSupported(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count;
+        return isSupported ? spec : spec with { Options = spec.Options with { ExtraFlags = previous.Options.ExtraFlags } };
     }
 
     /// <summary>
@@ -170,17 +185,21 @@ internal static class AcceptanceRules
     /// space to start. Any other storage change requires replacing the members. Before such a change, the operator checks that the data
     /// fits on the new volumes and restarts stopped voters on their existing volumes.
     /// </summary>
-    private static bool IsStorageDue(EtcdPlanningContext context)
+    private static bool CanAcceptStorage(EtcdPlanningContext context)
     {
-        var was = GetInterimStorage(context);
-        var asked = context.Desired.Spec.Storage;
-        return was == asked
-            || (was is EtcdStorage.Persistent small && asked is EtcdStorage.Persistent large && IsLarger(small, large))
-            || (context.Live.Membership is not null && IsAtRest(context) && !context.StoppedVoters.Any());
+        var previous = GetInterimStorage(context);
+        var requested = context.Desired.Spec.Storage;
+        return previous == requested
+            || (
+                previous is EtcdStorage.Persistent oldVolume
+                && requested is EtcdStorage.Persistent newVolume
+                && IsExpansion(oldVolume, newVolume)
+            )
+            || (context.Live.Membership is not null && HasNoMemberChange(context) && !context.StoppedVoters.Any());
     }
 
-    private static bool IsLarger(EtcdStorage.Persistent was, EtcdStorage.Persistent asked) =>
-        was.StorageClassName == asked.StorageClassName && was.Size < asked.Size;
+    private static bool IsExpansion(EtcdStorage.Persistent previous, EtcdStorage.Persistent requested) =>
+        previous.StorageClassName == requested.StorageClassName && previous.Size < requested.Size;
 
     /// <summary>
     /// Returns the storage settings to restart members with while a storage change is deferred. Stopped members keep their current
@@ -198,24 +217,25 @@ internal static class AcceptanceRules
     /// Returns true if no member is being added, removed or restarted. Ignores a recorded change that the operator can safely cancel and
     /// plan again.
     /// </summary>
-    private static bool IsAtRest(EtcdPlanningContext context) => IntentLeft(context) is null;
+    private static bool HasNoMemberChange(EtcdPlanningContext context) => GetRemainingIntent(context) is null;
 
     /// <summary>
     /// Returns the member addition, removal or restart that must continue after the newer manifest is accepted. Returns null if the cluster
     /// record has no such change or the change can safely be canceled.
     /// </summary>
-    private static EtcdIntent? IntentLeft(EtcdPlanningContext context) =>
+    private static EtcdIntent? GetRemainingIntent(EtcdPlanningContext context) =>
         context.Intent switch
         {
-            EtcdIntent.Add when context.Live.Membership is not null && context.IntentIsUntouched => null,
-            EtcdIntent.Update { Index: var index } when context.Member(index) is { } member && MemberHealth.IsHealthyVoter(member) => null,
+            EtcdIntent.Add when context.Live.Membership is not null && context.CanCancelIntent => null,
+            EtcdIntent.Update { Index: var index } when context.FindMember(index) is { } member && MemberHealth.IsHealthyVoter(member) =>
+                null,
             var intent => intent,
         };
 
-    private static Decision<EtcdStep> Accept(EtcdPlanningContext context, bool isWhole)
+    private static Decision<EtcdStep> AcceptManifest(EtcdPlanningContext context, bool isComplete)
     {
-        var intent = IntentLeft(context);
-        return Write(
+        var intent = GetRemainingIntent(context);
+        return WriteRecord(
             context,
             context.Record with
             {
@@ -225,14 +245,14 @@ internal static class AcceptanceRules
                 // too.
                 FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
                 Reconnects = 0,
-                Unreached = DriftRules.IsUnreached(context),
-                HasBegun = context.Record.HasBegun && IsHalfApplied(context),
+                IsPartlyApplied = DriftRules.NeedsRollout(context),
+                HasStarted = context.Record.HasStarted && IsHalfApplied(context),
                 Intent = intent,
                 SnapshotDue = IsSnapshotDue(context, intent),
-                DowngradedFrom = DowngradeRules.From(context),
+                DowngradedFrom = DowngradeRules.FindSourceRelease(context),
             },
-            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} was "
-                + $"{(isWhole ? "" : "partially ")}accepted{Changes(context)}"
+            $"the manifest from commit {PlanText.ShortenCommit(context.Desired.Source.Commit)} was "
+                + $"{(isComplete ? "" : "partially ")}accepted{DescribeChanges(context)}"
         );
     }
 
@@ -242,9 +262,11 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool IsHalfApplied(EtcdPlanningContext context)
     {
-        var newer = context.Desired.Under(context.Desired.Source, context.Live);
-        var matching = context.Voters.Count(voter => voter.StatefulSet is not null && !OutdatedMember.Is(newer, voter, context.Hashes));
-        return matching > 0 && (matching < context.Voters.Length || context.Voters.Length > newer.Spec.Size);
+        var newTarget = context.Desired.CreateTarget(context.Desired.Source, context.Live);
+        var updatedCount = context.Voters.Count(voter =>
+            voter.StatefulSet is not null && !OutdatedMember.NeedsRestart(newTarget, voter, context.Hashes)
+        );
+        return updatedCount > 0 && (updatedCount < context.Voters.Length || context.Voters.Length > newTarget.Spec.Size);
     }
 
     /// <summary>
@@ -254,22 +276,22 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {
-        var was = context.Accepted.Spec;
+        var previous = context.Accepted.Spec;
         var desired = context.Desired.Spec;
-        return was.Version == desired.Version
+        return previous.Version == desired.Version
             ? context.Record.SnapshotDue
             : desired.Storage is EtcdStorage.Persistent
                 && intent is not EtcdIntent.Update
-                && context.Live.Members.Any(member => context.Target(member).LastVersion != desired.Version);
+                && context.Live.Members.Any(member => context.GetTarget(member).LastVersion != desired.Version);
     }
 
-    private static string Changes(EtcdPlanningContext context)
+    private static string DescribeChanges(EtcdPlanningContext context)
     {
-        var (was, desired) = (context.Accepted.Spec, context.Desired.Spec);
+        var (previous, desired) = (context.Accepted.Spec, context.Desired.Spec);
         string[] changes =
         [
-            .. EtcdPlanSummary.Change("version", was.Version, desired.Version),
-            .. EtcdPlanSummary.Change("size", was.Size, desired.Size),
+            .. EtcdPlanSummary.DescribeChange("version", previous.Version, desired.Version),
+            .. EtcdPlanSummary.DescribeChange("size", previous.Size, desired.Size),
         ];
         return changes.Length == 0 ? "" : $": {string.Join(", ", changes)}";
     }

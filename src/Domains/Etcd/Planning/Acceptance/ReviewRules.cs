@@ -17,60 +17,76 @@ internal static class ReviewRules
     /// <summary>
     /// Returns a blocker if the newest manifest is postponed because its plan is riskier than the reviewed plan. Otherwise returns null.
     /// </summary>
-    public static Blocked? WorseThanReviewed(EtcdPlanningContext context) =>
-        Reviewed(context) is { } reviewed && context.WorseThanReviewed is { } worse ? new(PlanReview.Blocks(reviewed, worse)) : null;
+    public static Blocked? BlockIfRiskier(EtcdPlanningContext context) =>
+        FindReviewedPlan(context) is { } reviewedPlan && context.AddedRisk is { } addedRisk
+            ? new(PlanReview.CreateBlocker(reviewedPlan, addedRisk))
+            : null;
 
     /// <summary>
     /// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier. The
     /// review is ignored when the current plan is computed.
     /// </summary>
-    public static string? Compare(EtcdPlanningContext context)
+    public static string? DescribeAddedRisk(EtcdPlanningContext context)
     {
-        if (Reviewed(context) is not { } reviewed)
+        if (FindReviewedPlan(context) is not { } reviewedPlan)
         {
             return null;
         }
 
-        var unheld = context.Live with { Record = context.Record with { Held = null } };
-        return PlanReview.WorseThan(reviewed, () => EtcdForecast.Unfold(context.Desired with { Reviewed = null }, unheld, context.Hashes));
+        var withoutHold = context.Live with { Record = context.Record with { Held = null } };
+        return PlanReview.FindRegression(
+            reviewedPlan,
+            () => EtcdForecast.ComputePlan(context.Desired with { Reviewed = null }, withoutHold, context.Hashes)
+        );
     }
 
     /// <summary>
     /// Returns the plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec in Git equals
     /// the accepted spec.
     /// </summary>
-    public static ReviewedPlan? Reviewed(EtcdPlanningContext context)
+    public static ReviewedPlan? FindReviewedPlan(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { Accepted: { } accepted } record || accepted.Spec == context.Desired.Spec)
         {
             return null;
         }
 
-        return record.Held is { } held && IsStillPostponed(held, context.Desired) ? held.Reviewed : context.Desired.Reviewed;
+        return record.Held is { } heldChange && IsStillPostponed(heldChange, context.Desired)
+            ? heldChange.Reviewed
+            : context.Desired.Reviewed;
     }
 
     /// <summary>
     /// Returns whether Git still contains the postponed change. Returns false if a user has committed the same spec again without a review,
     /// because such a commit is a deliberate override.
     /// </summary>
-    private static bool IsStillPostponed(HeldChange held, EtcdDesired desired) =>
-        held.Spec == desired.Spec && (desired.Reviewed is not null || IsOfSameCommit(held, desired));
+    private static bool IsStillPostponed(HeldChange heldChange, EtcdDesired desired) =>
+        heldChange.Spec == desired.Spec && (desired.Reviewed is not null || HasSameCommit(heldChange, desired));
 
-    private static bool IsOfSameCommit(HeldChange held, EtcdDesired desired) => held.Commit is null || held.Commit == desired.Source.Commit;
+    private static bool HasSameCommit(HeldChange heldChange, EtcdDesired desired) =>
+        heldChange.Commit is null || heldChange.Commit == desired.Source.Commit;
 
     /// <summary>
     /// Stores the postponed change in the cluster record before any other step runs, so that the change is still postponed after an
     /// operator restart.
     /// </summary>
-    public static Decision<EtcdStep>? Postpone(EtcdPlanningContext context, string worse)
+    public static Decision<EtcdStep>? PostponeChange(EtcdPlanningContext context, string addedRisk)
     {
-        if (context.Record.Held is { } held && held.Spec == context.Desired.Spec && IsOfSameCommit(held, context.Desired))
+        if (context.Record.Held is { } heldChange && heldChange.Spec == context.Desired.Spec && HasSameCommit(heldChange, context.Desired))
         {
             return null;
         }
 
         var commit = context.Desired.Source.Commit;
-        var why = $"postponing commit {PlanText.ShortCommit(commit)} because its current plan is riskier than the reviewed plan: {worse}";
-        return Write(context, context.Record with { Held = new(context.Desired.Spec, Reviewed(context)!) { Commit = commit } }, why);
+        var reason =
+            $"postponing commit {PlanText.ShortenCommit(commit)} because its current plan is riskier than the reviewed plan: {addedRisk}";
+        return WriteRecord(
+            context,
+            context.Record with
+            {
+                Held = new(context.Desired.Spec, FindReviewedPlan(context)!) { Commit = commit },
+            },
+            reason
+        );
     }
 }

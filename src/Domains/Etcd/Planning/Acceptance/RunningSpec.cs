@@ -13,12 +13,12 @@ internal static class RunningSpec
     /// Returns the manifest's spec, adjusted to match the live members. The operator later validates any difference between the result and
     /// the manifest as a normal change. Losing the cluster record therefore cannot bypass validation.
     /// </summary>
-    public static EtcdSpec Read(EtcdPlanningContext context, MemberLive[] left) =>
-        WithReleaseOf(left, context.Desired.Spec) with
+    public static EtcdSpec InferFromMembers(EtcdPlanningContext context, MemberLive[] members) =>
+        WithOldestVersion(members, context.Desired.Spec) with
         {
-            Size = Math.Clamp(left.Count(m => m.Entry is { IsLearner: false }), 1, 7),
-            Storage = StorageOf(left, context.Desired.Spec.Storage),
-            Tls = TlsOf(left, context.Desired.Spec.Tls),
+            Size = Math.Clamp(members.Count(member => member.Entry is { IsLearner: false }), 1, 7),
+            Storage = InferStorage(members, context.Desired.Spec.Storage),
+            Tls = InferTls(members, context.Desired.Spec.Tls),
             Auth = context.Live.Auth is { IsOn: true } ? context.Desired.Spec.Auth : null,
         };
 
@@ -27,54 +27,61 @@ internal static class RunningSpec
     /// version. Flags that this version does not support are dropped, because they would prevent a member from starting. If the given spec
     /// already has this version, it is returned unchanged.
     /// </summary>
-    private static EtcdSpec WithReleaseOf(MemberLive[] left, EtcdSpec asked)
+    private static EtcdSpec WithOldestVersion(MemberLive[] members, EtcdSpec requested)
     {
-        var oldest = left.Where(m => MemberHealth.VersionOf(m) is not null).MinBy(MemberHealth.VersionOf);
-        if (oldest is null || MemberHealth.VersionOf(oldest) is not { } version || version == asked.Version)
+        var oldest = members.Where(member => MemberHealth.GetVersion(member) is not null).MinBy(MemberHealth.GetVersion);
+        if (oldest is null || MemberHealth.GetVersion(oldest) is not { } version || version == requested.Version)
         {
-            return asked;
+            return requested;
         }
 
-        var former = asked with
+        var runningSpec = requested with
         {
             Version = version,
-            Options = asked.Options with { ExtraFlags = EtcdFlags.TakenBy(version, asked.Options.ExtraFlags) },
+            Options = requested.Options with { ExtraFlags = EtcdFlags.FilterSupported(version, requested.Options.ExtraFlags) },
         };
         if ((oldest.Pod?.Image ?? oldest.StatefulSet?.Image) is not { } image)
         {
-            return former;
+            return runningSpec;
         }
 
         var (repository, tag, digest) = EtcdImage.Parse(image);
-        var details = new EtcdImage(tag == $"v{version}" ? null : tag, digest, asked.ImageDetails?.Path);
-        return former with { ImageRepository = repository, ImageDetails = details == EtcdImage.Own ? null : details };
+        var details = new EtcdImage(tag == $"v{version}" ? null : tag, digest, requested.ImageDetails?.Path);
+        return runningSpec with { ImageRepository = repository, ImageDetails = details == EtcdImage.Official ? null : details };
     }
 
     /// <summary>
     /// Returns the storage settings that the members use. Members can have different settings during a storage migration. In that case,
     /// persistent storage is preferred first, and the storage that the manifest requests is preferred second.
     /// </summary>
-    private static EtcdStorage StorageOf(MemberLive[] left, EtcdStorage asked) =>
-        left.Select(m => m.StatefulSet?.Storage)
+    private static EtcdStorage InferStorage(MemberLive[] members, EtcdStorage requested) =>
+        members
+            .Select(member => member.StatefulSet?.Storage)
             .OfType<EtcdStorage>()
             .OrderByDescending(storage => storage is EtcdStorage.Persistent)
-            .ThenByDescending(storage => storage == asked)
-            .FirstOrDefault(asked);
+            .ThenByDescending(storage => storage == requested)
+            .FirstOrDefault(requested);
 
     /// <summary>
     /// Returns the TLS settings for the rebuilt cluster record. If clients still connect in plain text, the result does not require TLS, so
     /// that the clients have time to migrate.
     /// </summary>
-    private static EtcdTls? TlsOf(MemberLive[] left, EtcdTls? asked)
+    private static EtcdTls? InferTls(MemberLive[] members, EtcdTls? requested)
     {
-        if (asked is not { Clients: TlsMode.Required } || ClientsOf(left) != TlsMode.Disabled)
+        if (requested is not { Clients: TlsMode.Required } || GetStrictestTlsMode(members) != TlsMode.Disabled)
         {
-            return asked;
+            return requested;
         }
 
-        return left.Any(m => m.StatefulSet is { HasPeerCertificates: true }) ? asked with { Clients = TlsMode.Disabled } : null;
+        return members.Any(member => member.StatefulSet is { HasPeerCertificates: true })
+            ? requested with
+            {
+                Clients = TlsMode.Disabled,
+            }
+            : null;
     }
 
     /// <summary>Returns the strictest client TLS mode of any member.</summary>
-    public static TlsMode ClientsOf(MemberLive[] left) => left.Max(m => m.StatefulSet?.Clients ?? TlsMode.Disabled);
+    public static TlsMode GetStrictestTlsMode(MemberLive[] members) =>
+        members.Max(member => member.StatefulSet?.Clients ?? TlsMode.Disabled);
 }

@@ -20,27 +20,27 @@ internal static class KeptSnapshots
     ];
 
     /// <summary>Takes, verifies and records a snapshot that a pending change depends on.</summary>
-    /// <param name="what">The text that describes the snapshot in messages.</param>
-    /// <param name="or">An alternative fix to suggest if the snapshot fails, such as "or revert spec.version".</param>
-    /// <param name="complete">Updates the cluster record, to which the verified snapshot has already been added.</param>
-    public static Decision<EtcdStep> Keep(
+    /// <param name="description">The text that describes the snapshot in messages.</param>
+    /// <param name="alternativeFix">An alternative fix to suggest if the snapshot fails, such as "or revert spec.version".</param>
+    /// <param name="updateRecord">Updates the cluster record, to which the verified snapshot has already been added.</param>
+    public static Decision<EtcdStep> TakeAndRecord(
         EtcdPlanningContext context,
-        EtcdStep.TakeSnapshot take,
-        string what,
-        string or,
-        Func<EtcdRecord, EtcdRecord> complete
+        EtcdStep.TakeSnapshot step,
+        string description,
+        string alternativeFix,
+        Func<EtcdRecord, EtcdRecord> updateRecord
     )
     {
         const string Note = ". The members are not affected";
-        var (pod, live, claim) = (ToolPod.Snapshot(context), context.Live.Snapshot, context.Names.SnapshotClaim);
+        var (pod, live, claim) = (ToolPod.ForSnapshot(context), context.Live.Snapshot, context.Names.SnapshotClaim);
         if (pod.State == ToolPodState.Terminating || context.Live.SnapshotClaim is { Terminating: true })
         {
-            return EndStuck(live) ?? pod.DeleteAndWait() ?? new Progress($"PVC {claim} to be deleted");
+            return ForceDeleteStuckPod(live) ?? pod.DeleteAndWait() ?? new Progress($"PVC {claim} to be deleted");
         }
 
         if (live is null)
         {
-            return Begin(context, take);
+            return StartSnapshot(context, step);
         }
 
         if (HasLostClaim(context))
@@ -50,32 +50,32 @@ internal static class KeptSnapshots
 
         // Retries of a backup that cannot start can occupy the pod indefinitely. The same cause would prevent this snapshot.
         var isBackupStuck = pod.State == ToolPodState.CannotStart && RequestedSnapshotRules.OwnsPod(context);
-        if (live.File != take.File && !isBackupStuck)
+        if (live.File != step.File && !isBackupStuck)
         {
-            return FinishOther(context, live);
+            return HandleOtherSnapshot(context, live);
         }
 
         if (pod.State == ToolPodState.Verified)
         {
-            var record = complete(WithKept(context, live, take.Of));
-            return Write(context, record, $"{what} was saved as {record.Snapshot!.File} on PVC {claim}");
+            var record = updateRecord(WithNewSnapshot(context, live, step.Version));
+            return WriteRecord(context, record, $"{description} was saved as {record.Snapshot!.File} on PVC {claim}");
         }
 
         return pod.State switch
         {
-            ToolPodState.Running when live.WaitingReason is { } reason => new Progress($"{what}: {reason}"),
-            ToolPodState.Running => pod.Await($"{what} to be saved and verified"),
+            ToolPodState.Running when live.WaitingReason is { } reason => new Progress($"{description}: {reason}"),
+            ToolPodState.Running => pod.WaitFor($"{description} to be saved and verified"),
             _ when ReplaceClaim(context) is { } replacement => replacement,
-            ToolPodState.Failed => pod.Block(
+            ToolPodState.Failed => pod.CreateBlocker(
                 EtcdBlockers.SnapshotFailed,
-                $"take or verify {what}",
-                or + AnotherClaim(context, pod.Fault, pod.IsVolumeUnreachable),
+                $"take or verify {description}",
+                alternativeFix + SuggestNewClaim(context, pod.Error, pod.IsVolumeUnreachable),
                 Note
             ),
-            _ => pod.Block(
+            _ => pod.CreateBlocker(
                 EtcdBlockers.SnapshotCannotStart,
-                $"take {what}",
-                $"correct the manifest, {or}{AnotherClaim(context, pod.Fault, pod.IsVolumeUnreachable)}",
+                $"take {description}",
+                $"correct the manifest, {alternativeFix}{SuggestNewClaim(context, pod.Error, pod.IsVolumeUnreachable)}",
                 Note
             ),
         };
@@ -86,93 +86,101 @@ internal static class KeptSnapshots
     /// and the operator creates the next PVC only together with a new pod.
     /// </summary>
     public static bool HasLostClaim(EtcdPlanningContext context) =>
-        context.Live.SnapshotClaim is null && ToolPod.Snapshot(context).State == ToolPodState.CannotStart;
+        context.Live.SnapshotClaim is null && ToolPod.ForSnapshot(context).State == ToolPodState.CannotStart;
 
     /// <summary>
     /// Force-deletes a terminating snapshot pod if its node does not confirm the termination. Returns null if the pod is not stuck.
     /// </summary>
-    public static Act? EndStuck(SnapshotLive? pod) =>
+    public static Act? ForceDeleteStuckPod(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
     /// <summary>
     /// Handles a pod that is taking a different snapshot. An on-demand or scheduled snapshot is allowed to finish. Any other snapshot pod
     /// is deleted.
     /// </summary>
-    private static Decision<EtcdStep> FinishOther(EtcdPlanningContext context, SnapshotLive pod) =>
+    private static Decision<EtcdStep> HandleOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod) =>
         RequestedSnapshotRules.OwnsPod(context)
             ? RequestedSnapshotRules.TakeRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
             : new Act(new EtcdStep.EndSnapshot(pod.Uid));
 
     /// <summary>Returns the step that takes a snapshot of the member, or null if the member's version or image is unknown.</summary>
     /// <param name="file">The snapshot's logical file name, which identifies its purpose.</param>
-    public static EtcdStep.TakeSnapshot? Take(EtcdPlanningContext context, string file, MemberLive? member) =>
-        member is { Pod.Image: { } image } && MemberHealth.VersionOf(member) is { } of
-            ? new(file, KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots), member.Index, of, image)
+    public static EtcdStep.TakeSnapshot? CreateSnapshotStep(EtcdPlanningContext context, string file, MemberLive? member) =>
+        member is { Pod.Image: { } image } && MemberHealth.GetVersion(member) is { } version
+            ? new(
+                file,
+                KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots),
+                member.Index,
+                version,
+                image
+            )
             : null;
 
     /// <summary>
     /// Starts a snapshot. If the new snapshot will overwrite an older one, the older snapshot is first removed from the cluster record. The
     /// older snapshot is lost even if the new snapshot fails.
     /// </summary>
-    public static Decision<EtcdStep> Begin(EtcdPlanningContext context, EtcdStep.TakeSnapshot take)
+    public static Decision<EtcdStep> StartSnapshot(EtcdPlanningContext context, EtcdStep.TakeSnapshot step)
     {
         var earlier = context.Record.Earlier?.Files ?? [];
-        var record = context.Record with { Earlier = Without(earlier, take.Place) };
-        return earlier.Any(kept => kept.File == take.Place)
-            ? Write(context, record, $"{take.Place} on PVC {context.Names.SnapshotClaim} will be overwritten")
-            : new Act(take);
+        var record = context.Record with { Earlier = ExcludeFile(earlier, step.Location) };
+        return earlier.Any(snapshot => snapshot.File == step.Location)
+            ? WriteRecord(context, record, $"{step.Location} on PVC {context.Names.SnapshotClaim} will be overwritten")
+            : new Act(step);
     }
 
     /// <summary>
     /// Returns the cluster record with the verified snapshot added as the newest entry. Older entries are kept if their snapshots are on
     /// the same PVC.
     /// </summary>
-    public static EtcdRecord WithKept(EtcdPlanningContext context, SnapshotLive verified, EtcdVersion of)
+    public static EtcdRecord WithNewSnapshot(EtcdPlanningContext context, SnapshotLive verifiedPod, EtcdVersion version)
     {
-        var newest = new KeptSnapshot(verified.Place ?? verified.File!, of)
+        var newest = new KeptSnapshot(verifiedPod.Location ?? verifiedPod.File!, version)
         {
-            For = verified is { Place: not null, File: { } file } ? Path.GetFileNameWithoutExtension(file) : null,
+            Purpose = verifiedPod is { Location: not null, File: { } file } ? Path.GetFileNameWithoutExtension(file) : null,
             Claim = context.Live.SnapshotClaim?.Uid,
-            Taken = verified.Taken,
-            Bytes = context.Live.Members.Min(member => MemberHealth.Status(member)?.DbSizeBytes),
-            Object = verified.Object,
-            Store = verified.Store,
-            Served = verified.Served,
+            TakenAt = verifiedPod.Taken,
+            Bytes = context.Live.Members.Min(member => MemberHealth.GetStatus(member)?.DbSizeBytes),
+            Object = verifiedPod.Object,
+            Store = verifiedPod.Store,
+            TestRestore = verifiedPod.Served,
         };
-        var before = KeptSnapshot.AllOf(context.Record).Where(kept => kept.IsOn(context.Live.SnapshotClaim));
-        return context.Record with { Snapshot = newest, Earlier = Without(before, newest.File) };
+        var before = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
+        return context.Record with { Snapshot = newest, Earlier = ExcludeFile(before, newest.File) };
     }
 
     /// <summary>
     /// Returns the recorded details of the snapshot that a manifest names, or null if no cluster record lists that snapshot.
     /// </summary>
-    public static KeptSnapshot? Find(EtcdPlanningContext context, EtcdRestore from)
+    public static KeptSnapshot? Find(EtcdPlanningContext context, EtcdRestore source)
     {
-        if (from.Etcd is not null)
+        if (source.Etcd is not null)
         {
             return null;
         }
 
-        if (from.Claim is not null && from.Claim != context.Names.SnapshotClaim)
+        if (source.Claim is not null && source.Claim != context.Names.SnapshotClaim)
         {
             return context.Live.KeptElsewhere;
         }
 
         var claim = context.Live.SnapshotClaim;
         return KeptSnapshot
-            .AllOf(context.Record)
-            .FirstOrDefault(kept => from.Store is null ? kept.File == from.File && kept.IsOn(claim) : kept.Object == from.File);
+            .ListAll(context.Record)
+            .FirstOrDefault(snapshot =>
+                source.Store is null ? snapshot.File == source.File && snapshot.IsStoredOn(claim) : snapshot.Object == source.File
+            );
     }
 
-    private static EarlierSnapshots? Without(IEnumerable<KeptSnapshot> files, string without)
+    private static EarlierSnapshots? ExcludeFile(IEnumerable<KeptSnapshot> files, string excludedFile)
     {
-        KeptSnapshot[] left = [.. files.Where(kept => kept.File != without)];
-        return left.Length == 0 ? null : new([.. left]);
+        KeptSnapshot[] remaining = [.. files.Where(snapshot => snapshot.File != excludedFile)];
+        return remaining.Length == 0 ? null : new([.. remaining]);
     }
 
     /// <summary>Deletes the snapshot PVC if a user has approved its replacement. Otherwise returns null.</summary>
     public static Act? ReplaceClaim(EtcdPlanningContext context) =>
-        context.Live.SnapshotClaim is { } claim && context.IsApproved(context.Digests.ReplaceSnapshotVolume(claim.Uid))
+        context.Live.SnapshotClaim is { } claim && context.IsApproved(context.Digests.HashSnapshotVolumeReset(claim.Uid))
             ? new(new EtcdStep.DeleteSnapshots(claim.Uid))
             : null;
 
@@ -181,19 +189,19 @@ internal static class KeptSnapshots
     /// returns empty text, because a replacement would delete the snapshots and fix nothing. The text starts with a period, which ends the
     /// caller's sentence.
     /// </summary>
-    public static Remedy AnotherClaim(EtcdPlanningContext context, string? fault, bool isVolumeUnreachable)
+    public static Remedy SuggestNewClaim(EtcdPlanningContext context, string? error, bool isVolumeUnreachable)
     {
-        if (context.Live.SnapshotClaim is not { } claim || fault is null || !(isVolumeUnreachable || IsErrorOfClaim(fault)))
+        if (context.Live.SnapshotClaim is not { } claim || error is null || !(isVolumeUnreachable || IsVolumeError(error)))
         {
             return Remedy.None;
         }
 
         return $". If the volume for PVC {context.Names.SnapshotClaim} is lost, full or damaged, you can replace the PVC, which deletes "
-            + $"all its snapshots. To approve this, {AddApproval(context, context.Digests.ReplaceSnapshotVolume(claim.Uid))}";
+            + $"all its snapshots. To approve this, {DescribeApproval(context, context.Digests.HashSnapshotVolumeReset(claim.Uid))}";
     }
 
     /// <summary>The pod also writes to a scratch directory on the node, which causes the same errors with a different path.</summary>
-    private static bool IsErrorOfClaim(string fault) =>
-        VolumeErrors.Any(error => fault.Contains(error, StringComparison.OrdinalIgnoreCase))
-        && !fault.Contains("/scratch/", StringComparison.Ordinal);
+    private static bool IsVolumeError(string error) =>
+        VolumeErrors.Any(volumeError => error.Contains(volumeError, StringComparison.OrdinalIgnoreCase))
+        && !error.Contains("/scratch/", StringComparison.Ordinal);
 }

@@ -15,14 +15,16 @@ internal static class RequestedSnapshotRules
 {
     /// <summary>Returns whether a snapshot has been requested and has no recorded result yet.</summary>
     public static bool IsRequested(EtcdPlanningContext context) =>
-        context.Live.AskedSnapshot is { } file && !HasResult(context.Record, file);
+        context.Live.RequestedSnapshot is { } file && !HasResult(context.Record, file);
 
     /// <summary>Returns whether the snapshot pod is taking a requested snapshot.</summary>
     public static bool OwnsPod(EtcdPlanningContext context) =>
-        IsRequested(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
+        IsRequested(context) && context.Live.Snapshot?.File == context.Live.RequestedSnapshot;
 
     public static bool HasResult(EtcdRecord record, string file) =>
-        BackupSchedule.TimeOf(file) is { } begun ? record.Scheduled?.Tried == begun : record.Answered?.File == file;
+        BackupSchedule.ParseStartTime(file) is { } startedAt
+            ? record.Scheduled?.AttemptedAt == startedAt
+            : record.LastRequestResult?.File == file;
 
     public static Decision<EtcdStep>? TakeRequestedSnapshot(EtcdPlanningContext context)
     {
@@ -36,7 +38,7 @@ internal static class RequestedSnapshotRules
             return DeleteFinishedPod(context) ?? ReplaceClaim(context);
         }
 
-        var file = context.Live.AskedSnapshot!;
+        var file = context.Live.RequestedSnapshot!;
         if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent)
         {
             const string Ephemeral = "the cluster uses ephemeral storage, so it has no volume for snapshots";
@@ -45,13 +47,13 @@ internal static class RequestedSnapshotRules
 
         return context.Live.Snapshot switch
         {
-            null when context.Live.AskedSnapshotFault is { } fault => RecordResult(context, context.Record, file, fault),
-            null => Begin(context, file),
-            { Terminating: true } pod => KeptSnapshots.EndStuck(pod),
-            _ when context.Live.SnapshotClaim is { Terminating: true } => ToolPod.Snapshot(context).Delete(),
-            _ when KeptSnapshots.HasLostClaim(context) => ToolPod.Snapshot(context).Delete(),
-            { File: var other } pod when other != file => DeleteOtherSnapshotPod(context, pod),
-            var pod => Follow(context, file, pod),
+            null when context.Live.RequestedSnapshotError is { } error => RecordResult(context, context.Record, file, error),
+            null => StartSnapshot(context, file),
+            { Terminating: true } pod => KeptSnapshots.ForceDeleteStuckPod(pod),
+            _ when context.Live.SnapshotClaim is { Terminating: true } => ToolPod.ForSnapshot(context).Delete(),
+            _ when KeptSnapshots.HasLostClaim(context) => ToolPod.ForSnapshot(context).Delete(),
+            { File: var otherFile } pod when otherFile != file => DeleteOtherSnapshotPod(context, pod),
+            var pod => HandleSnapshotPod(context, file, pod),
         };
     }
 
@@ -60,27 +62,28 @@ internal static class RequestedSnapshotRules
     /// etcd process on a full copy of the data.
     /// </summary>
     private static Act? DeleteFinishedPod(EtcdPlanningContext context) =>
-        context.Live.Snapshot?.File is { } file && HasResult(context.Record, file) ? ToolPod.Snapshot(context).Delete() : null;
+        context.Live.Snapshot?.File is { } file && HasResult(context.Record, file) ? ToolPod.ForSnapshot(context).Delete() : null;
 
     /// <summary>
     /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the PVC would not be
     /// replaced until the next backup also failed.
     /// </summary>
     private static Act? ReplaceClaim(EtcdPlanningContext context) =>
-        context is { Record.Scheduled.Fault: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
+        context is { Record.Scheduled.Error: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
             ? KeptSnapshots.ReplaceClaim(context)
             : null;
 
     /// <summary>Starts the snapshot. The preferred source is a healthy follower that is not about to restart.</summary>
-    private static Decision<EtcdStep>? Begin(EtcdPlanningContext context, string file)
+    private static Decision<EtcdStep>? StartSnapshot(EtcdPlanningContext context, string file)
     {
         var member = context
             .Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index)
             .OrderBy(voter => voter.Index == context.Leader?.Index)
             .ThenBy(context.IsOutdated)
             .FirstOrDefault();
-        return KeptSnapshots.Take(context, file, member) is { } take && context.Live.SnapshotClaim is not { Terminating: true }
-            ? KeptSnapshots.Begin(context, take)
+        return
+            KeptSnapshots.CreateSnapshotStep(context, file, member) is { } step && context.Live.SnapshotClaim is not { Terminating: true }
+            ? KeptSnapshots.StartSnapshot(context, step)
             : null;
     }
 
@@ -89,24 +92,24 @@ internal static class RequestedSnapshotRules
     /// the pod is kept for as long as it can make progress.
     /// </summary>
     private static Decision<EtcdStep>? DeleteOtherSnapshotPod(EtcdPlanningContext context, SnapshotLive pod) =>
-        SnapshotRules.SnapshotFirst(context) switch
+        SnapshotRules.TakeRequiredSnapshot(context) switch
         {
-            Act noted => noted,
+            Act action => action,
             Progress => null,
             _ => new Act(new EtcdStep.EndSnapshot(pod.Uid)),
         };
 
-    private static Decision<EtcdStep>? Follow(EtcdPlanningContext context, string file, SnapshotLive pod)
+    private static Decision<EtcdStep>? HandleSnapshotPod(EtcdPlanningContext context, string file, SnapshotLive pod)
     {
         if (pod.State == SnapshotState.Verified)
         {
             // Record the lowest version that any member runs. The members may not have restarted with the accepted version yet.
-            var versions = VersionChangeRules.Listed(context).Select(member => context.Target(member).LastVersion);
-            var of = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
+            var versions = VersionChangeRules.ListKnownVoters(context).Select(member => context.GetTarget(member).LastVersion);
+            var version = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
 
             // This snapshot also serves a rescue. Otherwise, frequent backups could interrupt the rescue's own snapshot indefinitely.
             var rescue = context.Record.Rescue is { } pending ? pending with { HasSnapshotEnded = true } : null;
-            return RecordResult(context, KeptSnapshots.WithKept(context, pod, of) with { Rescue = rescue }, file, fault: null);
+            return RecordResult(context, KeptSnapshots.WithNewSnapshot(context, pod, version) with { Rescue = rescue }, file, error: null);
         }
 
         // Deleting the pod would cancel the request for a new node.
@@ -115,35 +118,39 @@ internal static class RequestedSnapshotRules
             return pod.CannotStart ? KeptSnapshots.ReplaceClaim(context) : null;
         }
 
-        var tool = ToolPod.Snapshot(context);
-        var fault = tool.State == ToolPodState.CannotStart ? tool.Fault?.TrimEnd('.') : tool.Fault;
-        return fault is null ? null : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, fault);
+        var toolPod = ToolPod.ForSnapshot(context);
+        var error = toolPod.State == ToolPodState.CannotStart ? toolPod.Error?.TrimEnd('.') : toolPod.Error;
+        return error is null ? null : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, error);
     }
 
     private static ScheduledSnapshot DescribeFailedBackup(EtcdPlanningContext context, DateTimeOffset startedAt, string error)
     {
         var previous = context.Record.Scheduled;
-        return new(startedAt, previous?.Kept, error)
+        return new(startedAt, previous?.LastSuccess, error)
         {
-            WasVolumeUnreachable = ToolPod.Snapshot(context).IsVolumeUnreachable,
-            FirstAttempt = previous?.Kept is null ? previous?.FirstAttempt ?? previous?.Tried ?? startedAt : null,
+            WasVolumeUnreachable = ToolPod.ForSnapshot(context).IsVolumeUnreachable,
+            FirstAttempt = previous?.LastSuccess is null ? previous?.FirstAttempt ?? previous?.AttemptedAt ?? startedAt : null,
         };
     }
 
-    private static Decision<EtcdStep> RecordResult(EtcdPlanningContext context, EtcdRecord record, string file, string? fault)
+    private static Decision<EtcdStep> RecordResult(EtcdPlanningContext context, EtcdRecord record, string file, string? error)
     {
-        var saved = $"snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}";
-        if (BackupSchedule.TimeOf(file) is { } begun)
+        var savedMessage = $"snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}";
+        if (BackupSchedule.ParseStartTime(file) is { } startedAt)
         {
-            var scheduled = record with
+            var scheduledRecord = record with
             {
-                Scheduled = fault is null ? new(begun, begun, null) : DescribeFailedBackup(context, begun, fault),
+                Scheduled = error is null ? new(startedAt, startedAt, null) : DescribeFailedBackup(context, startedAt, error),
             };
-            return Write(context, scheduled, fault is null ? $"scheduled {saved}" : $"the scheduled snapshot failed: {fault}");
+            return WriteRecord(
+                context,
+                scheduledRecord,
+                error is null ? $"scheduled {savedMessage}" : $"the scheduled snapshot failed: {error}"
+            );
         }
 
-        var place = fault is null && record.Snapshot?.File != file ? record.Snapshot?.File : null;
-        var answered = record with { Answered = new(file, fault) { Place = place } };
-        return Write(context, answered, fault is null ? $"on-demand {saved}" : $"on-demand snapshot {file} failed: {fault}");
+        var storedFile = error is null && record.Snapshot?.File != file ? record.Snapshot?.File : null;
+        var newRecord = record with { LastRequestResult = new(file, error) { Path = storedFile } };
+        return WriteRecord(context, newRecord, error is null ? $"on-demand {savedMessage}" : $"on-demand snapshot {file} failed: {error}");
     }
 }

@@ -18,25 +18,25 @@ internal static class SnapshotRules
     /// Deletes a snapshot pod that is no longer needed. Also cancels a pending snapshot if the change that required the snapshot is no
     /// longer planned.
     /// </summary>
-    public static Decision<EtcdStep>? SnapshotOver(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? CleanUpSnapshot(EtcdPlanningContext context)
     {
         if (!context.Record.SnapshotDue)
         {
-            return RequestedSnapshotRules.OwnsPod(context) ? null : ToolPod.Snapshot(context).Delete();
+            return RequestedSnapshotRules.OwnsPod(context) ? null : ToolPod.ForSnapshot(context).Delete();
         }
 
-        return context.Intent is null && (!context.Voters.Any(context.IsOutdated) || GoesBack(context))
-            ? Write(context, NoLongerDue(context.Record), "the pending snapshot is no longer needed")
+        return context.Intent is null && (!context.Voters.Any(context.IsOutdated) || IsVersionReverted(context))
+            ? WriteRecord(context, ClearSnapshotDue(context.Record), "the pending snapshot is no longer needed")
             : null;
     }
 
-    public static EtcdRecord NoLongerDue(EtcdRecord record) => record with { SnapshotDue = false };
+    public static EtcdRecord ClearSnapshotDue(EtcdRecord record) => record with { SnapshotDue = false };
 
-    private static bool GoesBack(EtcdPlanningContext context) =>
-        context.Voters.Select(MemberHealth.VersionOf).OfType<EtcdVersion>().ToArray() is { Length: > 0 } running
-        && running.Min() == context.Accepted.Spec.Version;
+    private static bool IsVersionReverted(EtcdPlanningContext context) =>
+        context.Voters.Select(MemberHealth.GetVersion).OfType<EtcdVersion>().ToArray() is { Length: > 0 } versions
+        && versions.Min() == context.Accepted.Spec.Version;
 
-    public static Decision<EtcdStep>? SnapshotFirst(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? TakeRequiredSnapshot(EtcdPlanningContext context)
     {
         if (!context.Record.SnapshotDue)
         {
@@ -44,33 +44,34 @@ internal static class SnapshotRules
         }
 
         var spec = context.Accepted.Spec;
-        var file = $"{PlanText.ShortCommit(context.Accepted.Source.Commit)}-before-{spec.Version}.db";
-        var member = context.Voters.Where(context.IsOutdated).OrderBy(m => m.Index == context.Leader?.Index).FirstOrDefault();
-        if (KeptSnapshots.Take(context, file, member) is not { } take)
+        var file = $"{PlanText.ShortenCommit(context.Accepted.Source.Commit)}-before-{spec.Version}.db";
+        var member = context.Voters.Where(context.IsOutdated).OrderBy(voter => voter.Index == context.Leader?.Index).FirstOrDefault();
+        if (KeptSnapshots.CreateSnapshotStep(context, file, member) is not { } step)
         {
             return null;
         }
 
-        var isTested = spec.Version >= take.Of;
-        take = take with { ServedBy = isTested ? spec.Image : null };
-        var what = $"the snapshot required before switching to etcd {spec.Version}";
-        var unfit = isTested && context.Live.Snapshot is { Terminating: false } pod && pod.File == file ? Unfit(context, spec, pod) : null;
-        return unfit ?? KeptSnapshots.Keep(context, take, what, "or revert spec.version", NoLongerDue);
+        var isTested = spec.Version >= step.Version;
+        step = step with { ServedBy = isTested ? spec.Image : null };
+        var description = $"the snapshot required before switching to etcd {spec.Version}";
+        var blocker =
+            isTested && context.Live.Snapshot is { Terminating: false } pod && pod.File == file ? CheckImageTest(context, spec, pod) : null;
+        return blocker ?? KeptSnapshots.TakeAndRecord(context, step, description, "or revert spec.version", ClearSnapshotDue);
     }
 
     /// <summary>Retakes the snapshot for a version change if the snapshot becomes stale before the first member restarts.</summary>
-    public static Act? TakeAgainBeforeVersion(EtcdPlanningContext context) =>
+    public static Act? RetakeBeforeVersionChange(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent
-        && context.Record is { SnapshotDue: false, HasBegun: false }
-        && context.Voters.All(voter => MemberHealth.VersionOf(voter) is { } runs && runs != context.Accepted.Spec.Version)
-            ? TakeAgain(context)
+        && context.Record is { SnapshotDue: false, HasStarted: false }
+        && context.Voters.All(voter => MemberHealth.GetVersion(voter) is { } version && version != context.Accepted.Spec.Version)
+            ? RetakeIfStale(context)
             : null;
 
     /// <summary>
     /// Retakes a snapshot that became stale while the next step was waiting, for example for a maintenance window. A stale snapshot lacks
     /// recent writes. Returns null if the snapshot is recent.
     /// </summary>
-    public static Act? TakeAgain(EtcdPlanningContext context)
+    public static Act? RetakeIfStale(EtcdPlanningContext context)
     {
         if (!context.Live.IsSnapshotOld)
         {
@@ -78,37 +79,39 @@ internal static class SnapshotRules
         }
 
         // Delete the pod of the old snapshot first, or the planner would mistake it for the pod of the new snapshot.
-        if (ToolPod.Snapshot(context) is { State: ToolPodState.Verified } pod)
+        if (ToolPod.ForSnapshot(context) is { State: ToolPodState.Verified } pod)
         {
             return pod.Delete();
         }
 
-        const string Why = "the last snapshot is stale, so a new snapshot will be taken just before the change";
-        return new(new EtcdStep.WriteRecord(context.Record with { SnapshotDue = true }, Why) { Purpose = RecordPurpose.PlannedDisruption });
+        const string Reason = "the last snapshot is stale, so a new snapshot will be taken just before the change";
+        return new(
+            new EtcdStep.WriteRecord(context.Record with { SnapshotDue = true }, Reason) { Purpose = RecordPurpose.PlannedDisruption }
+        );
     }
 
     /// <summary>
     /// Checks whether the requested image ran correctly on a copy of the data. This test reveals problems before any member is changed.
     /// Returns null if no problem was found.
     /// </summary>
-    private static Blocked? Unfit(EtcdPlanningContext context, EtcdSpec asked, SnapshotLive taken)
+    private static Blocked? CheckImageTest(EtcdPlanningContext context, EtcdSpec spec, SnapshotLive pod)
     {
-        if (taken is { IsNotServed: true } && (taken.State == SnapshotState.Failed || taken.CannotStart))
+        if (pod is { IsNotServed: true } && (pod.State == SnapshotState.Failed || pod.CannotStart))
         {
             return new(
                 EtcdBlockers.VersionDoesNotStart,
-                $"{asked.Image} failed to start on a copy of the cluster's data: "
-                    + $"{MemberDiagnostics.FatalLine(taken.Fault) ?? taken.WaitingReason ?? "etcd exited"}. The members are not affected",
+                $"{spec.Image} failed to start on a copy of the cluster's data: "
+                    + $"{MemberDiagnostics.FindFatalLine(pod.Error) ?? pod.WaitingReason ?? "etcd exited"}. The members are not affected",
                 "Correct the version, image or options.extraFlags, or revert spec.version. If the cause is elsewhere, fix it "
                     + $"and delete pod {context.Names.SnapshotPod} to retry"
             );
         }
 
-        if (taken.Served?.Content is { By: var by } && by != asked.Version)
+        if (pod.Served?.Content is { Version: var imageVersion } && imageVersion != spec.Version)
         {
             return new(
-                EtcdBlockers.AnotherVersionAnswers,
-                $"{asked.Image} contains etcd {by}, but spec.version is {asked.Version}. The members are not affected",
+                EtcdBlockers.VersionMismatch,
+                $"{spec.Image} contains etcd {imageVersion}, but spec.version is {spec.Version}. The members are not affected",
                 "Set spec.version to the etcd version in the image, or use an image that matches spec.version"
             );
         }

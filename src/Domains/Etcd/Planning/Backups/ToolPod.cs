@@ -18,10 +18,10 @@ internal enum ToolPodState
 /// <summary>The life cycle of the snapshot pod or the restore pod. Such a pod runs once, and a retry requires deleting the pod.</summary>
 internal sealed class ToolPod(EtcdPlanningContext context, string kind, string name, SnapshotLive? live, Func<string, EtcdStep> delete)
 {
-    public static ToolPod Snapshot(EtcdPlanningContext context) =>
+    public static ToolPod ForSnapshot(EtcdPlanningContext context) =>
         new(context, "snapshot", context.Names.SnapshotPod, context.Live.Snapshot, uid => new EtcdStep.EndSnapshot(uid));
 
-    public static ToolPod Restore(EtcdPlanningContext context) =>
+    public static ToolPod ForRestore(EtcdPlanningContext context) =>
         new(context, "restore", context.Names.RestorePod, context.Live.Restore, uid => new EtcdStep.EndRestore(uid));
 
     public ToolPodState State =>
@@ -36,10 +36,10 @@ internal sealed class ToolPod(EtcdPlanningContext context, string kind, string n
         };
 
     /// <summary>The reason why the pod has failed or cannot start. Null in all other states.</summary>
-    public string? Fault =>
+    public string? Error =>
         State switch
         {
-            ToolPodState.Failed => MemberDiagnostics.FatalLine(live!.Fault) ?? $"the {kind} pod failed",
+            ToolPodState.Failed => MemberDiagnostics.FindFatalLine(live!.Error) ?? $"the {kind} pod failed",
             ToolPodState.CannotStart => live!.WaitingReason,
             _ => null,
         };
@@ -59,24 +59,28 @@ internal sealed class ToolPod(EtcdPlanningContext context, string kind, string n
     public Decision<EtcdStep>? DeleteAndWait() => State == ToolPodState.Terminating ? new Progress($"pod {name} to terminate") : Delete();
 
     /// <summary>Waits for the pod. The message names the running container, so that users can see which phase is slow.</summary>
-    public Progress Await(string goal) =>
+    public Progress WaitFor(string goal) =>
         live switch
         {
             { WaitingReason: { } reason } => new($"{goal}: {reason}"),
             { Running: (var container, var since) } => new(
-                $"{goal} (for progress, see the log for container {container} in pod {name}, running since {RestoreRequest.Shown(since)})"
+                $"{goal} (for progress, see the log for container {container} in pod {name}, running since {RestoreRequest.FormatTime(since)})"
             ),
             _ => new(goal),
         };
 
-    /// <summary>Returns the blocker for a pod that has a <see cref="Fault"/>.</summary>
-    /// <param name="or">The alternative fixes, such as "or revert spec.version".</param>
-    public Blocked Block(BlockerRule rule, string action, Remedy or, string note = "") =>
+    /// <summary>Returns the blocker for a pod that has a <see cref="Error"/>.</summary>
+    /// <param name="alternativeFix">The alternative fixes, such as "or revert spec.version".</param>
+    public Blocked CreateBlocker(BlockerRule rule, string action, Remedy alternativeFix, string note = "") =>
         State == ToolPodState.Failed
-            ? new(rule, $"cannot {action}: {Fault}{note}", $"Fix the error and retry with {context.DeletePod(name)}, {or}")
+            ? new(
+                rule,
+                $"cannot {action}: {Error}{note}",
+                $"Fix the error and retry with {context.SuggestPodDeletion(name)}, {alternativeFix}"
+            )
             : new(
                 rule,
-                $"cannot {action}, because pod {name} cannot start: {Fault}{note}",
-                "The operator resumes automatically when the pod starts. You can fix the reported problem, " + or
+                $"cannot {action}, because pod {name} cannot start: {Error}{note}",
+                "The operator resumes automatically when the pod starts. You can fix the reported problem, " + alternativeFix
             );
 }

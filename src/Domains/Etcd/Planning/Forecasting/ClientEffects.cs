@@ -16,39 +16,43 @@ internal static class ClientEffects
     /// Annotates each step with the clients that lose access because of that step. Such a step is never classified as safe.
     /// </summary>
     /// <param name="actions">The executable step for each planned step, in the same order.</param>
-    /// <param name="was">The accepted spec, or null for a new cluster, which has no clients yet.</param>
-    public static ImmutableArray<PlannedStep> Judge(
+    /// <param name="previous">The accepted spec, or null for a new cluster, which has no clients yet.</param>
+    public static ImmutableArray<PlannedStep> AnnotateSteps(
         ImmutableArray<PlannedStep> steps,
         ImmutableArray<EtcdStep> actions,
-        EtcdSpec? was,
-        EtcdSpec becomes
+        EtcdSpec? previous,
+        EtcdSpec desired
     )
     {
-        if (was is null)
+        if (previous is null)
         {
             return steps;
         }
 
-        var judged = steps.Zip(actions, (step, action) => Judge(step, action, was, becomes)).ToArray();
-        if (judged.Length > 0 && RefusedConnections(was.Tls, becomes.Tls) is { Length: > 0 } refused)
+        var annotated = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previous, desired)).ToArray();
+        if (annotated.Length > 0 && DescribeRefusedConnections(previous.Tls, desired.Tls) is { Length: > 0 } impact)
         {
             // Members are updated one at a time, so the affected clients can still reach some members until the last step.
-            var last = Array.FindLastIndex(judged, step => !step.Minor);
-            last = last < 0 ? judged.Length - 1 : last;
-            judged[last] = CutOff(judged[last], refused);
+            var lastIndex = Array.FindLastIndex(annotated, step => !step.Minor);
+            lastIndex = lastIndex < 0 ? annotated.Length - 1 : lastIndex;
+            annotated[lastIndex] = MarkDisruptive(annotated[lastIndex], impact);
         }
 
-        return [.. judged];
+        return [.. annotated];
     }
 
-    private static PlannedStep Judge(PlannedStep step, EtcdStep action, EtcdSpec was, EtcdSpec becomes) =>
+    private static PlannedStep AnnotateStep(PlannedStep step, EtcdStep action, EtcdSpec previous, EtcdSpec desired) =>
         action switch
         {
-            EtcdStep.ApplyNetworkPolicy when was.Clients != becomes.Clients => JudgePolicy(step, was.Clients, becomes.Clients),
-            EtcdStep.ApplyShared { ClientServiceType: not null } => JudgeService(
+            EtcdStep.ApplyNetworkPolicy when previous.Clients != desired.Clients => AnnotatePolicyStep(
                 step,
-                was.ClientService ?? EtcdClientService.Default,
-                becomes.ClientService ?? EtcdClientService.Default
+                previous.Clients,
+                desired.Clients
+            ),
+            EtcdStep.ApplyShared { ClientServiceType: not null } => AnnotateServiceStep(
+                step,
+                previous.ClientService ?? EtcdClientService.Default,
+                desired.ClientService ?? EtcdClientService.Default
             ),
             EtcdStep.ApplyRole
             or EtcdStep.ApplyUser
@@ -60,36 +64,39 @@ internal static class ClientEffects
             _ => step,
         };
 
-    private static PlannedStep JudgePolicy(PlannedStep step, string? was, string? becomes)
+    private static PlannedStep AnnotatePolicyStep(PlannedStep step, string? previous, string? desired)
     {
-        var refused = AllowedClients.FindRefused(was, becomes);
-        return refused.IsEmpty
+        var refusedClients = AllowedClients.FindRefused(previous, desired);
+        return refusedClients.IsEmpty
             ? step with
             {
                 ClientImpact = "none: all existing clients can still connect",
                 ImpactLevel = ImpactLevel.None,
             }
-            : CutOff(step with { ClientImpact = "" }, $"these clients lose access: {string.Join("; ", refused)}");
+            : MarkDisruptive(step with { ClientImpact = "" }, $"these clients lose access: {string.Join("; ", refusedClients)}");
     }
 
-    private static PlannedStep JudgeService(PlannedStep step, EtcdClientService was, EtcdClientService becomes)
+    private static PlannedStep AnnotateServiceStep(PlannedStep step, EtcdClientService previous, EtcdClientService desired)
     {
-        if (HasLoadBalancer(was) && !HasLoadBalancer(becomes))
+        if (HasLoadBalancer(previous) && !HasLoadBalancer(desired))
         {
-            return CutOff(step, "the load balancer is removed, so clients that use it lose access");
+            return MarkDisruptive(step, "the load balancer is removed, so clients that use it lose access");
         }
 
-        if (HasNodePorts(was) && !HasNodePorts(becomes))
+        if (HasNodePorts(previous) && !HasNodePorts(desired))
         {
-            return CutOff(step, "clients that connect through a node port lose access");
+            return MarkDisruptive(step, "clients that connect through a node port lose access");
         }
 
-        if (HasLoadBalancer(was) && was.Annotations != becomes.Annotations)
+        if (HasLoadBalancer(previous) && previous.Annotations != desired.Annotations)
         {
-            return CutOff(step, "clients that use the load balancer may lose access if the provider recreates it with a new address");
+            return MarkDisruptive(
+                step,
+                "clients that use the load balancer may lose access if the provider recreates it with a new address"
+            );
         }
 
-        return !HasNodePorts(was) && HasNodePorts(becomes)
+        return !HasNodePorts(previous) && HasNodePorts(desired)
             ? step with
             {
                 ClientImpact = "none: clients outside Kubernetes can now also connect",
@@ -103,10 +110,10 @@ internal static class ClientEffects
     private static bool HasLoadBalancer(EtcdClientService service) => service.Type == "LoadBalancer";
 
     /// <summary>Describes the connections that fail with the new TLS settings, whether the member or the client rejects them.</summary>
-    private static string RefusedConnections(EtcdTls? was, EtcdTls? becomes)
+    private static string DescribeRefusedConnections(EtcdTls? previous, EtcdTls? desired)
     {
-        var before = was?.Clients ?? TlsMode.Disabled;
-        var after = becomes?.Clients ?? TlsMode.Disabled;
+        var before = previous?.Clients ?? TlsMode.Disabled;
+        var after = desired?.Clients ?? TlsMode.Disabled;
         if (before != TlsMode.Required && after == TlsMode.Required)
         {
             return "after this step, clients must use TLS and present a certificate";
@@ -117,16 +124,16 @@ internal static class ClientEffects
             return "after this step, clients can no longer connect with TLS";
         }
 
-        var names = NamesOf(was).Except(NamesOf(becomes)).ToArray();
+        var names = ListCertificateNames(previous).Except(ListCertificateNames(desired)).ToArray();
         return before == TlsMode.Disabled || after == TlsMode.Disabled || names.Length == 0
             ? ""
             : $"after this step, certificate verification fails for clients that connect to {string.Join(", ", names)}";
     }
 
-    private static IEnumerable<string> NamesOf(EtcdTls? tls) =>
+    private static IEnumerable<string> ListCertificateNames(EtcdTls? tls) =>
         tls is null ? [] : [.. tls.SubjectAltNames?.Split(',') ?? [], $"names that end in {tls.ClusterDomain}"];
 
-    private static PlannedStep CutOff(PlannedStep step, string impact) =>
+    private static PlannedStep MarkDisruptive(PlannedStep step, string impact) =>
         step with
         {
             ClientImpact = step.ClientImpact.Length == 0 ? impact : $"{step.ClientImpact}; {impact}",

@@ -17,9 +17,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 public static class EtcdForecast
 {
-    public static PlanForecast Unfold(EtcdDesired desired, EtcdLive live) => Unfold(desired, live, EtcdHashes.Rendered);
+    public static PlanForecast ComputePlan(EtcdDesired desired, EtcdLive live) => ComputePlan(desired, live, EtcdHashes.Rendered);
 
-    internal static PlanForecast Unfold(EtcdDesired desired, EtcdLive start, EtcdHashes rendered)
+    internal static PlanForecast ComputePlan(EtcdDesired desired, EtcdLive start, EtcdHashes uncachedHashes)
     {
         if (start.Record is { } record)
         {
@@ -33,27 +33,27 @@ public static class EtcdForecast
         start = EtcdModel.ResetTimersIfStopped(start);
 
         // Cache the hashes. Every decision needs the hashes of all members, and most steps leave the hashes unchanged.
-        var hashes = rendered.Remembering();
+        var hashes = uncachedHashes.WithCache();
         var model = new EtcdModel(desired, hashes);
-        var forecast = Forecast.Unfold<EtcdLive, EtcdStep>(
+        var forecast = Forecast.Simulate<EtcdLive, EtcdStep>(
             start.Cluster,
             start,
             live => EtcdPlanner.Decide(desired, live, hashes).Decision,
-            (live, step) => After(desired, model, live, step),
-            live => Wait(desired, model, live, start.Record?.Accepted?.Spec.Auth),
+            (live, step) => SimulateStep(desired, model, live, step),
+            live => SimulateWait(desired, model, live, start.Record?.Accepted?.Spec.Auth),
             QuorumFigures.Compare,
             isSuspended: desired.Spec.Suspend
         );
         forecast = UnappliedManifest.CorrectVerdict(desired, forecast);
-        var steps = ClientEffects.Judge(forecast.Steps, forecast.Actions, start.Record?.Accepted?.Spec, desired.Spec);
+        var steps = ClientEffects.AnnotateSteps(forecast.Steps, forecast.Actions, start.Record?.Accepted?.Spec, desired.Spec);
         var plan = new PlanForecast(
             start.Cluster,
             $"{desired.Source.Path}:{desired.Source.Line}",
             desired.Source.Commit,
             EtcdPlanSummary.DescribeChanges(desired, start, forecast.Actions),
             steps,
-            EtcdPlanSummary.Count(start, forecast.Actions),
-            Assumptions(desired, start, forecast),
+            EtcdPlanSummary.CountMembers(start, forecast.Actions),
+            ListAssumptions(desired, start, forecast),
             forecast.Verdict,
             forecast.Stop
         )
@@ -71,8 +71,8 @@ public static class EtcdForecast
             ],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
-        return start.Import is { IsAskedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting
-            ? ProposedImport.Complete(plan, desired, desired.Spec.ImportFrom!.Endpoint)
+        return start.Import is { IsQueriedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting
+            ? ProposedImport.CompletePlan(plan, desired, desired.Spec.ImportFrom!.Endpoint)
             : plan;
     }
 
@@ -95,41 +95,44 @@ public static class EtcdForecast
             : [];
 
     /// <summary>Returns the simulated cluster state immediately after the given step.</summary>
-    internal static EtcdLive After(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdStep step) =>
-        HistoryChoice.Apply(desired, model.ApplyTo(live, step));
+    internal static EtcdLive SimulateStep(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdStep step) =>
+        HistoryChoice.MaskDiscarded(desired, model.ApplyTo(live, step));
 
     /// <summary>
     /// Returns the cluster state after Kubernetes and etcd have made progress without the operator. Returns the input instance if no change
     /// is pending.
     /// </summary>
-    internal static EtcdLive Later(EtcdDesired desired, EtcdModel model, EtcdLive live) =>
-        model.Advance(live) is var later && ReferenceEquals(later, live) ? live : HistoryChoice.Apply(desired, later);
+    internal static EtcdLive SimulateProgress(EtcdDesired desired, EtcdModel model, EtcdLive live) =>
+        model.Advance(live) is var nextState && ReferenceEquals(nextState, live) ? live : HistoryChoice.MaskDiscarded(desired, nextState);
 
     /// <summary>
     /// Returns the next state while the operator waits. Returns the input instance if waiting would not change the state.
     /// </summary>
-    /// <param name="granted">The users and roles of the manifest that the operator had accepted when the plan began.</param>
-    private static EtcdLive Wait(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdAuth? granted)
+    /// <param name="initialAuth">The users and roles of the manifest that the operator had accepted when the plan began.</param>
+    private static EtcdLive SimulateWait(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdAuth? initialAuth)
     {
-        var stuck = EtcdModel.MarkStuckPods(live);
-        if (!ReferenceEquals(stuck, live) && EtcdPlanner.Decide(desired, stuck, model.Hashes).Decision is Decision<EtcdStep>.Blocked)
+        var stuckState = EtcdModel.MarkStuckPods(live);
+        if (
+            !ReferenceEquals(stuckState, live)
+            && EtcdPlanner.Decide(desired, stuckState, model.Hashes).Decision is Decision<EtcdStep>.Blocked
+        )
         {
-            return stuck;
+            return stuckState;
         }
 
-        var later = Later(desired, model, live);
+        var nextState = SimulateProgress(desired, model, live);
 
         // An election ends before the settle time does. A settled cluster without a leader would count as having lost its quorum.
-        var isIdle = ReferenceEquals(later, live) || (later.Settled && !live.Settled);
-        if (isIdle && live.Record?.Discarded is null && model.RegainQuorum(live, granted) is { } elected && !IsRecoveryApproved())
+        var isIdle = ReferenceEquals(nextState, live) || (nextState.Settled && !live.Settled);
+        if (isIdle && live.Record?.Discarded is null && model.RegainQuorum(live, initialAuth) is { } electedState && !IsRecoveryApproved())
         {
-            return elected;
+            return electedState;
         }
 
-        return ReferenceEquals(later, live) ? PastGrace(desired, model.Hashes, live) : later;
+        return ReferenceEquals(nextState, live) ? SimulateGraceExpiry(desired, model.Hashes, live) : nextState;
 
         // The approval names the unresponsive members, and declares them lost.
-        bool IsRecoveryApproved() => LostQuorumRules.Approved(EtcdPlanner.Context(desired, live)) is not null;
+        bool IsRecoveryApproved() => LostQuorumRules.StartApprovedRecovery(EtcdPlanner.CreateContext(desired, live)) is not null;
     }
 
     /// <summary>
@@ -137,10 +140,10 @@ public static class EtcdForecast
     /// recover. This is needed because a single observation does not show how long a member has been unresponsive. Returns the given state
     /// unchanged if the expiry would not trigger a step.
     /// </summary>
-    private static EtcdLive PastGrace(EtcdDesired desired, EtcdHashes hashes, EtcdLive live)
+    private static EtcdLive SimulateGraceExpiry(EtcdDesired desired, EtcdHashes hashes, EtcdLive live)
     {
-        var later = EtcdModel.PastGrace(live);
-        return EtcdPlanner.Decide(desired, later, hashes).Decision is Decision<EtcdStep>.Act ? later : live;
+        var nextState = EtcdModel.ExpireGracePeriods(live);
+        return EtcdPlanner.Decide(desired, nextState, hashes).Decision is Decision<EtcdStep>.Act ? nextState : live;
     }
 
     /// <summary>
@@ -148,75 +151,77 @@ public static class EtcdForecast
     /// rotation.
     /// </summary>
     private static IEnumerable<string> ListOverwrittenSnapshots(EtcdLive start, ImmutableArray<EtcdStep> actions) =>
-        from kept in start.Record is { } record ? KeptSnapshot.AllOf(record) : []
-        where SnapshotRequest.IsManual(kept.For) && kept.IsOn(start.SnapshotClaim)
-        where actions.OfType<EtcdStep.TakeSnapshot>().Any(take => take.Place == kept.File && take.File != start.AskedSnapshot)
-        select $"this change takes a snapshot that overwrites the manual snapshot {kept.File} ({kept.For}) on PVC "
+        from snapshot in start.Record is { } record ? KeptSnapshot.ListAll(record) : []
+        where SnapshotRequest.IsManual(snapshot.Purpose) && snapshot.IsStoredOn(start.SnapshotClaim)
+        where actions.OfType<EtcdStep.TakeSnapshot>().Any(step => step.Location == snapshot.File && step.File != start.RequestedSnapshot)
+        select $"this change takes a snapshot that overwrites the manual snapshot {snapshot.File} ({snapshot.Purpose}) on PVC "
             + $"{new EtcdNames(start.Cluster).SnapshotClaim}. If you still need the manual snapshot, copy it before you merge";
 
     /// <summary>Lists the assumptions that are specific to this change. The manual lists those that apply to every plan.</summary>
-    private static ImmutableArray<string> Assumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
+    private static ImmutableArray<string> ListAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
     {
         var actions = forecast.Actions;
-        var silent = start
-            .Members.Where(m =>
-                m is { Entry: not null, Pod.DataLost: false } && MemberHealth.IsUnresponsive(m) && !MemberHealth.IsUnresponsiveForLong(m)
+        var unresponsive = start
+            .Members.Where(member =>
+                member is { Entry: not null, Pod.DataLost: false }
+                && MemberHealth.IsUnresponsive(member)
+                && !MemberHealth.IsUnresponsiveForLong(member)
             )
-            .Select(m => new EtcdNames(start.Cluster).Member(m.Index))
+            .Select(member => new EtcdNames(start.Cluster).GetMemberName(member.Index))
             .ToArray();
         return
         [
-            .. When(
-                a => a is EtcdStep.StartMember { Replaces: not null } && desired.Spec.Size >= 3,
+            .. AssumeIf(
+                step => step is EtcdStep.StartMember { Replaces: not null } && desired.Spec.Size >= 3,
                 "the node or zone of each replaced member has room for one more pod and volume. Otherwise, a new member waits for a "
                     + "node, or a majority can end up on one node or in one zone"
             ),
-            .. When(
-                a =>
-                    a is EtcdStep.RestoreSnapshot restore
+            .. AssumeIf(
+                step =>
+                    step is EtcdStep.RestoreSnapshot restore
                     && KeptSnapshots
-                        .Find(EtcdPlanner.Context(desired, start with { Record = start.Record ?? forecast.End.Record }), restore.From)
+                        .Find(EtcdPlanner.CreateContext(desired, start with { Record = start.Record ?? forecast.End.Record }), restore.From)
                         ?.Bytes
                         is null,
                 "the snapshot fits the quota. Its size is unknown until the restore pod has read it"
             ),
-            .. When(
-                a => a is EtcdStep.RemoveForeignMember,
+            .. AssumeIf(
+                step => step is EtcdStep.RemoveForeignMember,
                 "the original and new members can reach each other at the addresses in the etcd member list, and the tool that "
                     + "managed the original cluster has been stopped",
                 "clients can reach the new members before the original members are removed"
             ),
-            .. When(
-                a => a is EtcdStep.ApplyUser { User.Password: not null },
+            .. AssumeIf(
+                step => step is EtcdStep.ApplyUser { User.Password: not null },
                 "each password Secret exists and is valid (a plan does not read new Secrets). Otherwise, the operator does not set the "
                     + "password, and does not enable authentication on a cluster that has data"
             ),
             .. IsAuthorityReplaced(desired, start, actions)
             && (start.Certificates?.OverlapSigner, forecast.End.Certificates?.OverlapSigner) is (null, not null)
-            && desired.Spec.Tls!.TimeToChangeOver is { Ticks: > 0 } overlap
+            && desired.Spec.Tls!.EffectiveOverlap is { Ticks: > 0 } overlap
                 ? new[]
                 {
                     $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the members present certificates "
                         + "from the new CA, and restart again to stop trusting the previous CA",
                 }
                 : [],
-            .. Version(start, actions),
-            .. silent.Length > 0 ? new[] { $"{string.Join(", ", silent)} will respond again within the grace period" } : [],
+            .. ListVersionAssumptions(start, actions),
+            .. unresponsive.Length > 0 ? new[] { $"{string.Join(", ", unresponsive)} will respond again within the grace period" } : [],
         ];
 
-        string[] When(Func<EtcdStep, bool> isPlanned, params string[] assumptions) => actions.Any(isPlanned) ? assumptions : [];
+        string[] AssumeIf(Func<EtcdStep, bool> isPlanned, params string[] assumptions) => actions.Any(isPlanned) ? assumptions : [];
     }
 
     private static bool IsAuthorityReplaced(EtcdDesired desired, EtcdLive start, ImmutableArray<EtcdStep> actions) =>
         actions.Any(action => action is EtcdStep.RotateAuthority or EtcdStep.CreateAuthority { Anew: true })
         || (
             desired.Spec.Tls is { } tls
-            && start.Record?.Accepted?.Spec.Tls is { } was
-            && was.Outside != tls.Outside
+            && start.Record?.Accepted?.Spec.Tls is { } previous
+            && previous.ExternalSecret != tls.ExternalSecret
             && start.Certificates?.Authority is not null
         );
 
-    private static IEnumerable<string> Version(EtcdLive start, ImmutableArray<EtcdStep> actions)
+    private static IEnumerable<string> ListVersionAssumptions(EtcdLive start, ImmutableArray<EtcdStep> actions)
     {
         if (
             actions.OfType<EtcdStep.UpdateMember>().FirstOrDefault(update => update.From is { } from && from != update.To)
@@ -226,7 +231,7 @@ public static class EtcdForecast
             yield break;
         }
 
-        if (start.Record?.Snapshot is { For: { } reason, File: var file } && reason.EndsWith($"-before-{to}", StringComparison.Ordinal))
+        if (start.Record?.Snapshot is { Purpose: { } reason, File: var file } && reason.EndsWith($"-before-{to}", StringComparison.Ordinal))
         {
             yield return $"you can roll back by restoring snapshot {file}, which was taken before the first restart";
         }
@@ -240,9 +245,9 @@ public static class EtcdForecast
             yield return caveat;
         }
 
-        if (actions.OfType<EtcdStep.EnableDowngrade>().FirstOrDefault() is { From: var left })
+        if (actions.OfType<EtcdStep.EnableDowngrade>().FirstOrDefault() is { From: var oldVersion })
         {
-            yield return $"clients do not depend on features added in etcd {left.MinorRelease}, because the downgrade disables them";
+            yield return $"clients do not depend on features added in etcd {oldVersion.MinorRelease}, because the downgrade disables them";
         }
     }
 }

@@ -21,18 +21,18 @@ internal static class EtcdOutline
     public static ImmutableArray<string> Summarize(ImmutableArray<PlannedStep> steps, ImmutableArray<EtcdStep> actions)
     {
         var lines = ImmutableArray.CreateBuilder<string>();
-        var major = steps.Zip(actions).Where(step => !step.First.Minor).ToArray();
-        for (var at = 0; at < major.Length; )
+        var majorSteps = steps.Zip(actions).Where(step => !step.First.Minor).ToArray();
+        for (var index = 0; index < majorSteps.Length; )
         {
-            var work = Kind(major, at);
+            var kind = ClassifyStep(majorSteps, index);
             var length = 1;
-            while (work != Work.Other && at + length < major.Length && Kind(major, at + length) == work)
+            while (kind != Work.Other && index + length < majorSteps.Length && ClassifyStep(majorSteps, index + length) == kind)
             {
                 length++;
             }
 
-            lines.Add(Line(work, major[at..(at + length)]));
-            at += length;
+            lines.Add(DescribeGroup(kind, majorSteps[index..(index + length)]));
+            index += length;
         }
 
         return lines.ToImmutable();
@@ -41,43 +41,43 @@ internal static class EtcdOutline
     /// <summary>
     /// Classifies a step for the summary. A leadership transfer only prepares for the next step, so the two steps are grouped together.
     /// </summary>
-    private static Work Kind((PlannedStep Said, EtcdStep Step)[] steps, int at) =>
-        steps[at].Step switch
+    private static Work ClassifyStep((PlannedStep Output, EtcdStep Step)[] steps, int index) =>
+        steps[index].Step switch
         {
-            EtcdStep.MoveLeader when at + 1 < steps.Length => Kind(steps, at + 1),
+            EtcdStep.MoveLeader when index + 1 < steps.Length => ClassifyStep(steps, index + 1),
             EtcdStep.UpdateMember => Work.Restart,
-            EtcdStep.AddLearner or EtcdStep.PromoteLearner or EtcdStep.RemoveMember or EtcdStep.DeleteClaim when IsExchange(steps) =>
+            EtcdStep.AddLearner or EtcdStep.PromoteLearner or EtcdStep.RemoveMember or EtcdStep.DeleteClaim when IsReplacement(steps) =>
                 Work.Replace,
             EtcdStep.AddLearner or EtcdStep.PromoteLearner => Work.Add,
             EtcdStep.RemoveMember or EtcdStep.DeleteClaim => Work.Remove,
             _ => Work.Other,
         };
 
-    private static bool IsExchange((PlannedStep Said, EtcdStep Step)[] steps) =>
+    private static bool IsReplacement((PlannedStep Output, EtcdStep Step)[] steps) =>
         steps.Count(step => step.Step is EtcdStep.AddLearner) == steps.Count(step => step.Step is EtcdStep.RemoveMember)
-        && !steps.Any(step => step.Said.Risk == RiskClass.Data);
+        && !steps.Any(step => step.Output.Risk == RiskClass.Data);
 
-    private static string Line(Work work, (PlannedStep Said, EtcdStep Step)[] steps)
+    private static string DescribeGroup(Work kind, (PlannedStep Output, EtcdStep Step)[] steps)
     {
         var restarts = steps.Count(step => step.Step is EtcdStep.UpdateMember);
         var members = steps.Select(step => step.Step).OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
         var additions = steps.Count(step => step.Step is EtcdStep.AddLearner);
         var removals = steps.Count(step => step.Step is EtcdStep.RemoveMember);
-        return work switch
+        return kind switch
         {
             Work.Restart when members > 1 => $"restart {members} members one at a time"
                 + (restarts > members ? $" ({restarts} restarts)" : "")
                 + (steps.Any(step => step.Step is EtcdStep.MoveLeader) ? ", ending with the leader" : "")
                 + (
-                    steps.FirstOrDefault(step => !step.Said.Reversible).Said is { } forGood
-                        ? $". One step cannot be undone: {forGood.Sentence}"
+                    steps.FirstOrDefault(step => !step.Output.Reversible).Output is { } irreversible
+                        ? $". One step cannot be undone: {irreversible.Sentence}"
                         : ""
                 ),
             Work.Replace when additions > 1 && additions == removals => $"replace {additions} members one at a time, and keep all keys",
             Work.Add when additions > 1 => $"add {additions} members one at a time" + ", each as a learner until it has caught up",
             Work.Remove when removals > 1 => $"remove {removals} members one at a time"
                 + (steps.Any(step => step.Step is EtcdStep.DeleteClaim) ? " and delete their volumes" : ""),
-            _ => string.Join(", then ", steps.Select(step => step.Said.Sentence)),
+            _ => string.Join(", then ", steps.Select(step => step.Output.Sentence)),
         };
     }
 }

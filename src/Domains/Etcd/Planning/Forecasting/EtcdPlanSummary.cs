@@ -18,12 +18,12 @@ internal static class EtcdPlanSummary
 
         var spec = desired.Spec;
         var claim = new EtcdNames(start.Cluster).SnapshotClaim;
-        if (start.Record?.Accepted?.Spec is not { } was)
+        if (start.Record?.Accepted?.Spec is not { } previous)
         {
             var origin = spec switch
             {
                 { ImportFrom: { } import } => $", imported from the etcd cluster at {import.Endpoint}",
-                { Restore: { } from } => $", restored from {from.Describe(claim)}",
+                { Restore: { } source } => $", restored from {source.Describe(claim)}",
                 _ => "",
             };
             return [$"new cluster of size {spec.Size}, etcd {spec.Version}{origin}"];
@@ -31,29 +31,29 @@ internal static class EtcdPlanSummary
 
         var restore = actions.OfType<EtcdStep.RestoreSnapshot>().LastOrDefault()?.From ?? start.Record.Successor?.From;
         return FindReplacingSeed(start, actions) is not null && restore is not null
-            ? [$"all data will be replaced with {restore.Describe(claim)}", .. Compare(was, spec)]
-            : Compare(was, spec);
+            ? [$"all data will be replaced with {restore.Describe(claim)}", .. DescribeSpecChanges(previous, spec)]
+            : DescribeSpecChanges(previous, spec);
     }
 
-    public static PlanSummary Count(EtcdLive start, ImmutableArray<EtcdStep> actions)
+    public static PlanSummary CountMembers(EtcdLive start, ImmutableArray<EtcdStep> actions)
     {
-        var added = actions.Count(a => a is EtcdStep.AddLearner or EtcdStep.StartSeed);
-        var restarted = actions.OfType<EtcdStep.UpdateMember>().DistinctBy(u => u.Index).Count();
+        var added = actions.Count(step => step is EtcdStep.AddLearner or EtcdStep.StartSeed);
+        var restarted = actions.OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
         if (FindReplacingSeed(start, actions) is { } seed)
         {
-            var old = start.Members.Count(member => member.Index != seed.Index && MemberHealth.HasObjects(member));
-            return Pair(added, removed: old, replaceable: old, restarted);
+            var oldCount = start.Members.Count(member => member.Index != seed.Index && MemberHealth.HasObjects(member));
+            return CountReplacements(added, removed: oldCount, replaceable: oldCount, restarted);
         }
 
-        var deleting = actions.Any(a => a is EtcdStep.DeleteShared);
-        var removed = actions.Count(a =>
-            a is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember || (deleting && a is EtcdStep.DeleteMember)
+        var isDeletion = actions.Any(step => step is EtcdStep.DeleteShared);
+        var removed = actions.Count(step =>
+            step is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember || (isDeletion && step is EtcdStep.DeleteMember)
         );
-        return Pair(added, removed, replaceable: actions.Count(step => step is EtcdStep.RemoveMember), restarted);
+        return CountReplacements(added, removed, replaceable: actions.Count(step => step is EtcdStep.RemoveMember), restarted);
     }
 
     /// <summary>Counts an addition and a removal as one replacement, for at most <paramref name="replaceable"/> members.</summary>
-    private static PlanSummary Pair(int added, int removed, int replaceable, int restarted)
+    private static PlanSummary CountReplacements(int added, int removed, int replaceable, int restarted)
     {
         var replaced = Math.Min(replaceable, added);
         return new(added - replaced, removed - replaced, replaced, restarted);
@@ -63,35 +63,35 @@ internal static class EtcdPlanSummary
     private static EtcdStep.StartSeed? FindReplacingSeed(EtcdLive start, ImmutableArray<EtcdStep> actions) =>
         start.Record?.ClusterId is null ? null : actions.OfType<EtcdStep.StartSeed>().FirstOrDefault(seed => seed.IsRestored);
 
-    private static ImmutableArray<string> Compare(EtcdSpec was, EtcdSpec desired) =>
+    private static ImmutableArray<string> DescribeSpecChanges(EtcdSpec previous, EtcdSpec desired) =>
         [
-            .. Change("size", was.Size, desired.Size),
-            .. Change("version", was.Version, desired.Version),
-            .. was.ImageRepository == desired.ImageRepository && was.ImageDetails != desired.ImageDetails
-                ? Change("image", was.Image, desired.Image)
-                : Change("image.repository", was.ImageRepository, desired.ImageRepository),
-            .. was.Storage.Equals(desired.Storage) ? Array.Empty<string>() : ["storage changes"],
-            .. was.Resources.Equals(desired.Resources) ? Array.Empty<string>() : ["resources change"],
-            .. was.Options.Equals(desired.Options) ? Array.Empty<string>() : ["options change"],
-            .. PodChanges.Describe(was.Pods, desired.Pods),
-            .. was.Tls == desired.Tls ? Array.Empty<string>() : ["TLS settings change"],
-            .. was.Clients == desired.Clients ? Array.Empty<string>() : ["network policy changes"],
-            .. was.ClientService == desired.ClientService ? Array.Empty<string>() : ["client Service changes"],
-            .. was.Auth == desired.Auth ? Array.Empty<string>() : ["users and roles change"],
-            .. was.Size == desired.Size || !Restarts(was, desired)
+            .. DescribeChange("size", previous.Size, desired.Size),
+            .. DescribeChange("version", previous.Version, desired.Version),
+            .. previous.ImageRepository == desired.ImageRepository && previous.ImageDetails != desired.ImageDetails
+                ? DescribeChange("image", previous.Image, desired.Image)
+                : DescribeChange("image.repository", previous.ImageRepository, desired.ImageRepository),
+            .. previous.Storage.Equals(desired.Storage) ? Array.Empty<string>() : ["storage changes"],
+            .. previous.Resources.Equals(desired.Resources) ? Array.Empty<string>() : ["resources change"],
+            .. previous.Options.Equals(desired.Options) ? Array.Empty<string>() : ["options change"],
+            .. PodChanges.Describe(previous.Pods, desired.Pods),
+            .. previous.Tls == desired.Tls ? Array.Empty<string>() : ["TLS settings change"],
+            .. previous.Clients == desired.Clients ? Array.Empty<string>() : ["network policy changes"],
+            .. previous.ClientService == desired.ClientService ? Array.Empty<string>() : ["client Service changes"],
+            .. previous.Auth == desired.Auth ? Array.Empty<string>() : ["users and roles change"],
+            .. previous.Size == desired.Size || !RequiresRestart(previous, desired)
                 ? Array.Empty<string>()
                 : ["the operator repairs any failed members and performs the rolling restart before resizing the cluster"],
         ];
 
-    private static bool Restarts(EtcdSpec was, EtcdSpec desired) =>
-        was.Version != desired.Version
-        || was.ImageRepository != desired.ImageRepository
-        || was.ImageDetails != desired.ImageDetails
-        || !was.Resources.Equals(desired.Resources)
-        || !was.Options.Equals(desired.Options)
-        || !was.Pods.Equals(desired.Pods)
-        || was.Tls != desired.Tls;
+    private static bool RequiresRestart(EtcdSpec previous, EtcdSpec desired) =>
+        previous.Version != desired.Version
+        || previous.ImageRepository != desired.ImageRepository
+        || previous.ImageDetails != desired.ImageDetails
+        || !previous.Resources.Equals(desired.Resources)
+        || !previous.Options.Equals(desired.Options)
+        || !previous.Pods.Equals(desired.Pods)
+        || previous.Tls != desired.Tls;
 
-    public static string[] Change<T>(string field, T was, T desired) =>
-        EqualityComparer<T>.Default.Equals(was, desired) ? [] : [$"{field} {was} -> {desired}"];
+    public static string[] DescribeChange<T>(string field, T previous, T desired) =>
+        EqualityComparer<T>.Default.Equals(previous, desired) ? [] : [$"{field} {previous} -> {desired}"];
 }

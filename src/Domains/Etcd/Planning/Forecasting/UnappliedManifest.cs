@@ -19,9 +19,9 @@ internal static class UnappliedManifest
             return forecast;
         }
 
-        var (verdict, stop) = VersionChangeRules.ChangeRefused(EtcdPlanner.Context(desired, forecast.End)) switch
+        var (verdict, stop) = VersionChangeRules.FindRefusal(EtcdPlanner.CreateContext(desired, forecast.End)) switch
         {
-            { } refused => (PlanVerdict.Refused, refused.By),
+            { } refusal => (PlanVerdict.Refused, refusal.Cause),
             null when isHibernating => (PlanVerdict.Suspended, HibernationRules.ChangeDeferred),
             null => (PlanVerdict.Waits, forecast.Stop),
         };

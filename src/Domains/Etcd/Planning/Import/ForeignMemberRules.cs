@@ -16,37 +16,41 @@ internal static class ForeignMemberRules
     /// Waits or blocks if the etcd member list is unavailable during an import. The imported cluster's original members also hold the data,
     /// so the later rules must not conclude that the data is lost.
     /// </summary>
-    public static Decision<EtcdStep>? Unreachable(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? BlockIfUnreachable(EtcdPlanningContext context)
     {
         if (context.Live.Membership is not null || context.Record.Import is not { } import)
         {
             return null;
         }
 
-        if (context.Live.Import is { Fault: { } fault })
+        if (context.Live.Import is { Error: { } error })
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"cannot query the etcd cluster being imported from {import.From.Endpoint}: {fault}",
+                $"cannot query the etcd cluster being imported from {import.From.Endpoint}: {error}",
                 "Fix the reported problem. The operator then resumes automatically"
             );
         }
 
-        var own = context.Live.Members.Where(MemberHealth.IsUnresponsive).ToArray();
-        var foreign = context.ForeignVoters.Where(m => m.Endpoint is EndpointLive.Unreachable).ToArray();
-        var isForLong = own.Any(MemberHealth.IsUnresponsiveForLong) || foreign.Any(m => m.IsUnresponsiveForLong);
-        string[] silent = [.. own.Select(m => context.Name(m.Index)), .. foreign.Select(m => m.Member.Name)];
-        if (!context.Live.Settled || (silent.Length > 0 && !isForLong))
+        var newMembers = context.Live.Members.Where(MemberHealth.IsUnresponsive).ToArray();
+        var originalMembers = context.ForeignVoters.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
+        var isPastGrace = newMembers.Any(MemberHealth.IsUnresponsiveForLong) || originalMembers.Any(member => member.IsUnresponsiveForLong);
+        string[] unresponsive =
+        [
+            .. newMembers.Select(member => context.GetName(member.Index)),
+            .. originalMembers.Select(member => member.Member.Name),
+        ];
+        if (!context.Live.Settled || (unresponsive.Length > 0 && !isPastGrace))
         {
             return new Progress("a linearizable read of the member list");
         }
 
-        if (silent.Length > 0)
+        if (unresponsive.Length > 0)
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
                 $"cannot read the etcd member list during the import from {import.From.Endpoint}: "
-                    + $"{string.Join(", ", silent)} did not respond within the grace period{MemberDiagnostics.Circumstances(own)}",
+                    + $"{string.Join(", ", unresponsive)} did not respond within the grace period{MemberDiagnostics.DescribeCauses(newMembers)}",
                 "Recover enough original or new members to restore quorum. The operator then resumes automatically"
             );
         }
@@ -64,68 +68,75 @@ internal static class ForeignMemberRules
     /// not remove that member, a quorum of all known members must confirm the removal. One member's list is not enough, because a member
     /// started with <c>--force-new-cluster</c> lists only itself.
     /// </summary>
-    public static Decision<EtcdStep>? Departed(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? RecordDepartures(EtcdPlanningContext context)
     {
         if (context.Record.Import is not { } import || context.Live.Membership is null)
         {
             return null;
         }
 
-        var gone = import.Members.Where(m => !IsListed(context, m)).ToArray();
-        if (gone.Length == 0)
+        var departed = import.Members.Where(member => !IsListed(context, member)).ToArray();
+        if (departed.Length == 0)
         {
             return null;
         }
 
-        var (known, confirming) = DepartureRules.CountWitnesses(context);
-        var names = string.Join(", ", gone.Select(m => m.Name));
-        var quorum = Quorum.Majority(known);
-        var digest = context.Digests.ImportWithout(context.Record.Incarnation, gone.Select(member => member.Id));
-        if (confirming < quorum && !context.IsApproved(digest))
+        var (knownCount, confirmations) = DepartureRules.CountConfirmations(context);
+        var names = string.Join(", ", departed.Select(member => member.Name));
+        var quorum = Quorum.GetMajority(knownCount);
+        var digest = context.Digests.HashImportWithout(context.Record.Incarnation, departed.Select(member => member.Id));
+        if (confirmations < quorum && !context.IsApproved(digest))
         {
             return context.Live.Settled
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
-                    $"the etcd member list no longer includes {names}, but only {confirming} of {known} known members "
+                    $"the etcd member list no longer includes {names}, but only {confirmations} of {knownCount} known members "
                         + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
-                    $"Recover the other members. If the removal of {names} was intentional, {AddApproval(context, digest)}"
+                    $"Recover the other members. If the removal of {names} was intentional, {DescribeApproval(context, digest)}"
                 )
                 : new Progress($"a quorum of the known members to confirm the removal of {names}");
         }
 
-        ForeignMember[] left = [.. import.Members.Except(gone)];
-        var record = context.Record with { Import = left.Length == 0 ? null : import with { Members = [.. left], Leaving = null } };
-        return Write(context, record, $"{names} left the cluster" + (left.Length == 0 ? ", and the import is complete" : ""));
+        ForeignMember[] remaining = [.. import.Members.Except(departed)];
+        var record = context.Record with
+        {
+            Import = remaining.Length == 0 ? null : import with { Members = [.. remaining], Leaving = null },
+        };
+        return WriteRecord(context, record, $"{names} left the cluster" + (remaining.Length == 0 ? ", and the import is complete" : ""));
     }
 
     /// <summary>
     /// Removes the original members of the imported cluster once the operator has added the desired number of voters. Unhealthy members are
     /// removed first. The leader is removed last, after it has transferred leadership to one of the operator's members.
     /// </summary>
-    public static Decision<EtcdStep>? Leave(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? RemoveNextMember(EtcdPlanningContext context)
     {
         if (context.Record.Import is not { } import || context.ForeignVoters.IsEmpty || context.Size == 0)
         {
             return null;
         }
 
-        var next =
-            context.ForeignVoters.FirstOrDefault(m => m.Id == import.Leaving)
+        var nextMember =
+            context.ForeignVoters.FirstOrDefault(member => member.Id == import.Leaving)
             ?? context
-                .ForeignVoters.OrderBy(m => m.IsHealthy)
-                .ThenBy(m => m.Id == context.ForeignLeader?.Id)
-                .ThenBy(m => m.Member.Name)
+                .ForeignVoters.OrderBy(member => member.IsHealthy)
+                .ThenBy(member => member.Id == context.ForeignLeader?.Id)
+                .ThenBy(member => member.Member.Name)
                 .First();
-        var removal = new EtcdStep.RemoveForeignMember(next.Member);
-        if (import.Leaving != next.Id)
+        var removal = new EtcdStep.RemoveForeignMember(nextMember.Member);
+        if (import.Leaving != nextMember.Id)
         {
-            var announced = context.Record with { Import = import with { Leaving = next.Id } };
-            return Gated(context, removal, new EtcdStep.WriteRecord(announced, $"original member {next.Member.Name} will be removed"));
+            var record = context.Record with { Import = import with { Leaving = nextMember.Id } };
+            return RunIfSafe(
+                context,
+                removal,
+                new EtcdStep.WriteRecord(record, $"original member {nextMember.Member.Name} will be removed")
+            );
         }
 
-        return next.Id == context.ForeignLeader?.Id && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } heir
-            ? Gated(context, removal, new EtcdStep.TakeLeadership(next.Member, next.Url, heir.Index, entry.Id))
-            : Gated(context, removal);
+        return nextMember.Id == context.ForeignLeader?.Id && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } nextLeader
+            ? RunIfSafe(context, removal, new EtcdStep.TakeLeadership(nextMember.Member, nextMember.Url, nextLeader.Index, entry.Id))
+            : RunIfSafe(context, removal);
     }
 
     public static bool IsListed(EtcdPlanningContext context, ForeignMember member) =>

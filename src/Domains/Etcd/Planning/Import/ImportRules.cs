@@ -19,74 +19,78 @@ internal static class ImportRules
 {
     /// <summary>Checks the source cluster and records its members before the operator changes that cluster.</summary>
     /// <param name="record">The initial record of a new cluster.</param>
-    public static Decision<EtcdStep> Begin(EtcdPlanningContext context, ExternalEtcd from, EtcdRecord record)
+    public static Decision<EtcdStep> StartImport(EtcdPlanningContext context, ExternalEtcd source, EtcdRecord record)
     {
-        if (context.Live.Import is not { IsAskedAfterMerge: false } import)
+        if (context.Live.Import is not { IsQueriedAfterMerge: false } import)
         {
-            return new Progress($"the member list of the source cluster at {from.Endpoint}");
+            return new Progress($"the member list of the source cluster at {source.Endpoint}");
         }
 
-        if (import.Fault is { } fault)
+        if (import.Error is { } error)
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"cannot query the import's source cluster at {from.Endpoint}: {fault}",
+                $"cannot query the import's source cluster at {source.Endpoint}: {error}",
                 "In spec.importFrom, set an endpoint that the operator can reach. If the source cluster uses TLS, also set clientSecret. "
                     + "To create an empty cluster instead, remove spec.importFrom"
             );
         }
 
-        var silent = import.Members.Where(m => m.Endpoint is EndpointLive.Unreachable).ToArray();
-        if (silent.Length > 0 || context.Live.Membership is null)
+        var unresponsive = import.Members.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
+        if (unresponsive.Length > 0 || context.Live.Membership is null)
         {
-            return silent.Any(m => m.IsUnresponsiveForLong)
+            return unresponsive.Any(member => member.IsUnresponsiveForLong)
                 ? new Blocked(
                     EtcdBlockers.ImportUnreachable,
-                    $"cannot import the cluster at {from.Endpoint}: no response from {NamesOf(silent)} at "
-                        + string.Join(", ", silent.Select(m => m.Member.ClientUrls)),
+                    $"cannot import the cluster at {source.Endpoint}: no response from {JoinNames(unresponsive)} at "
+                        + string.Join(", ", unresponsive.Select(member => member.Member.ClientUrls)),
                     "Make sure that every source member is running and advertises a client URL that the operator can reach "
                         + "(--advertise-client-urls)"
                 )
-                : new Progress($"all members of the source cluster at {from.Endpoint} to respond");
+                : new Progress($"all members of the source cluster at {source.Endpoint} to respond");
         }
 
-        if (Unsuitable(context, import, context.Live.Membership) is var (why, remediation))
+        if (CheckSourceCluster(context, import, context.Live.Membership) is var (reason, remediation))
         {
             return new Blocked(
                 EtcdBlockers.ImportUnsuitable,
-                $"cannot import the cluster at {from.Endpoint}: {why}",
+                $"cannot import the cluster at {source.Endpoint}: {reason}",
                 $"{remediation}. Alternatively, copy the data into a new cluster (docs/etcd/migration.md)"
             );
         }
 
         if (!context.Live.Settled)
         {
-            return new Progress($"the source cluster at {from.Endpoint} to stabilize");
+            return new Progress($"the source cluster at {source.Endpoint} to stabilize");
         }
 
-        var importing = record with
+        var importRecord = record with
         {
             ClusterId = context.Live.Membership.ClusterId,
             Intent = null,
-            NextIndex = Math.Max(record.Intent!.Index, FreeIndex(context, import)),
-            Import = new(from, [.. import.Members.Select(m => m.Member)]),
+            NextIndex = Math.Max(record.Intent!.Index, FindFreeIndex(context, import)),
+            Import = new(source, [.. import.Members.Select(member => member.Member)]),
         };
-        var members = NamesOf(import.Members);
-        return new Act(new EtcdStep.WriteRecord(importing, $"importing cluster {importing.ClusterId:x} (members: {members})"));
+        var members = JoinNames(import.Members);
+        return new Act(new EtcdStep.WriteRecord(importRecord, $"importing cluster {importRecord.ClusterId:x} (members: {members})"));
     }
 
     /// <summary>
     /// Returns the first member index after all indexes that the source cluster's member names already use. Names must be unique, because
     /// etcd identifies a member by name when the member first starts.
     /// </summary>
-    private static int FreeIndex(EtcdPlanningContext context, ImportLive import) =>
-        import.Members.Select(m => context.Names.IndexOfMember(m.Member.Name) + 1 ?? 0).Max();
+    private static int FindFreeIndex(EtcdPlanningContext context, ImportLive import) =>
+        import.Members.Select(member => context.Names.ParseMemberIndex(member.Member.Name) + 1 ?? 0).Max();
 
-    private static (string Why, string Remediation)? Unsuitable(EtcdPlanningContext context, ImportLive import, MembershipLive list)
+    private static (string Reason, string Remediation)? CheckSourceCluster(
+        EtcdPlanningContext context,
+        ImportLive import,
+        MembershipLive membership
+    )
     {
         var version = context.Desired.Spec.Version;
-        var quota = context.Accepted.QuotaOf(context.Desired.Spec);
-        if (import.Members.Any(m => m.Endpoint is EndpointLive.Closed || m.Status is { NeedsUser: true }))
+        var quota = context.Accepted.ComputeQuota(context.Desired.Spec);
+        if (import.Members.Any(member => member.Endpoint is EndpointLive.Closed || member.Status is { NeedsUser: true }))
         {
             return (
                 "the source cluster has authentication enabled, and the operator has no etcd user",
@@ -94,7 +98,7 @@ internal static class ImportRules
             );
         }
 
-        if (list.Entries.FirstOrDefault(entry => entry.IsLearner || !entry.Started) is { } joining)
+        if (membership.Entries.FirstOrDefault(entry => entry.IsLearner || !entry.Started) is { } joining)
         {
             return (
                 $"the member at {joining.PeerUrl} is still joining",
@@ -102,44 +106,49 @@ internal static class ImportRules
             );
         }
 
-        if (FindManaged(context, list) is { } managed)
+        if (CheckIfManaged(context, membership) is { } problem)
         {
-            return managed;
+            return problem;
         }
 
-        if (list.Entries.FirstOrDefault(entry => entry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is { } encrypted)
+        if (membership.Entries.FirstOrDefault(entry => entry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is { } tlsEntry)
         {
             return (
-                $"the source cluster uses peer TLS ({encrypted.PeerUrl}), so new members would need certificates from its CA",
+                $"the source cluster uses peer TLS ({tlsEntry.PeerUrl}), so new members would need certificates from its CA",
                 "Switch the source members to plain-text peer URLs first (etcdctl member update, --listen-peer-urls)"
             );
         }
 
-        if (import.Members.FirstOrDefault(m => m.Status!.Version != version.ToString()) is { } other)
+        if (import.Members.FirstOrDefault(member => member.Status!.Version != version.ToString()) is { } mismatched)
         {
             return (
-                $"{other.Member.Name} runs etcd {other.Status!.Version}, but spec.version is {version}",
+                $"{mismatched.Member.Name} runs etcd {mismatched.Status!.Version}, but spec.version is {version}",
                 "Set spec.version to the version that the source cluster runs"
             );
         }
 
-        if (import.Members.SelectMany(m => m.Status!.Alarms.Concat(m.Status.OtherAlarms.Select(a => a.Name))).FirstOrDefault() is { } alarm)
+        if (
+            import
+                .Members.SelectMany(member => member.Status!.Alarms.Concat(member.Status.OtherAlarms.Select(otherAlarm => otherAlarm.Name)))
+                .FirstOrDefault() is
+            { } alarm
+        )
         {
             return ($"the source cluster has an active {alarm} alarm", "Fix the cause of the alarm, then run etcdctl alarm disarm");
         }
 
-        var tooSmall = import
-            .Members.Select(member => QuotaCheck.Check(member.Member.Name, member.Status!.DbSizeBytes, quota))
+        var quotaBlocker = import
+            .Members.Select(member => QuotaCheck.CheckSize(member.Member.Name, member.Status!.DbSizeBytes, quota))
             .OfType<Blocker>()
             .FirstOrDefault();
-        return tooSmall is null ? null : (tooSmall.Reason, tooSmall.Remediation);
+        return quotaBlocker is null ? null : (quotaBlocker.Reason, quotaBlocker.Remediation);
     }
 
     /// <summary>
     /// Blocks an import that the manifest does not request. Otherwise anyone who can edit the cluster's record ConfigMap could take over an
     /// unrelated etcd cluster. Also blocks the import if another operator has started to manage the source cluster.
     /// </summary>
-    public static Decision<EtcdStep>? GoesOn(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? CheckRunningImport(EtcdPlanningContext context)
     {
         if (context.Record.Import is not { } import)
         {
@@ -149,29 +158,33 @@ internal static class ImportRules
         if (IsUnrequested(context.Desired, context.Record))
         {
             // Record the departure of original members even while the import is blocked. The import is complete when the last one has left.
-            return ForeignMemberRules.Departed(context) is Act departed ? departed : BlockUnrequestedImport(context, import.From);
+            return ForeignMemberRules.RecordDepartures(context) is Act action ? action : BlockUnrequestedImport(context, import.From);
         }
 
-        if (IsUndone(context) || context.Live.Membership is not { } list || FindManaged(context, list) is not var (why, remediation))
+        if (
+            IsReverting(context)
+            || context.Live.Membership is not { } membership
+            || CheckIfManaged(context, membership) is not var (reason, remediation)
+        )
         {
             return null;
         }
 
         return new Blocked(
             EtcdBlockers.ImportUnsuitable,
-            $"cannot continue importing the cluster at {import.From.Endpoint}: {why}",
+            $"cannot continue importing the cluster at {import.From.Endpoint}: {reason}",
             remediation
         );
     }
 
-    private static Blocked BlockUnrequestedImport(EtcdPlanningContext context, ExternalEtcd from)
+    private static Blocked BlockUnrequestedImport(EtcdPlanningContext context, ExternalEtcd source)
     {
-        var git = context.Desired.IsFromGit ? $"{context.Desired.Source.Path} does not request it" : "the manifest in Git cannot be read";
+        var cause = context.Desired.IsFromGit ? $"{context.Desired.Source.Path} does not request it" : "the manifest in Git cannot be read";
         return new(
-            EtcdBlockers.ImportNotAsked,
-            $"the operator's record (ConfigMap) shows an unfinished import from {from.Endpoint}, but {git}. The operator makes no "
+            EtcdBlockers.ImportNotRequested,
+            $"the operator's record (ConfigMap) shows an unfinished import from {source.Endpoint}, but {cause}. The operator makes no "
                 + "changes, and the members of both clusters keep running",
-            $"Set spec.importFrom.endpoint to {from.Endpoint}, and keep that setting until the import is complete. If this import was "
+            $"Set spec.importFrom.endpoint to {source.Endpoint}, and keep that setting until the import is complete. If this import was "
                 + $"never requested, remove the import field from ConfigMap {context.Names.Record}"
         );
     }
@@ -184,13 +197,13 @@ internal static class ImportRules
     /// Detects whether GitOps Operator already manages the source cluster under another name. If so, returns the problem and a suggested
     /// fix.
     /// </summary>
-    private static (string Why, string Remediation)? FindManaged(EtcdPlanningContext context, MembershipLive list) =>
-        list
-            .Entries.Select(entry => EtcdNames.ClusterOfPeerUrl(entry.PeerUrl))
-            .FirstOrDefault(known => known is not null && known != context.Live.Cluster)
-            is { } managed
+    private static (string Reason, string Remediation)? CheckIfManaged(EtcdPlanningContext context, MembershipLive membership) =>
+        membership
+            .Entries.Select(entry => EtcdNames.ParsePeerCluster(entry.PeerUrl))
+            .FirstOrDefault(cluster => cluster is not null && cluster != context.Live.Cluster)
+            is { } managedCluster
             ? (
-                $"GitOps Operator already manages the source cluster as {managed} and would replace each member that the import removes",
+                $"GitOps Operator already manages the source cluster as {managedCluster} and would replace each member that the import removes",
                 "To change the source cluster, edit that cluster's manifest instead"
             )
             : null;
@@ -199,13 +212,13 @@ internal static class ImportRules
     /// Rejects a manifest that adds <c>importFrom</c> to an existing cluster, because the user may have intended a new cluster. A cluster
     /// that was created by an import may keep the field.
     /// </summary>
-    public static Refused? IntoExisting(EtcdPlanningContext context) =>
-        context.Desired.Spec.ImportFrom is { } from
-        && context.Accepted.Spec.ImportFrom?.Endpoint != from.Endpoint
-        && context.Live.Record?.Import?.From.Endpoint != from.Endpoint
+    public static Refused? RejectExistingCluster(EtcdPlanningContext context) =>
+        context.Desired.Spec.ImportFrom is { } source
+        && context.Accepted.Spec.ImportFrom?.Endpoint != source.Endpoint
+        && context.Live.Record?.Import?.From.Endpoint != source.Endpoint
             ? new(
                 EtcdBlockers.ImportIntoExisting,
-                $"cannot import {from.Endpoint} into an existing cluster that has its own data. No changes from this commit are applied",
+                $"cannot import {source.Endpoint} into an existing cluster that has its own data. No changes from this commit are applied",
                 "Remove spec.importFrom, or move it to the manifest of a new cluster with a different metadata.name"
             )
             : null;
@@ -214,7 +227,7 @@ internal static class ImportRules
     /// Returns true if the import must be reverted because a user added a tombstone annotation before the import finished. The operator's
     /// members then leave the source cluster. Original members that have already been removed are not restored.
     /// </summary>
-    public static bool IsUndone(EtcdPlanningContext context) =>
+    public static bool IsReverting(EtcdPlanningContext context) =>
         context.Live.Record is { Import: not null, Deleted: null } record && context.Desired.Tombstone == record.Incarnation;
 
     /// <summary>
@@ -222,32 +235,32 @@ internal static class ImportRules
     /// stopped member that remained in the etcd member list would make quorum harder to reach.
     /// </summary>
     /// <returns>An update of the cluster record that prepares the revert, or null if no update is needed.</returns>
-    public static Decision<EtcdStep>? GiveBack(EtcdPlanningContext context) =>
-        SetDirection(context, isGivenBack: true, "reverting the import because a tombstone was added")
+    public static Decision<EtcdStep>? RevertImport(EtcdPlanningContext context) =>
+        SetDirection(context, isReverting: true, "reverting the import because a tombstone was added")
         ?? (
-            context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var joining }, IntentIsUntouched: true }
-                ? ClearIntent(context, $"{context.Name(joining)} will not join: the import is being reverted")
+            context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var index }, CanCancelIntent: true }
+                ? ClearIntent(context, $"{context.GetName(index)} will not join: the import is being reverted")
                 : null
         );
 
     /// <summary>Resumes the import if a user removes the tombstone annotation before the import has been fully reverted.</summary>
-    public static Decision<EtcdStep>? Continue(EtcdPlanningContext context) =>
-        SetDirection(context, isGivenBack: false, "resuming the import because the tombstone was removed");
+    public static Decision<EtcdStep>? ResumeImport(EtcdPlanningContext context) =>
+        SetDirection(context, isReverting: false, "resuming the import because the tombstone was removed");
 
-    private static Decision<EtcdStep>? SetDirection(EtcdPlanningContext context, bool isGivenBack, string why) =>
-        context.Record is { Import: { } import, Intent: not EtcdIntent.Remove } && import.IsGivenBack != isGivenBack
-            ? Write(context, context.Record with { Import = import with { IsGivenBack = isGivenBack } }, why)
+    private static Decision<EtcdStep>? SetDirection(EtcdPlanningContext context, bool isReverting, string reason) =>
+        context.Record is { Import: { } import, Intent: not EtcdIntent.Remove } && import.IsCanceled != isReverting
+            ? WriteRecord(context, context.Record with { Import = import with { IsCanceled = isReverting } }, reason)
             : null;
 
     /// <summary>Describes the progress of the import for the cluster's status report. Returns null if no import is in progress.</summary>
-    public static string? Progress(EtcdPlanningContext context)
+    public static string? DescribeProgress(EtcdPlanningContext context)
     {
         if (context.Live.Record?.Import is not { } import)
         {
             return null;
         }
 
-        if (IsUndone(context))
+        if (IsReverting(context))
         {
             return $"reverting the import from {import.From.Endpoint} (new members left to remove: {context.Voters.Length})";
         }
@@ -257,5 +270,6 @@ internal static class ImportRules
             : $"importing from {import.From.Endpoint} (source members left to remove: {import.Members.Count})";
     }
 
-    private static string NamesOf(IEnumerable<ForeignMemberLive> members) => string.Join(", ", members.Select(m => m.Member.Name));
+    private static string JoinNames(IEnumerable<ForeignMemberLive> members) =>
+        string.Join(", ", members.Select(member => member.Member.Name));
 }

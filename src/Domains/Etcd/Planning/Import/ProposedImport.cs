@@ -10,8 +10,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ProposedImport
 {
-    public static PlanForecast Complete(PlanForecast waiting, EtcdDesired desired, string endpoint) =>
-        waiting with
+    public static PlanForecast CompletePlan(PlanForecast plan, EtcdDesired desired, string endpoint) =>
+        plan with
         {
             Change = [$"new cluster of size {desired.Spec.Size}, etcd {desired.Spec.Version}, imported from {endpoint}"],
             Steps =

@@ -15,18 +15,18 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class DeletionRules
 {
     /// <summary>Prevents the creation of a cluster whose manifest already has a tombstone.</summary>
-    public static Converged? NeverMade(EtcdPlanningContext context) =>
+    public static Converged? SkipTombstonedCreation(EtcdPlanningContext context) =>
         context.Live.Record is null && context.Desired.Tombstone is not null ? new() : null;
 
-    public static Decision<EtcdStep>? Tombstone(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleTombstone(EtcdPlanningContext context)
     {
         if (context.Desired.Tombstone is not { } tombstone)
         {
             return context.Record.Deleted switch
             {
-                null => ImportRules.Continue(context),
-                { BeginsAnew: true } => StartOver(context),
-                _ => Undelete(context),
+                null => ImportRules.ResumeImport(context),
+                { IsRecreated: true } => RecreateCluster(context),
+                _ => UndoDeletion(context),
             };
         }
 
@@ -34,7 +34,7 @@ internal static class DeletionRules
         {
             return new Blocked(
                 EtcdBlockers.TombstoneOfAnotherUid,
-                $"cannot delete the cluster: the annotation {ClusterDocument.TombstoneAnnotation} is {Shown(tombstone)}, "
+                $"cannot delete the cluster: the annotation {ClusterDocument.TombstoneAnnotation} is {ShortenForDisplay(tombstone)}, "
                     + $"but the cluster's UID is {context.Record.Incarnation}",
                 $"To delete this cluster {(context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes")}, set "
                     + $"{new BlockerFix.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
@@ -42,17 +42,17 @@ internal static class DeletionRules
             );
         }
 
-        var members = Existing(context);
-        if (ImportRules.IsUndone(context) && context is not { Live: { Membership: not null, Members.IsEmpty: true }, Intent: null })
+        var members = ListExistingMembers(context);
+        if (ImportRules.IsReverting(context) && context is not { Live: { Membership: not null, Members.IsEmpty: true }, Intent: null })
         {
-            return ImportRules.GiveBack(context);
+            return ImportRules.RevertImport(context);
         }
 
         // The volumes can be kept only after the data has moved to intact PVCs. A recorded rescue cannot end without the etcd member list,
         // so in that case only the pods that still hold data delay the deletion.
         var isRescuing = context.Live.Membership is null
             ? context.Live.Members.Any(VolumeHealth.IsEndangered)
-            : RescueRules.IsUnderWay(context);
+            : RescueRules.IsInProgress(context);
         if (context.Record is { Deleted: null, Import: null } && !context.Desired.Spec.DeleteVolumes && isRescuing)
         {
             return null;
@@ -60,20 +60,25 @@ internal static class DeletionRules
 
         var volumes = context.Desired.Spec.DeleteVolumes ? members.Where(member => member.Claim is not null).ToArray() : [];
         if (
-            context.Record.Deleted is not { } deleted
-            || volumes.Any(member => !deleted.Volumes.Contains(context.Names.Claim(member.Index)))
+            context.Record.Deleted is not { } deletion
+            || volumes.Any(member => !deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)))
         )
         {
-            string[] running = [.. members.Where(member => member.StatefulSet is not null).Select(member => context.Name(member.Index))];
-            return Write(
+            string[] runningNames =
+            [
+                .. members.Where(member => member.StatefulSet is not null).Select(member => context.GetName(member.Index)),
+            ];
+            return WriteRecord(
                 context,
                 context.Record with
                 {
-                    Intent = context.Record.Deleted is null ? BootstrapRules.NotFounded(context) : context.Intent as EtcdIntent.Bootstrap,
+                    Intent = context.Record.Deleted is null
+                        ? BootstrapRules.GetUnfinishedBootstrap(context)
+                        : context.Intent as EtcdIntent.Bootstrap,
                     Import = null,
                     Deleted = new(
-                        [.. Union(context.Record.Deleted?.Members, running)],
-                        [.. Union(context.Record.Deleted?.Volumes, volumes.Select(member => context.Names.Claim(member.Index)))]
+                        [.. MergeNames(context.Record.Deleted?.Members, runningNames)],
+                        [.. MergeNames(context.Record.Deleted?.Volumes, volumes.Select(member => context.Names.GetClaimName(member.Index)))]
                     ),
                 },
                 $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster"
@@ -85,30 +90,30 @@ internal static class DeletionRules
         return DeleteAll(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
     }
 
-    private static Decision<EtcdStep> StartOver(EtcdPlanningContext context)
+    private static Decision<EtcdStep> RecreateCluster(EtcdPlanningContext context)
     {
         if (!context.Desired.IsFromGit)
         {
-            return ApprovalUnread(context, "the cluster lost its data and is being recreated");
+            return BlockUnreadApproval(context, "the cluster lost its data and is being recreated");
         }
 
-        if (!LossRules.MayStartOver(context))
+        if (!LossRules.IsDiscardApproved(context))
         {
-            return Write(context, context.Record with { Deleted = null }, "the approval to recreate the cluster is no longer in Git");
+            return WriteRecord(context, context.Record with { Deleted = null }, "the approval to recreate the cluster is no longer in Git");
         }
 
-        return DeleteAll(context, Existing(context), withVolumes: true)
-            ?? BootstrapRules.Founding(context, "creating a new cluster because the previous cluster lost its data");
+        return DeleteAll(context, ListExistingMembers(context), withVolumes: true)
+            ?? BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster lost its data");
     }
 
-    private static MemberLive[] Existing(EtcdPlanningContext context) =>
+    private static MemberLive[] ListExistingMembers(EtcdPlanningContext context) =>
         [
             .. context
                 .Live.Members.Where(MemberHealth.HasObjects)
                 .Concat(
                     context
                         .Live.RetainedVolumes.Concat(context.Desired.Tombstone is null ? [] : context.Live.FormerVolumes)
-                        .Select(kept => new MemberLive(kept.Index) { Claim = kept.Claim })
+                        .Select(volume => new MemberLive(volume.Index) { Claim = volume.Claim })
                 )
                 .OrderByDescending(member => member.Index),
         ];
@@ -124,11 +129,13 @@ internal static class DeletionRules
             return new Act(new EtcdStep.DeleteShared(Peers: false));
         }
 
-        var next =
-            ToolPod.Snapshot(context).Delete()
-            ?? ToolPod.Restore(context).DeleteAndWait()
+        var decision =
+            ToolPod.ForSnapshot(context).Delete()
+            ?? ToolPod.ForRestore(context).DeleteAndWait()
             ?? ObjectRules.DeleteObjects(context, members, withVolumes);
-        return next is null && context.Live.Shared.PeerServiceHash is not null ? new Act(new EtcdStep.DeleteShared(Peers: true)) : next;
+        return decision is null && context.Live.Shared.PeerServiceHash is not null
+            ? new Act(new EtcdStep.DeleteShared(Peers: true))
+            : decision;
     }
 
     /// <summary>
@@ -136,27 +143,27 @@ internal static class DeletionRules
     /// restarts with its data. Otherwise a new cluster is created. A new cluster is also created if the original bootstrap never completed
     /// and cannot be resumed from the cluster record.
     /// </summary>
-    private static Decision<EtcdStep> Undelete(EtcdPlanningContext context)
+    private static Decision<EtcdStep> UndoDeletion(EtcdPlanningContext context)
     {
         if (!context.Live.Members.Any(MemberHealth.HasObjects) || context.Record is { ClusterId: null, Intent: null, Former: null })
         {
-            return BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was deleted");
+            return BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster was deleted");
         }
 
         // If any field of the manifest is rejected, the whole manifest is ignored and the cluster remains deleted.
         var record = context.Record with
         {
             Deleted = null,
-            Unreached = context.Desired.Mode == DriftMode.Report,
+            IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
         };
-        return VersionChangeRules.ChangeRefused(context)
-            ?? Write(context, record, "the tombstone annotation was removed, so the cluster will restart from its existing volumes");
+        return VersionChangeRules.FindRefusal(context)
+            ?? WriteRecord(context, record, "the tombstone annotation was removed, so the cluster will restart from its existing volumes");
     }
 
-    private static IEnumerable<string> Union(IEnumerable<string>? before, IEnumerable<string> now) =>
-        (before ?? []).Union(now).Order(StringComparer.Ordinal);
+    private static IEnumerable<string> MergeNames(IEnumerable<string>? before, IEnumerable<string> added) =>
+        (before ?? []).Union(added).Order(StringComparer.Ordinal);
 
-    private static string Shown(string text)
+    private static string ShortenForDisplay(string text)
     {
         if (text.Length == 0)
         {

@@ -17,12 +17,12 @@ internal static class HibernationRules
     public static Blocker ChangeDeferred =>
         new(EtcdBlockers.Hibernating, "changes are not applied while the cluster hibernates", "Set spec.hibernate to false");
 
-    public static Decision<EtcdStep>? Hibernate(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? HandleHibernation(EtcdPlanningContext context) =>
         (context.Desired.Spec.Hibernate, context.Record.Hibernates) switch
         {
             (false, false) => null,
-            (false, true) => Wake(context),
-            (true, true) when context.Live.Members.Any(VolumeHealth.IsEndangered) => Write(
+            (false, true) => EndHibernation(context),
+            (true, true) when context.Live.Members.Any(VolumeHealth.IsEndangered) => WriteRecord(
                 context,
                 context.Record with
                 {
@@ -30,20 +30,20 @@ internal static class HibernationRules
                 },
                 "hibernation is interrupted, because stopping a member whose PVC is not intact would destroy its data"
             ),
-            (true, true) => Stop(context),
-            _ => MayBegin(context) ? Begin(context) : null,
+            (true, true) => StopMembers(context),
+            _ => CanHibernate(context) ? StartHibernation(context) : null,
         };
 
-    private static Decision<EtcdStep> Stop(EtcdPlanningContext context) =>
-        ToolPod.Snapshot(context).Delete()
+    private static Decision<EtcdStep> StopMembers(EtcdPlanningContext context) =>
+        ToolPod.ForSnapshot(context).Delete()
         ?? ObjectRules.DeleteObjects(context, context.Live.Members.OrderByDescending(member => member.Index), withClaims: false)
-        ?? (Decision<EtcdStep>?)VersionChangeRules.ChangeRefused(context)
-        ?? (CountIntactVolumes(context) < context.Size ? VolumesMissing(context) : new Converged());
+        ?? (Decision<EtcdStep>?)VersionChangeRules.FindRefusal(context)
+        ?? (CountIntactVolumes(context) < context.Size ? BlockMissingVolumes(context) : new Converged());
 
     public static int CountIntactVolumes(EtcdPlanningContext context) =>
-        context.Live.Members.Count(member => VolumeHealth.FaultOf(member.Claim) is null);
+        context.Live.Members.Count(member => VolumeHealth.FindProblem(member.Claim) is null);
 
-    private static Blocked VolumesMissing(EtcdPlanningContext context) =>
+    private static Blocked BlockMissingVolumes(EtcdPlanningContext context) =>
         new(
             EtcdBlockers.VolumesMissing,
             $"only {CountIntactVolumes(context)} of the {context.Size} PVCs of the hibernating cluster are intact",
@@ -54,7 +54,7 @@ internal static class HibernationRules
     /// <summary>
     /// Reports that hibernation has been requested but cannot start yet. This rule applies only if no other rule has work to do.
     /// </summary>
-    public static Progress? HibernationAwaited(EtcdPlanningContext context) =>
+    public static Progress? AwaitHibernation(EtcdPlanningContext context) =>
         context.Desired.Spec.Hibernate && !context.Record.Hibernates
             ? new("the members to elect a leader and report their versions before hibernation")
             : null;
@@ -63,7 +63,7 @@ internal static class HibernationRules
     /// Returns whether hibernation can start. The operator must have accepted the manifest that requests hibernation. The cluster must also
     /// be healthy and have no change in progress, because hibernation would hide any problem until wake-up.
     /// </summary>
-    private static bool MayBegin(EtcdPlanningContext context) =>
+    private static bool CanHibernate(EtcdPlanningContext context) =>
         context.Accepted.Spec.Hibernate
         && context.Record is { ClusterId: not null, Intent: null, Import: null, DowngradedFrom: null }
         && context.Live.Membership is not null
@@ -71,50 +71,60 @@ internal static class HibernationRules
         && context.Voters.Length == context.Size
         && context.UnhealthyVoters.Length == 0
         && context.Learners.IsEmpty
-        && !RescueRules.IsUnderWay(context)
+        && !RescueRules.IsInProgress(context)
         && !context.Voters.Any(context.IsOutdated);
 
     /// <summary>Ends hibernation, unless a field of the manifest is rejected. A rejected manifest is ignored completely.</summary>
-    private static Decision<EtcdStep> Wake(EtcdPlanningContext context)
+    private static Decision<EtcdStep> EndHibernation(EtcdPlanningContext context)
     {
-        if (VersionChangeRules.ChangeRefused(context) is { } refused)
+        if (VersionChangeRules.FindRefusal(context) is { } refusal)
         {
-            return refused;
+            return refusal;
         }
 
         // Clear any downgrade that an older operator release left in the cluster record. All members ran the accepted etcd release when
         // they were stopped.
-        var awake = context.Record with
+        var record = context.Record with
         {
             Hibernates = false,
-            Unreached = context.Desired.Mode == DriftMode.Report,
+            IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
             DowngradedFrom = null,
 
             // Clear spec.hibernate too, or a restarted operator would hibernate the cluster again while the manifest in Git is unusable.
-            Accepted = context.Record.Accepted?.InPart(context.Accepted.Spec with { Hibernate = false }),
+            Accepted = context.Record.Accepted?.WithPartialSpec(context.Accepted.Spec with { Hibernate = false }),
         };
-        return Write(context, awake, "hibernation has ended, and the members will restart from their existing volumes");
+        return WriteRecord(context, record, "hibernation has ended, and the members will restart from their existing volumes");
     }
 
     /// <summary>
     /// Takes a snapshot and then starts hibernation. The snapshot is needed because the loss of a volume is not detected while the members
     /// are stopped.
     /// </summary>
-    private static Decision<EtcdStep>? Begin(EtcdPlanningContext context)
+    private static Decision<EtcdStep>? StartHibernation(EtcdPlanningContext context)
     {
-        var purpose = $"{PlanText.ShortCommit(context.Desired.Source.Commit)}-before-hibernation";
-        if (context.Record is { SnapshotDue: false, Snapshot: { } kept } && kept.For == purpose && kept.IsOn(context.Live.SnapshotClaim))
+        var purpose = $"{PlanText.ShortenCommit(context.Desired.Source.Commit)}-before-hibernation";
+        if (
+            context.Record is { SnapshotDue: false, Snapshot: { } snapshot }
+            && snapshot.Purpose == purpose
+            && snapshot.IsStoredOn(context.Live.SnapshotClaim)
+        )
         {
-            const string Why = "the members will be stopped for hibernation, and their volumes will be kept";
-            var hibernating = context.Record with { Hibernates = true };
+            const string Reason = "the members will be stopped for hibernation, and their volumes will be kept";
+            var record = context.Record with { Hibernates = true };
             return AddedSettingRules.BlockStop(context, context.Live.Members)
-                ?? SnapshotRules.TakeAgain(context)
-                ?? Write(context, hibernating, Why, RecordPurpose.Hibernation);
+                ?? SnapshotRules.RetakeIfStale(context)
+                ?? WriteRecord(context, record, Reason, RecordPurpose.Hibernation);
         }
 
         var member = context.Voters.OrderBy(voter => voter.Index == context.Leader?.Index).First();
-        return KeptSnapshots.Take(context, $"{purpose}.db", member) is { } take
-            ? KeptSnapshots.Keep(context, take, "the pre-hibernation snapshot", "or revert spec.hibernate", SnapshotRules.NoLongerDue)
+        return KeptSnapshots.CreateSnapshotStep(context, $"{purpose}.db", member) is { } step
+            ? KeptSnapshots.TakeAndRecord(
+                context,
+                step,
+                "the pre-hibernation snapshot",
+                "or revert spec.hibernate",
+                SnapshotRules.ClearSnapshotDue
+            )
             : null;
     }
 }

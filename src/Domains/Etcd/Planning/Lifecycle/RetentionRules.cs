@@ -10,30 +10,30 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class RetentionRules
 {
     /// <summary>Returns the cluster record with the replaced member's volume marked as retained.</summary>
-    public static EtcdRecord Retaining(EtcdRecord record, MemberLive replaced) =>
-        replaced.Claim is { Uid: var uid } ? Mark(record, replaced.Index, new MemberVolume(replaced.Index, uid)) : record;
+    public static EtcdRecord WithRetainedVolume(EtcdRecord record, MemberLive member) =>
+        member.Claim is { Uid: var uid } ? ReplaceRetainedVolume(record, member.Index, new MemberVolume(member.Index, uid)) : record;
 
     /// <summary>
     /// Returns the cluster record with the member's volume no longer marked as retained. Used when a replacement is canceled and the member
     /// keeps its volume.
     /// </summary>
-    public static EtcdRecord NoLonger(EtcdRecord record, int index) => Mark(record, index);
+    public static EtcdRecord WithoutRetainedVolume(EtcdRecord record, int index) => ReplaceRetainedVolume(record, index);
 
-    private static EtcdRecord Mark(EtcdRecord record, int index, params MemberVolume[] retained)
+    private static EtcdRecord ReplaceRetainedVolume(EtcdRecord record, int index, params MemberVolume[] retained)
     {
         MemberVolume[] volumes = [.. (record.Retained?.Members ?? []).Where(volume => volume.Index != index), .. retained];
         return record with { Retained = volumes.Length == 0 ? null : new([.. volumes]) };
     }
 
     public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>
-        context.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.IsOf(member));
+        context.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.BelongsTo(member));
 
     /// <summary>
     /// Deletes the retained volumes. This rule is reached only if all voters are healthy and the cluster has the desired size.
     /// </summary>
-    public static Decision<EtcdStep>? ReleaseVolume(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DeleteRetainedVolumes(EtcdPlanningContext context)
     {
-        if (context.Record.Retained is null || context.Intent is not null || ImportRules.IsUndone(context))
+        if (context.Record.Retained is null || context.Intent is not null || ImportRules.IsReverting(context))
         {
             return null;
         }
@@ -43,8 +43,8 @@ internal static class RetentionRules
             return new Progress("the cluster to stabilize before deleting the replaced members' volumes");
         }
 
-        return context.Live.RetainedVolumes.FirstOrDefault() is { } kept
-            ? DeleteClaim(context, kept.Index, kept.Claim)
-            : Write(context, context.Record with { Retained = null }, "the replaced members' volumes have been deleted");
+        return context.Live.RetainedVolumes.FirstOrDefault() is { } volume
+            ? DeleteClaim(context, volume.Index, volume.Claim)
+            : WriteRecord(context, context.Record with { Retained = null }, "the replaced members' volumes have been deleted");
     }
 }

@@ -16,13 +16,13 @@ internal static class MaintenanceRules
     /// <summary>
     /// The minimum unused space, in bytes, that justifies pausing a member for defragmentation. etcd soon reuses smaller amounts.
     /// </summary>
-    private const long LeastWaste = 16 * EtcdVolumeSizing.Mebibyte;
+    private const long MinUnusedBytes = 16 * EtcdVolumeSizing.Mebibyte;
 
     /// <summary>
     /// Frees space during a NOSPACE alarm by compacting and then defragmenting. Both actions run immediately, because etcd is already
     /// rejecting writes. Returns null if neither action would help.
     /// </summary>
-    public static Decision<EtcdStep>? MakeRoom(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ReclaimSpace(EtcdPlanningContext context)
     {
         if (!context.Voters.Any(AlarmRules.IsFull))
         {
@@ -34,36 +34,38 @@ internal static class MaintenanceRules
             return new Act(new EtcdStep.Compact());
         }
 
-        if (IsBeingRead(context))
+        if (IsSnapshotRunning(context))
         {
             return new Progress("the snapshot to finish before starting defragmentation");
         }
 
-        return LeaderLast(context, m => IsToMakeRoom(context, m)) is { } next ? Gated(context, new EtcdStep.Defragment(next.Index)) : null;
+        return ChooseNextVoter(context, member => NeedsDefragmentation(context, member)) is { } target
+            ? RunIfSafe(context, new EtcdStep.Defragment(target.Index))
+            : null;
     }
 
     /// <summary>
     /// Frees database space while a member change is still in progress. A member can take days to join, and etcd rejects writes until space
     /// is freed.
     /// </summary>
-    public static Act? FreeSpaceDuringMemberChange(EtcdPlanningContext context) => MakeRoom(context) as Act;
+    public static Act? FreeSpaceDuringMemberChange(EtcdPlanningContext context) => ReclaimSpace(context) as Act;
 
     /// <summary>Returns whether a NOSPACE alarm is active and defragmentation would free enough space on a voter.</summary>
-    public static bool IsRoomToBeHad(EtcdPlanningContext context) =>
-        context.Voters.Any(AlarmRules.IsFull) && context.Voters.Any(member => IsToMakeRoom(context, member));
+    public static bool CanReclaimSpace(EtcdPlanningContext context) =>
+        context.Voters.Any(AlarmRules.IsFull) && context.Voters.Any(member => NeedsDefragmentation(context, member));
 
-    private static bool IsToMakeRoom(EtcdPlanningContext context, MemberLive member) =>
-        member.DefragmentationFault is null && !AlarmRules.HasSpace(context, member) && AlarmRules.WouldHaveSpace(context, member);
+    private static bool NeedsDefragmentation(EtcdPlanningContext context, MemberLive member) =>
+        member.DefragmentationError is null && !AlarmRules.HasSpace(context, member) && AlarmRules.WouldHaveSpace(context, member);
 
     /// <summary>Returns a blocker if a member has reached the quota and its defragmentation has failed. Otherwise returns null.</summary>
-    public static Blocked? NotGivenBack(EtcdPlanningContext context)
+    public static Blocked? BlockFailedDefragmentation(EtcdPlanningContext context)
     {
-        var kept = context
+        var failedVoters = context
             .Voters.Where(member =>
-                member.DefragmentationFault is not null && AlarmRules.IsFull(member) && AlarmRules.WouldHaveSpace(context, member)
+                member.DefragmentationError is not null && AlarmRules.IsFull(member) && AlarmRules.WouldHaveSpace(context, member)
             )
             .ToArray();
-        if (kept.Length == 0)
+        if (failedVoters.Length == 0)
         {
             return null;
         }
@@ -71,8 +73,8 @@ internal static class MaintenanceRules
         return new(
             EtcdBlockers.NoSpace,
             "etcd has reached its storage quota and is rejecting writes. "
-                + $"Defragmentation would free space, but it failed on {context.NamesOf(kept)}: "
-                + kept[0].DefragmentationFault,
+                + $"Defragmentation would free space, but it failed on {context.JoinNames(failedVoters)}: "
+                + failedVoters[0].DefragmentationError,
             "If the volume is too small for a second copy of the data, increase spec.storage.size, which triggers an immediate retry. "
                 + "Otherwise, the operator retries automatically at increasing intervals"
         );
@@ -82,51 +84,69 @@ internal static class MaintenanceRules
     /// Defragments members one at a time, according to the maintenance schedule in the manifest. Before the leader is defragmented,
     /// leadership moves to another voter if a healthy one exists.
     /// </summary>
-    public static Decision<EtcdStep>? Maintain(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DefragmentOnSchedule(EtcdPlanningContext context)
     {
-        if (context.Record.Defragmenting is { } index && (context.Member(index) is not { } last || !MemberHealth.IsUnresponsive(last)))
+        if (
+            context.Record.Defragmenting is { } index
+            && (context.FindMember(index) is not { } lastMember || !MemberHealth.IsUnresponsive(lastMember))
+        )
         {
-            return Write(context, context.Record with { Defragmenting = null }, $"defragmentation of {context.Name(index)} has ended");
+            return WriteRecord(
+                context,
+                context.Record with
+                {
+                    Defragmenting = null,
+                },
+                $"defragmentation of {context.GetName(index)} has ended"
+            );
         }
 
-        if (context.Live.MaintenanceDue is not { } due || context.Intent is not null || IsBeingRead(context))
+        if (context.Live.MaintenanceDue is not { } dueAt || context.Intent is not null || IsSnapshotRunning(context))
         {
             return null;
         }
 
-        if (LeaderLast(context, member => IsWasteful(member) && !HadTurn(context, member)) is not { } next)
+        if (ChooseNextVoter(context, member => IsFragmented(member) && !WasAttempted(context, member)) is not { } target)
         {
-            var finished = context.Record with { Maintained = due, Defragmented = null };
-            return Write(context, finished, "no more members need defragmentation in this maintenance run");
+            var record = context.Record with { LastMaintenance = dueAt, Defragmented = null };
+            return WriteRecord(context, record, "no more members need defragmentation in this maintenance run");
         }
 
         return
-            next.Index == context.Leader?.Index
-            && context.Voters.FirstOrDefault(m => m.Index != next.Index && MemberHealth.IsHealthyVoter(m)) is { } heir
-            ? Gated(context, new EtcdStep.MoveLeader(next.Index, next.Entry!.Id, heir.Index, heir.Entry!.Id) { IsMaintenance = true })
-            : Gated(context, new EtcdStep.Defragment(next.Index));
+            target.Index == context.Leader?.Index
+            && context.Voters.FirstOrDefault(member => member.Index != target.Index && MemberHealth.IsHealthyVoter(member))
+                is { } nextLeader
+            ? RunIfSafe(
+                context,
+                new EtcdStep.MoveLeader(target.Index, target.Entry!.Id, nextLeader.Index, nextLeader.Entry!.Id) { IsMaintenance = true }
+            )
+            : RunIfSafe(context, new EtcdStep.Defragment(target.Index));
     }
 
     /// <summary>
     /// Returns whether the snapshot pod may be reading from a member. A member that is defragmented during a snapshot holds all of its
     /// locks and serves no clients until the snapshot is saved.
     /// </summary>
-    private static bool IsBeingRead(EtcdPlanningContext context) =>
+    private static bool IsSnapshotRunning(EtcdPlanningContext context) =>
         context.Live.Snapshot is { State: SnapshotState.UnderWay, Taken: null, CannotStart: false, Terminating: false };
 
-    private static MemberLive? LeaderLast(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
-        context.Voters.Where(isDue).OrderBy(m => HadTurn(context, m)).ThenBy(m => m.Index == context.Leader?.Index).FirstOrDefault();
+    private static MemberLive? ChooseNextVoter(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
+        context
+            .Voters.Where(isDue)
+            .OrderBy(member => WasAttempted(context, member))
+            .ThenBy(member => member.Index == context.Leader?.Index)
+            .FirstOrDefault();
 
     /// <summary>
     /// Returns whether defragmentation of the member has been attempted. An attempt can fail if the volume has no space for a second copy
     /// of the data.
     /// </summary>
-    private static bool HadTurn(EtcdPlanningContext context, MemberLive member) =>
+    private static bool WasAttempted(EtcdPlanningContext context, MemberLive member) =>
         context.Record.Defragmented?.Indexes.Contains(member.Index) == true;
 
-    private static bool IsWasteful(MemberLive member) =>
-        MemberHealth.Status(member) is { } status
-        && status.DbSizeBytes - status.DbSizeInUseBytes is var waste
-        && waste >= LeastWaste
-        && waste >= status.DbSizeBytes / 4;
+    private static bool IsFragmented(MemberLive member) =>
+        MemberHealth.GetStatus(member) is { } status
+        && status.DbSizeBytes - status.DbSizeInUseBytes is var unusedBytes
+        && unusedBytes >= MinUnusedBytes
+        && unusedBytes >= status.DbSizeBytes / 4;
 }

@@ -8,7 +8,7 @@ internal static class QuotaCheck
 {
     /// <param name="source">The member or snapshot that has the data.</param>
     /// <param name="usableShare">The share of the quota that the data may fill.</param>
-    public static Blocker? Check(string source, long bytes, long quota, double usableShare = 1) =>
+    public static Blocker? CheckSize(string source, long bytes, long quota, double usableShare = 1) =>
         bytes < quota * usableShare
             ? null
             : new(
@@ -21,16 +21,20 @@ internal static class QuotaCheck
     /// <summary>
     /// Returns null if the snapshot fits, or if its size is still unknown. The restore pod reports the size in that case.
     /// </summary>
-    public static Blocker? CheckRestore(EtcdPlanningContext context, EtcdRestore from, EtcdSpec spec, long? measuredBytes = null) =>
-        (measuredBytes ?? KeptSnapshots.Find(context, from)?.Bytes) is { } bytes
-            ? Check(from.Describe(context.Names.SnapshotClaim), bytes, EtcdVolumeSizing.QuotaOf(spec, HasFittedQuota(context, from)))
+    public static Blocker? CheckRestore(EtcdPlanningContext context, EtcdRestore source, EtcdSpec spec, long? measuredBytes = null) =>
+        (measuredBytes ?? KeptSnapshots.Find(context, source)?.Bytes) is { } bytes
+            ? CheckSize(
+                source.Describe(context.Names.SnapshotClaim),
+                bytes,
+                EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, source))
+            )
             : null;
 
     /// <summary>
     /// Returns whether a restored cluster gets the lower automatic quota, which only the cluster's own snapshots are known to fit.
     /// </summary>
-    public static bool HasFittedQuota(EtcdPlanningContext context, EtcdRestore from) =>
+    public static bool HasFittedQuota(EtcdPlanningContext context, EtcdRestore source) =>
         context.Live.Record is { FitsQuota: true }
-        && (from.Claim ?? context.Names.SnapshotClaim) == context.Names.SnapshotClaim
-        && KeptSnapshots.Find(context, from) is not null;
+        && (source.Claim ?? context.Names.SnapshotClaim) == context.Names.SnapshotClaim
+        && KeptSnapshots.Find(context, source) is not null;
 }

@@ -12,60 +12,61 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class AdditionRules
 {
-    public static Decision<EtcdStep>? AdditionInFlight(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ContinueAddition(EtcdPlanningContext context)
     {
         if (context.Intent is not EtcdIntent.Add { Index: var index })
         {
             return null;
         }
 
-        var member = context.Member(index) ?? new MemberLive(index);
-        var joined = context.Record with { Intent = null, FailedJoins = 0, Reconnects = 0, Voters = context.Voters.Length };
+        var member = context.FindMember(index) ?? new MemberLive(index);
+        var joinedRecord = context.Record with { Intent = null, FailedJoins = 0, Reconnects = 0, Voters = context.Voters.Length };
         const string Dropped = "was dropped from the etcd member list by another client while joining";
         return member.Entry switch
         {
             null when MemberHealth.HasObjects(member) => AbortJoin(context, member, Dropped, RemovalReason.Departed),
-            null => Gated(context, new EtcdStep.AddLearner(index)),
-            { IsLearner: false } => Write(context, joined, $"{context.Name(index)} is now a voting member"),
-            var entry => Join(context, member, entry),
+            null => RunIfSafe(context, new EtcdStep.AddLearner(index)),
+            { IsLearner: false } => WriteRecord(context, joinedRecord, $"{context.GetName(index)} is now a voting member"),
+            var entry => AdvanceLearner(context, member, entry),
         };
     }
 
-    private static Decision<EtcdStep> Join(EtcdPlanningContext context, MemberLive learner, MemberEntry entry) =>
+    private static Decision<EtcdStep> AdvanceLearner(EtcdPlanningContext context, MemberLive learner, MemberEntry entry) =>
         learner switch
         {
             _ when MemberHealth.IsWiped(learner) => AbortJoin(context, learner, "lost its data while joining", RemovalReason.Wiped),
-            _ when AlarmRules.DescribeCorruptMember(context) is { } corrupt => AbortJoin(
+            _ when AlarmRules.DescribeCorruptMember(context) is { } corruptMember => AbortJoin(
                 context,
                 learner,
-                $"could replicate data from {corrupt}"
+                $"could replicate data from {corruptMember}"
             ),
             _ when MemberHealth.IsUnresponsiveBeyondGrace(learner) => AbortJoin(
                 context,
                 learner,
-                $"failed to join the cluster{MemberDiagnostics.Circumstances([learner])}"
+                $"failed to join the cluster{MemberDiagnostics.DescribeCauses([learner])}"
             ),
             { StatefulSet.Terminating: true } => AwaitRecreation(context, learner),
             { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
                 new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? [])
                 {
-                    Replaces = context.Voters.Length >= RescueRules.Target(context) ? MemberPlacement.ChooseReplaced(context)?.Index : null,
+                    Replaces =
+                        context.Voters.Length >= RescueRules.GetTargetSize(context) ? MemberPlacement.ChooseReplaced(context)?.Index : null,
                 }
             ),
             _ when IsBootUnseen(context, learner) && !MustAbortJoin(context, learner) => new Progress(
-                $"the kubelet to detect the new boot ConfigMap and start {context.Name(learner.Index)}"
+                $"the kubelet to detect the new boot ConfigMap and start {context.GetName(learner.Index)}"
             ),
             _ when MemberHealth.GetNotRunningReason(learner) is { } reason
-                    && (learner.Pod is not { IsAwaitingNode: true } || MustAbortJoin(context, learner)) => NewcomerCannotStart(
+                    && (learner.Pod is not { IsAwaitingNode: true } || MustAbortJoin(context, learner)) => HandleUnstartableLearner(
                 context,
                 learner,
                 reason
             ),
             _ when !MemberHealth.IsUp(learner) || !entry.Started => new Progress(
-                $"{context.Name(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}"
+                $"{context.GetName(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}"
             ),
-            _ when HasCaughtUp(context, learner) => Gated(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id)),
-            _ => new Progress($"{context.Name(learner.Index)} to catch up with the leader"),
+            _ when HasCaughtUp(context, learner) => RunIfSafe(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id)),
+            _ => new Progress($"{context.GetName(learner.Index)} to catch up with the leader"),
         };
 
     /// <summary>
@@ -73,41 +74,41 @@ internal static class AdditionRules
     /// within seconds.
     /// </summary>
     private static bool IsBootUnseen(EtcdPlanningContext context, MemberLive learner) =>
-        learner is { Boot: not null, Pod: { NodeNotReadyReason: null, MissingConfigMap: { } missing } }
-        && missing == context.Names.Boot(learner.Index);
+        learner is { Boot: not null, Pod: { NodeNotReadyReason: null, MissingConfigMap: { } missingName } }
+        && missingName == context.Names.GetBootName(learner.Index);
 
     /// <summary>
     /// Handles a learner that Kubernetes cannot start. A replacement would fail in the same way, so the operator normally waits. However,
     /// other members cannot be replaced while the learner exists. The operator therefore removes the learner if the manifest has changed or
     /// an urgent repair is needed.
     /// </summary>
-    private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
+    private static Decision<EtcdStep> HandleUnstartableLearner(EtcdPlanningContext context, MemberLive learner, string reason) =>
         MustAbortJoin(context, learner)
             ? AbortJoin(context, learner, $"cannot start and is blocking other changes: {reason}")
             : new Blocked(
-                MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
-                $"cannot start new member {context.Name(learner.Index)}: {reason}",
-                $"Check the events for {MemberDiagnostics.Evented(context, learner)} and fix the reported problem "
+                MemberHealth.GetNodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
+                $"cannot start new member {context.GetName(learner.Index)}: {reason}",
+                $"Check the events for {MemberDiagnostics.GetEventSource(context, learner)} and fix the reported problem "
                     + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
                     + "If you correct the manifest instead, the operator removes this member and applies the corrected manifest"
             );
 
     private static bool MustAbortJoin(EtcdPlanningContext context, MemberLive learner) =>
-        context.Voters.Any(m => MemberHealth.IsWiped(m) || MemberHealth.IsUnresponsiveForLong(m))
-        || IsMadeFromFormer(context, learner)
+        context.Voters.Any(member => MemberHealth.IsWiped(member) || MemberHealth.IsUnresponsiveForLong(member))
+        || UsesOutdatedManifest(context, learner)
         || IsSurplus(context)
-        || IsNewerWaiting(context)
+        || IsNewerManifestWaiting(context)
         || RollingRestartRules.IsDueBeforeGrowth(context)
         // The operator cannot defragment members while a learner exists.
-        || MaintenanceRules.IsRoomToBeHad(context);
+        || MaintenanceRules.CanReclaimSpace(context);
 
     /// <summary>
     /// Returns whether the learner was created from an outdated manifest. However, a learner may deliberately run the previous etcd release
     /// until the accepted release has been tested. The result is false for such a learner, because its replacement would be identical.
     /// </summary>
-    private static bool IsMadeFromFormer(EtcdPlanningContext context, MemberLive learner) =>
+    private static bool UsesOutdatedManifest(EtcdPlanningContext context, MemberLive learner) =>
         context.IsOutdated(learner)
-        && learner.StatefulSet?.DesiredHash != context.Hashes.Desired(context.Target(learner).OnCreation, learner.Index);
+        && learner.StatefulSet?.DesiredHash != context.Hashes.Desired(context.GetTarget(learner).OnCreation, learner.Index);
 
     /// <summary>Returns true if the learner is no longer needed: the cluster has enough voters, and none needs a successor.</summary>
     private static bool IsSurplus(EtcdPlanningContext context) =>
@@ -116,19 +117,19 @@ internal static class AdditionRules
             : RescueRules.IsRemovalDue(context);
 
     /// <summary>Returns true if only the ongoing member addition prevents the operator from accepting the newest manifest.</summary>
-    private static bool IsNewerWaiting(EtcdPlanningContext context) =>
+    private static bool IsNewerManifestWaiting(EtcdPlanningContext context) =>
         AcceptanceRules.AcceptDesired(context with { Live = context.Live with { Record = context.Record with { Intent = null } } })
             is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }
         && accepted == context.Desired.Source;
 
     // etcd promotes a learner only if the learner has 90% of the leader's log. A premature request is harmless, but etcd rejects it.
     private static bool HasCaughtUp(EtcdPlanningContext context, MemberLive learner) =>
-        MemberHealth.Status(learner)?.RaftIndex >= context.LeaderStatus?.RaftIndex / 10.0 * 9;
+        MemberHealth.GetStatus(learner)?.RaftIndex >= context.LeaderStatus?.RaftIndex / 10.0 * 9;
 
     private static Decision<EtcdStep> AbortJoin(
         EtcdPlanningContext context,
         MemberLive learner,
-        string why,
+        string cause,
         RemovalReason reason = RemovalReason.Lost
     )
     {
@@ -137,6 +138,6 @@ internal static class AdditionRules
             Intent = new EtcdIntent.Remove(learner.Index, learner.Entry?.Id ?? 0, reason),
             FailedJoins = Math.Min(context.Record.FailedJoins + 1, EtcdRecord.MaxFailedJoins),
         };
-        return Write(context, record, $"{context.Name(learner.Index)} will be removed because it {why}");
+        return WriteRecord(context, record, $"{context.GetName(learner.Index)} will be removed because it {cause}");
     }
 }

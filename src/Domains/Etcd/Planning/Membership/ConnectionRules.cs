@@ -15,13 +15,13 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class ConnectionRules
 {
     /// <summary>The maximum number of missing connections to list in a message.</summary>
-    private const int MaxNamed = 5;
+    private const int MaxListed = 5;
 
-    public static Decision<EtcdStep>? VotersDisconnected(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ReconnectVoters(EtcdPlanningContext context)
     {
         if (
             context.Intent is not EtcdIntent.Add
-            || !context.IntentIsUntouched
+            || !context.CanCancelIntent
             || context.Live.MissingConnections is not { Pairs: var pairs } missing
         )
         {
@@ -36,22 +36,24 @@ internal static class ConnectionRules
 
         if (!missing.RestartIsDue && context.Record.Reconnects < EtcdRecord.MaxReconnects)
         {
-            return new Progress($"the voting members to reconnect so that a new member can be added: {Named(context, pairs)}");
+            return new Progress(
+                $"the voting members to reconnect so that a new member can be added: {DescribeDisconnects(context, pairs)}"
+            );
         }
 
-        return NotRestarted(context) is { } why
+        return FindRestartObstacle(context) is { } reason
             ? new Blocked(
                 EtcdBlockers.VotersDisconnected,
-                $"cannot add a member: {Named(context, pairs)}. {why}",
-                Remediation(context, pairs)
+                $"cannot add a member: {DescribeDisconnects(context, pairs)}. {reason}",
+                GetRemediation(context, pairs)
             )
-            : Restart(context, pairs);
+            : RestartFollower(context, pairs);
     }
 
     /// <summary>
     /// Returns the reason why the operator cannot restart a voter to restore peer connections, or null if a restart is allowed.
     /// </summary>
-    private static string? NotRestarted(EtcdPlanningContext context)
+    private static string? FindRestartObstacle(EtcdPlanningContext context)
     {
         if (context.Record.Reconnects >= EtcdRecord.MaxReconnects)
         {
@@ -74,21 +76,21 @@ internal static class ConnectionRules
     }
 
     private static bool LosesDataOnRestart(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Ephemeral || RescueRules.IsUnderWay(context);
+        context.Accepted.Spec.Storage is EtcdStorage.Ephemeral || RescueRules.IsInProgress(context);
 
-    private static string Remediation(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
+    private static string GetRemediation(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
         $"Allow the members to reach each other on port {EtcdNames.PeerPort} (check network policies, routes and pod DNS names). "
         + "The operator then resumes automatically"
         + (
             LosesDataOnRestart(context)
                 ? ""
-                : $". If the network is working, delete pod {context.Names.Pod(Followers(context, pairs)[0].Index)}. "
+                : $". If the network is working, delete pod {context.Names.GetPodName(RankFollowers(context, pairs)[0].Index)}. "
                     + "The member restarts with its data and reconnects"
                     + (context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "")
         );
 
     /// <summary>Returns the followers, starting with the follower that has the most missing connections.</summary>
-    private static MemberLive[] Followers(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
+    private static MemberLive[] RankFollowers(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
         [
             .. context
                 .Voters.Where(voter => voter.Index != context.Leader?.Index)
@@ -97,18 +99,21 @@ internal static class ConnectionRules
         ];
 
     /// <summary>Restarts a follower. Each attempt picks a different follower.</summary>
-    private static Decision<EtcdStep> Restart(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs)
+    private static Decision<EtcdStep> RestartFollower(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs)
     {
-        var followers = Followers(context, pairs);
-        var next = followers[context.Record.Reconnects % followers.Length];
-        var intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)) { Pod = next.Pod?.Uid };
+        var followers = RankFollowers(context, pairs);
+        var follower = followers[context.Record.Reconnects % followers.Length];
+        var intent = new EtcdIntent.Update(follower.Index, MemberHealth.GetVersion(follower)) { Pod = follower.Pod?.Uid };
         var record = context.Record with { Intent = intent, Reconnects = context.Record.Reconnects + 1 };
-        var why = $"{context.Name(next.Index)} will be restarted to restore peer connections: {Named(context, pairs)}";
-        var announcement = new EtcdStep.WriteRecord(record, why) { Purpose = RecordPurpose.PlannedDisruption };
-        return Gated(context, RollingRestartRules.Update(context, next), announcement);
+        var reason =
+            $"{context.GetName(follower.Index)} will be restarted to restore peer connections: {DescribeDisconnects(context, pairs)}";
+        var announcement = new EtcdStep.WriteRecord(record, reason) { Purpose = RecordPurpose.PlannedDisruption };
+        return RunIfSafe(context, RollingRestartRules.CreateUpdateStep(context, follower), announcement);
     }
 
-    private static string Named(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
-        string.Join(", ", pairs.Take(MaxNamed).Select(pair => $"{context.Name(pair.Index)} has no connection to {context.Name(pair.To)}"))
-        + (pairs.Count > MaxNamed ? $" (and {pairs.Count - MaxNamed} more)" : "");
+    private static string DescribeDisconnects(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
+        string.Join(
+            ", ",
+            pairs.Take(MaxListed).Select(pair => $"{context.GetName(pair.Index)} has no connection to {context.GetName(pair.To)}")
+        ) + (pairs.Count > MaxListed ? $" (and {pairs.Count - MaxListed} more)" : "");
 }

@@ -18,64 +18,74 @@ internal static class DepartureRules
     /// rules that rely on that list. An unconfirmed list could come from a diverged copy of the cluster, so the operator must not add,
     /// restart or remove members based on it.
     /// </summary>
-    public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? CheckDepartures(EtcdPlanningContext context) =>
         context
-            .Live.Members.Where(m => IsUnlisted(context, m))
-            .Select(m => Unconfirmed(context, m))
-            .FirstOrDefault(answer => answer is not null);
+            .Live.Members.Where(member => IsUnlisted(context, member))
+            .Select(member => CheckDeparture(context, member))
+            .FirstOrDefault(decision => decision is not null);
 
     private static bool IsUnlisted(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.IsUnlisted(member) && !context.IsDiscarded(member);
 
-    public static Decision<EtcdStep>? DepartedMember(EtcdPlanningContext context) =>
-        context.Intent is null && context.Live.Members.FirstOrDefault(m => IsUnlisted(context, m)) is { } departed
+    public static Decision<EtcdStep>? CleanUpDepartedMember(EtcdPlanningContext context) =>
+        context.Intent is null && context.Live.Members.FirstOrDefault(member => IsUnlisted(context, member)) is { } departed
             ? WriteIntent(
                 context,
                 new EtcdIntent.Remove(departed.Index, 0, RemovalReason.Departed),
-                $"{context.Name(departed.Index)} is no longer in the etcd member list, so its remaining resources will be deleted"
+                $"{context.GetName(departed.Index)} is no longer in the etcd member list, so its remaining resources will be deleted"
             )
             : null;
 
     /// <returns>A decision to wait, to block or to discard diverged data. Null if the member's removal is confirmed.</returns>
-    private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone)
+    private static Decision<EtcdStep>? CheckDeparture(EtcdPlanningContext context, MemberLive departed)
     {
         // If the StatefulSet, pod and volume are already deleted, there is no data left to protect.
-        if (gone is { Claim: null, Pod: null, StatefulSet: null })
+        if (departed is { Claim: null, Pod: null, StatefulSet: null })
         {
             return null;
         }
 
         // A member that the operator is removing does not count toward the quorum, or a cluster could never shrink from two members to one.
-        var announced =
-            context.IsLeaving(gone) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
-        var (all, witnesses) = CountWitnesses(context, except: announced ? gone.Index : null);
-        var quorum = Quorum.Majority(all);
-        var isApproved = context.IsApproved(DigestOf(context, gone)) && !IsBehind(context);
-        if (isApproved || (witnesses >= quorum && (announced || MemberHealth.IsUnresponsive(gone))))
+        var isAnnounced =
+            context.IsLeaving(departed) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
+        var (knownCount, confirmations) = CountConfirmations(context, excludedIndex: isAnnounced ? departed.Index : null);
+        var quorum = Quorum.GetMajority(knownCount);
+        var isApproved = context.IsApproved(ComputeDigest(context, departed)) && !IsBehind(context);
+        if (isApproved || (confirmations >= quorum && (isAnnounced || MemberHealth.IsUnresponsive(departed))))
         {
             return null;
         }
 
-        var name = context.Name(gone.Index);
-        var silent = HistoryChoice.CreateUnresponsiveSide(context.Live);
-        if (!context.Live.Settled || context.Voters.Any(m => !context.IsDiscarded(m) && MemberHealth.StateOf(m) == MemberState.Starting))
+        var name = context.GetName(departed.Index);
+        var unresponsiveSide = HistoryChoice.CreateUnresponsiveSide(context.Live);
+        if (
+            !context.Live.Settled
+            || context.Voters.Any(member => !context.IsDiscarded(member) && MemberHealth.GetState(member) == MemberState.Starting)
+        )
         {
             return new Progress($"a quorum of the known members to confirm the removal of {name}");
         }
 
-        if (HistoryRules.IsChosen(context, silent))
+        if (HistoryRules.IsChosen(context, unresponsiveSide))
         {
-            return HistoryRules.Discard(context, silent);
+            return HistoryRules.RecordChoice(context, unresponsiveSide);
         }
 
         return new Blocked(
             EtcdBlockers.DepartureUnconfirmed,
-            $"{name} is no longer in the etcd member list, but only {witnesses} of {all} known members confirmed the removal "
+            $"{name} is no longer in the etcd member list, but only {confirmations} of {knownCount} known members confirmed the removal "
                 + $"({quorum} required). The other members may have a different Raft history that still includes {name}, "
                 + "so the operator does not delete that member's resources"
-                + Behind(context),
+                + DescribeLag(context),
             "Recover the other members. "
-                + Remedy.Join(". ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())
+                + Remedy.Join(
+                    ". ",
+                    new[]
+                    {
+                        SuggestApprovingRemoval(context, departed),
+                        SuggestKeepingOtherSide(context, unresponsiveSide),
+                    }.OfType<Remedy>()
+                )
         );
     }
 
@@ -83,17 +93,19 @@ internal static class DepartureRules
     /// Counts the known members and the members that confirm the etcd member list. An original member of an imported cluster counts as
     /// known even if it is missing from that list, unless the operator removed the member.
     /// </summary>
-    public static (int Known, int Confirming) CountWitnesses(EtcdPlanningContext context, int? except = null)
+    public static (int Known, int Confirming) CountConfirmations(EtcdPlanningContext context, int? excludedIndex = null)
     {
-        var own = context.Live.Members.Where(m => m.Index != except && !context.IsDiscarded(m)).ToArray();
-        var confirming = own.Count(m => MemberHealth.IsHealthyVoter(m) && context.Live.OtherLists.All(other => other.Index != m.Index));
+        var members = context.Live.Members.Where(member => member.Index != excludedIndex && !context.IsDiscarded(member)).ToArray();
+        var confirmations = members.Count(member =>
+            MemberHealth.IsHealthyVoter(member) && context.Live.OtherLists.All(other => other.Index != member.Index)
+        );
         if (context.Record.Import is not { } import)
         {
-            return (own.Length, confirming);
+            return (members.Length, confirmations);
         }
 
-        var foreign = import.Members.Count(m => m.Id != import.Leaving || ForeignMemberRules.IsListed(context, m));
-        return (own.Length + foreign, confirming + context.ForeignVoters.Count(m => m.IsHealthy));
+        var foreignCount = import.Members.Count(member => member.Id != import.Leaving || ForeignMemberRules.IsListed(context, member));
+        return (members.Length + foreignCount, confirmations + context.ForeignVoters.Count(member => member.IsHealthy));
     }
 
     /// <summary>
@@ -101,46 +113,46 @@ internal static class DepartureRules
     /// wrong, and any member that the list omits still belongs to the cluster.
     /// </summary>
     private static bool IsBehind(EtcdPlanningContext context) =>
-        context.Record.Reached is { } reached && Furthest(context) is { } furthest && furthest.IsBehind(reached);
+        context.Record.LastLogPosition is { } recorded && GetHighestPosition(context) is { } highest && highest.IsBehind(recorded);
 
-    private static LogPosition? Furthest(EtcdPlanningContext context) =>
+    private static LogPosition? GetHighestPosition(EtcdPlanningContext context) =>
         context
-            .Voters.Select(MemberHealth.Status)
+            .Voters.Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
             .Where(status => status.LinearizableRead)
             .Select(LogPosition.FromStatus)
             .MaxBy(position => position.Index);
 
-    private static string Behind(EtcdPlanningContext context) =>
+    private static string DescribeLag(EtcdPlanningContext context) =>
         IsBehind(context)
-            ? $". The responding members are at Raft index {Furthest(context)!.Index}, but the operator previously recorded index "
-                + $"{context.Record.Reached!.Index}, so their data is outdated or has diverged"
+            ? $". The responding members are at Raft index {GetHighestPosition(context)!.Index}, but the operator previously recorded index "
+                + $"{context.Record.LastLogPosition!.Index}, so their data is outdated or has diverged"
             : "";
 
-    private static Remedy? RemovedOnPurpose(EtcdPlanningContext context, MemberLive gone)
+    private static Remedy? SuggestApprovingRemoval(EtcdPlanningContext context, MemberLive departed)
     {
         if (IsBehind(context))
         {
             return null;
         }
 
-        var name = context.Name(gone.Index);
-        return $"If {name} was removed intentionally, {AddApproval(context, DigestOf(context, gone), name)}. "
+        var name = context.GetName(departed.Index);
+        return $"If {name} was removed intentionally, {DescribeApproval(context, ComputeDigest(context, departed), name)}. "
             + $"This approves deleting the member's remaining resources, including its volume";
     }
 
-    private static Remedy? ForcedToBeAlone(EtcdPlanningContext context, HistoryChoice.Side silent)
+    private static Remedy? SuggestKeepingOtherSide(EtcdPlanningContext context, HistoryChoice.Side unresponsiveSide)
     {
-        if (silent.Others.Members.Count == 0)
+        if (unresponsiveSide.Others.Members.Count == 0)
         {
             return null;
         }
 
         return $"If the responding members were started with --force-new-cluster or from outdated volumes, add the annotation "
-            + $"{HistoryRules.Annotation(context, silent)} to the manifest in {context.Desired.Source.Path}. This keeps the history of "
-            + $"{context.NamesOf(silent.Followers)}{HistoryRules.Loss(context, silent)}";
+            + $"{HistoryRules.CreateApproval(context, unresponsiveSide)} to the manifest in {context.Desired.Source.Path}. This keeps the history of "
+            + $"{context.JoinNames(unresponsiveSide.Followers)}{HistoryRules.DescribeLoss(context, unresponsiveSide)}";
     }
 
-    private static string DigestOf(EtcdPlanningContext context, MemberLive gone) =>
-        context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone);
+    private static string ComputeDigest(EtcdPlanningContext context, MemberLive departed) =>
+        context.Digests.HashUnlistedMemberDeletion(context.Record.Incarnation, departed);
 }

@@ -13,29 +13,29 @@ internal static class MemberDiagnostics
     /// Returns a message suffix that explains why the members failed. The suffix contains the reasons from Kubernetes and the fatal log
     /// line from etcd. Returns an empty string if no reason is known.
     /// </summary>
-    public static string Circumstances(IReadOnlyList<MemberLive> members) =>
-        InParentheses([
+    public static string DescribeCauses(IReadOnlyList<MemberLive> members) =>
+        JoinInParentheses([
             .. members.Select(MemberHealth.GetNotRunningReason).OfType<string>().Distinct().Take(3),
-            .. LastLogMessage(members),
+            .. GetLastLogMessage(members),
         ]);
 
     /// <summary>
     /// Returns a message suffix that explains why a member currently cannot start, or an empty string if no reason is known.
     /// </summary>
-    public static string FormatStartProblemSuffix(MemberLive member) => DescribeStartProblem(member) is { } trouble ? $": {trouble}" : "";
+    public static string FormatStartProblemSuffix(MemberLive member) => DescribeStartProblem(member) is { } problem ? $": {problem}" : "";
 
     /// <summary>Explains why a member currently cannot start. Returns null if no reason is known.</summary>
     public static string? DescribeStartProblem(MemberLive member) =>
-        MemberHealth.IsUnresponsive(member) && FindStartProblem(member) is { } trouble
-            ? $"{trouble}{FormatLastLogMessage([member])}"
+        MemberHealth.IsUnresponsive(member) && FindStartProblem(member) is { } problem
+            ? $"{problem}{FormatLastLogMessage([member])}"
             : null;
 
     private static string? FindStartProblem(MemberLive member) =>
         member.Pod switch
         {
             { NodeNotReadyReason: { } reason } => reason,
-            { Fault: not null, WaitingReason: { } reason } => reason,
-            { Fault: { } fault } => fault,
+            { Problem: not null, WaitingReason: { } reason } => reason,
+            { Problem: { } error } => error,
             null => member.StatefulSet?.PodRefusal,
             _ => null,
         };
@@ -50,26 +50,30 @@ internal static class MemberDiagnostics
             { Node: null } => "Adjust nodeSelector, affinity, tolerations, resources or storageClassName so that the pod can be scheduled",
             { IsImageUnavailable: true } =>
                 "Set spec.version and spec.image.repository to an existing image. If the registry requires a login, set imagePullSecrets",
-            { Fault: not null, WasOomKilled: true } => "Raise spec.resources.limits.memory, because etcd was OOMKilled",
-            { Fault: not null, TerminationMessage: { } last } when IsNewerDataError(last) =>
+            { Problem: not null, WasOomKilled: true } => "Raise spec.resources.limits.memory, because etcd was OOMKilled",
+            { Problem: not null, TerminationMessage: { } log } when IsNewerDataError(log) =>
                 "Set spec.version to the etcd version that wrote the data, or to a later version",
-            { Fault: not null, WaitingReason: null } => "Use only options that this etcd release supports",
+            { Problem: not null, WaitingReason: null } => "Use only options that this etcd release supports",
             _ => "Check the pod's events and logs",
         };
 
     /// <summary>Returns the kind and name of the object whose events explain why a member does not run.</summary>
-    public static string Evented(EtcdPlanningContext context, MemberLive member) =>
-        member.Pod is null ? $"StatefulSet {context.Name(member.Index)}" : $"pod {context.Names.Pod(member.Index)}";
+    public static string GetEventSource(EtcdPlanningContext context, MemberLive member) =>
+        member.Pod is null ? $"StatefulSet {context.GetName(member.Index)}" : $"pod {context.Names.GetPodName(member.Index)}";
 
-    public static string FormatLastLogMessage(IEnumerable<MemberLive> members) => InParentheses([.. LastLogMessage(members)]);
+    public static string FormatLastLogMessage(IEnumerable<MemberLive> members) => JoinInParentheses([.. GetLastLogMessage(members)]);
 
     /// <summary>A process that the kernel killed logs no reason, so its last log line would be misleading.</summary>
-    private static IEnumerable<string> LastLogMessage(IEnumerable<MemberLive> members) =>
-        members.Any(m => m.Pod is { Fault: not null, WasOomKilled: true })
+    private static IEnumerable<string> GetLastLogMessage(IEnumerable<MemberLive> members) =>
+        members.Any(member => member.Pod is { Problem: not null, WasOomKilled: true })
             ? [OomKilled]
-            : members.Select(m => FatalLine(m.Pod?.TerminationMessage)).OfType<string>().Take(1).Select(line => $"etcd logged: {line}");
+            : members
+                .Select(member => FindFatalLine(member.Pod?.TerminationMessage))
+                .OfType<string>()
+                .Take(1)
+                .Select(line => $"etcd logged: {line}");
 
-    private static string InParentheses(string[] details) => details.Length == 0 ? "" : $" ({string.Join("; ", details)})";
+    private static string JoinInParentheses(string[] details) => details.Length == 0 ? "" : $" ({string.Join("; ", details)})";
 
     /// <summary>
     /// Returns whether etcd exited because its data is from a newer minor release. Matches the messages of etcd 3.6 and of earlier
@@ -83,20 +87,20 @@ internal static class MemberDiagnostics
     /// Returns the log line that explains why etcd exited, usually a fatal or panic line. The line is truncated, because container output
     /// has no length limit.
     /// </summary>
-    public static string? FatalLine(string? log)
+    public static string? FindFatalLine(string? log)
     {
-        const int Longest = 400;
+        const int MaxLength = 400;
         var lines = (log ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
         // For an unknown flag, etcd prints the error first and then the usage text.
         var line =
             (lines.Contains("Usage:") ? lines[0] : null)
-            ?? lines.FirstOrDefault(l => l.StartsWith("panic: ", StringComparison.Ordinal))
-            ?? lines.LastOrDefault(l => IsFatal(l) || l.Contains("panic", StringComparison.Ordinal))
+            ?? lines.FirstOrDefault(candidate => candidate.StartsWith("panic: ", StringComparison.Ordinal))
+            ?? lines.LastOrDefault(candidate => IsFatal(candidate) || candidate.Contains("panic", StringComparison.Ordinal))
             ?? lines.LastOrDefault();
 
         line = line is null ? null : ExtractMessage(line);
-        return line is { Length: > Longest } ? line[..Longest] + "…" : line;
+        return line is { Length: > MaxLength } ? line[..MaxLength] + "…" : line;
     }
 
     /// <summary>Returns whether the etcd log line is fatal. Supports both the JSON and console log formats.</summary>
@@ -111,15 +115,15 @@ internal static class MemberDiagnostics
     {
         if (line.Split('\t') is [_, _, _, var message, .. var fields])
         {
-            return fields is [var json] && Read(json)?["error"] is { } error ? $"{message}: {error}" : message;
+            return fields is [var json] && TryParseJson(json)?["error"] is { } error ? $"{message}: {error}" : message;
         }
 
-        return Read(line) is { } said && said["msg"] is { } words
-            ? string.Join(": ", ((JsonNode?[])[words, said["error"]]).OfType<JsonNode>().Select(part => part.ToString()))
+        return TryParseJson(line) is { } entry && entry["msg"] is { } text
+            ? string.Join(": ", ((JsonNode?[])[text, entry["error"]]).OfType<JsonNode>().Select(part => part.ToString()))
             : line;
     }
 
-    private static JsonObject? Read(string json)
+    private static JsonObject? TryParseJson(string json)
     {
         try
         {

@@ -29,12 +29,12 @@ internal static class MemberPlacement
     /// <summary>Returns a node or zone whose failure would end the quorum, or null if none is known.</summary>
     public static (string Kind, string Name, MemberLive[] Members)? FindCrowded(ImmutableArray<MemberLive> voters)
     {
-        return Find("node", member => member.Location.Node) ?? Find("zone", member => member.Location.Zone);
+        return FindCrowdedBy("node", member => member.Location.Node) ?? FindCrowdedBy("zone", member => member.Location.Zone);
 
-        (string, string, MemberLive[])? Find(string kind, Func<MemberLive, string?> locate) =>
+        (string, string, MemberLive[])? FindCrowdedBy(string kind, Func<MemberLive, string?> locate) =>
             voters
                 .GroupBy(locate)
-                .FirstOrDefault(group => group.Key is not null && voters.Length - group.Count() < Quorum.Majority(voters.Length))
+                .FirstOrDefault(group => group.Key is not null && voters.Length - group.Count() < Quorum.GetMajority(voters.Length))
                 is { } crowded
                 ? (kind, crowded.Key!, [.. crowded])
                 : null;

@@ -9,21 +9,23 @@ internal static class QuorumFigures
 {
     public static ImmutableArray<PlanFigure> Compare(EtcdLive before, EtcdLive after)
     {
-        var was = Count(before);
-        var becomes = Count(after);
+        var oldCounts = CountVoters(before);
+        var newCounts = CountVoters(after);
         return
         [
-            new("voters", was.Voters, becomes.Voters),
-            new("healthy", was.Healthy, becomes.Healthy),
-            new("quorum", was.Quorum, becomes.Quorum),
-            new("tolerates", was.Tolerates, becomes.Tolerates),
+            new("voters", oldCounts.Voters, newCounts.Voters),
+            new("healthy", oldCounts.Healthy, newCounts.Healthy),
+            new("quorum", oldCounts.Quorum, newCounts.Quorum),
+            new("tolerates", oldCounts.Tolerates, newCounts.Tolerates),
         ];
     }
 
-    private static (int Voters, int Healthy, int Quorum, int Tolerates) Count(EtcdLive live)
+    private static (int Voters, int Healthy, int Quorum, int Tolerates) CountVoters(EtcdLive live)
     {
         var voters = live.Voters.Count() + live.ForeignVoters.Length;
-        var healthy = live.Members.Count(MemberHealth.IsHealthyVoter) + live.ForeignVoters.Count(m => m.IsHealthy);
-        return voters == 0 ? default : (voters, healthy, Quorum.Majority(voters), Math.Max(0, Quorum.Tolerates(voters, healthy)));
+        var healthy = live.Members.Count(MemberHealth.IsHealthyVoter) + live.ForeignVoters.Count(member => member.IsHealthy);
+        return voters == 0
+            ? default
+            : (voters, healthy, Quorum.GetMajority(voters), Math.Max(0, Quorum.GetFaultTolerance(voters, healthy)));
     }
 }

@@ -12,57 +12,73 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class RemovalRules
 {
-    public static Decision<EtcdStep>? RemovalInFlight(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ContinueRemoval(EtcdPlanningContext context)
     {
-        if (context.Intent is not EtcdIntent.Remove remove)
+        if (context.Intent is not EtcdIntent.Remove removal)
         {
             return null;
         }
 
-        var member = context.Member(remove.Index) ?? new MemberLive(remove.Index);
+        var member = context.FindMember(removal.Index) ?? new MemberLive(removal.Index);
         if (member.Entry is { } entry)
         {
-            return entry.Id == remove.MemberId
-                ? Leave(context, member, remove)
+            return entry.Id == removal.MemberId
+                ? RemoveFromEtcd(context, member, removal)
                 : new Blocked(
                     EtcdBlockers.MemberAddedByHand,
-                    $"{context.Name(remove.Index)} was manually added back with a new member ID while the operator was removing it",
+                    $"{context.GetName(removal.Index)} was manually added back with a new member ID while the operator was removing it",
                     $"Remove the member with etcdctl member remove {entry.Id:x}"
                 );
         }
 
         var withClaim = !RetentionRules.IsRetained(context, member);
-        var voters = remove.Reason switch
+        var voters = removal.Reason switch
         {
             RemovalReason.Shrink => context.Voters.Length,
-            RemovalReason.Endangered => RescueRules.Target(context),
+            RemovalReason.Endangered => RescueRules.GetTargetSize(context),
             _ => context.Record.Voters,
         };
         return ObjectRules.DeleteObjects(context, member, withClaim, "belongs to a member that was removed from etcd")
-            ?? Write(context, context.Record with { Intent = null, Voters = voters }, $"{context.Name(member.Index)} has been removed");
+            ?? WriteRecord(
+                context,
+                context.Record with
+                {
+                    Intent = null,
+                    Voters = voters,
+                },
+                $"{context.GetName(member.Index)} has been removed"
+            );
     }
 
-    private static Decision<EtcdStep> Leave(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove remove)
+    private static Decision<EtcdStep> RemoveFromEtcd(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
-        var reprieve = remove.Reason switch
+        var cancellation = removal.Reason switch
         {
             RemovalReason.Lost or RemovalReason.Wiped when member.Entry is { IsLearner: false } => RecheckVoter(context, member),
             RemovalReason.Lost when !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null =>
                 WriteIntent(
                     context,
                     new EtcdIntent.Add(member.Index),
-                    $"{context.Name(member.Index)} is now responding, so it will continue joining the cluster"
+                    $"{context.GetName(member.Index)} is now responding, so it will continue joining the cluster"
                 ),
-            RemovalReason.Discarded when !context.IsDiscarded(member) => Keep(context, member, "the approval to discard it was withdrawn"),
-            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => Keep(context, member, "its corruption alarm was disarmed"),
+            RemovalReason.Discarded when !context.IsDiscarded(member) => CancelRemoval(
+                context,
+                member,
+                "the approval to discard it was withdrawn"
+            ),
+            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => CancelRemoval(
+                context,
+                member,
+                "its corruption alarm was disarmed"
+            ),
 
-            RemovalReason.Endangered when !VolumeHealth.IsEndangered(member) || !RescueRules.IsRemovalDue(context) => Keep(
+            RemovalReason.Endangered when !VolumeHealth.IsEndangered(member) || !RescueRules.IsRemovalDue(context) => CancelRemoval(
                 context,
                 member,
                 "its volume or the membership has changed"
             ),
             // A user may have removed another member in the meantime. This removal would then make the cluster too small.
-            RemovalReason.Shrink when context.Voters.Length <= context.Size => Keep(
+            RemovalReason.Shrink when context.Voters.Length <= context.Size => CancelRemoval(
                 context,
                 member,
                 $"the cluster would otherwise be smaller than spec.size ({context.Size})"
@@ -71,31 +87,34 @@ internal static class RemovalRules
         };
 
         // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
-        return reprieve
-            ?? Gated(context, new EtcdStep.RemoveMember(member.Index, remove.MemberId), PrepareRemoval(context, member, remove));
+        return cancellation
+            ?? RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, removal.MemberId), PrepareRemoval(context, member, removal));
     }
 
     /// <summary>Takes the member out of the client Service and transfers leadership. Returns null once both are done.</summary>
-    private static EtcdStep? PrepareRemoval(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove remove)
+    private static EtcdStep? PrepareRemoval(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
         if (member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true })
         {
             return new EtcdStep.RemoveFromClientService(member.Index);
         }
 
-        var leads = context.Leader?.Index == member.Index;
-        if (leads && context.ChooseNextLeader(context.Voters.Where(m => m.Index != member.Index)) is { Entry: { } to } successor)
+        var isLeader = context.Leader?.Index == member.Index;
+        if (
+            isLeader
+            && context.ChooseNextLeader(context.Voters.Where(voter => voter.Index != member.Index)) is { Entry: { } entry } successor
+        )
         {
-            return new EtcdStep.MoveLeader(member.Index, remove.MemberId, successor.Index, to.Id);
+            return new EtcdStep.MoveLeader(member.Index, removal.MemberId, successor.Index, entry.Id);
         }
 
-        return leads && context.ForeignVoters.FirstOrDefault(m => m.IsHealthy) is { } heir
-            ? new EtcdStep.HandBackLeadership(member.Index, remove.MemberId, heir.Member)
+        return isLeader && context.ForeignVoters.FirstOrDefault(voter => voter.IsHealthy) is { } nextLeader
+            ? new EtcdStep.HandBackLeadership(member.Index, removal.MemberId, nextLeader.Member)
             : null;
     }
 
     private static bool IsAlarmDisarmed(EtcdPlanningContext context, MemberLive member) =>
-        MemberHealth.Status(member) is not null && !AlarmRules.IsCorrupt(member) && !AlarmRules.IsUnknownMemberCorrupt(context);
+        MemberHealth.GetStatus(member) is not null && !AlarmRules.IsCorrupt(member) && !AlarmRules.IsUnknownMemberCorrupt(context);
 
     /// <summary>
     /// Checks again whether a voter still has to be replaced. The voter may have recovered. Also, after an operator restart, the voter must
@@ -103,25 +122,25 @@ internal static class RemovalRules
     /// </summary>
     private static Decision<EtcdStep>? RecheckVoter(EtcdPlanningContext context, MemberLive member)
     {
-        return MemberHealth.StateOf(member) switch
+        return MemberHealth.GetState(member) switch
         {
-            MemberState.Responding => Spare("it is responding again"),
+            MemberState.Responding => KeepVoter("it is responding again"),
             _ when MemberHealth.IsWiped(member) => null,
-            _ when MemberHealth.IsOutOfReach(member) => Spare("its pod is ready again, although the operator cannot reach it"),
+            _ when MemberHealth.IsReadyButUnreachable(member) => KeepVoter("its pod is ready again, although the operator cannot reach it"),
             _ when UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
-            _ when MemberHealth.IsUnrunnable(member) => Spare(
+            _ when MemberHealth.IsUnrunnable(member) => KeepVoter(
                 $"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"
             ),
             _ when MemberHealth.IsUnresponsiveBeyondGrace(member) => null,
-            _ => new Progress($"{context.Name(member.Index)} to respond or for the grace period to expire"),
+            _ => new Progress($"{context.GetName(member.Index)} to respond or for the grace period to expire"),
         };
 
-        Decision<EtcdStep> Spare(string why) => Keep(context, member, why);
+        Decision<EtcdStep> KeepVoter(string reason) => CancelRemoval(context, member, reason);
     }
 
-    private static Decision<EtcdStep> Keep(EtcdPlanningContext context, MemberLive member, string why)
+    private static Decision<EtcdStep> CancelRemoval(EtcdPlanningContext context, MemberLive member, string reason)
     {
-        var record = RetentionRules.NoLonger(context.Record, member.Index) with { Intent = null };
-        return Write(context, record, $"keeping {context.Name(member.Index)} because {why}");
+        var record = RetentionRules.WithoutRetainedVolume(context.Record, member.Index) with { Intent = null };
+        return WriteRecord(context, record, $"keeping {context.GetName(member.Index)} because {reason}");
     }
 }

@@ -12,18 +12,18 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class RepairRules
 {
-    public static Decision<EtcdStep>? LearnerWithoutIntent(EtcdPlanningContext context) =>
-        context.IntentIsUntouched && context.Learners.FirstOrDefault(m => context.Intent?.Index != m.Index) is { } learner
+    public static Decision<EtcdStep>? AdoptLearner(EtcdPlanningContext context) =>
+        context.CanCancelIntent && context.Learners.FirstOrDefault(member => context.Intent?.Index != member.Index) is { } learner
             ? WriteIntent(
                 context,
                 new EtcdIntent.Add(learner.Index),
-                $"etcd lists {context.Name(learner.Index)} as a learner, so the operator will finish adding this member"
+                $"etcd lists {context.GetName(learner.Index)} as a learner, so the operator will finish adding this member"
             )
             : null;
 
     public static Decision<EtcdStep>? ReplaceWiped(EtcdPlanningContext context) =>
         context.Voters.FirstOrDefault(MemberHealth.IsWiped) is { } wiped
-            ? Replace(context, wiped, RemovalReason.Wiped, "has lost its data")
+            ? ReplaceMember(context, wiped, RemovalReason.Wiped, "has lost its data")
             : null;
 
     // The operator replaces an unresponsive member automatically only if all other members respond. Several unresponsive members suggest a
@@ -34,32 +34,32 @@ internal static class RepairRules
     {
         if (context.UnrunnableVoters is [_, ..] unrunnable)
         {
-            if (unrunnable.FirstOrDefault(m => UnrunnableMemberRules.IsReplacementApproved(context, m)) is not { } approved)
+            if (unrunnable.FirstOrDefault(member => UnrunnableMemberRules.IsReplacementApproved(context, member)) is not { } approved)
             {
                 return null;
             }
 
-            var fate = UnrunnableMemberRules.LacksNode(approved) ? "has permanently lost its node" : "is permanently unable to start";
-            return Replace(context, approved, RemovalReason.Lost, $"{fate} (confirmed by an approval)");
+            var cause = UnrunnableMemberRules.LacksNode(approved) ? "has permanently lost its node" : "is permanently unable to start";
+            return ReplaceMember(context, approved, RemovalReason.Lost, $"{cause} (confirmed by an approval)");
         }
 
         return
-            context.UnhealthyVoters is [var lost]
-            && context.ForeignVoters.All(m => m.IsHealthy)
-            && MemberHealth.IsDown(lost)
-            && MemberHealth.IsUnresponsiveBeyondGrace(lost)
-            && !(context.Intent is EtcdIntent.Update { Index: var restarted } && restarted == lost.Index)
-            ? Replace(
+            context.UnhealthyVoters is [var lostVoter]
+            && context.ForeignVoters.All(member => member.IsHealthy)
+            && MemberHealth.IsDown(lostVoter)
+            && MemberHealth.IsUnresponsiveBeyondGrace(lostVoter)
+            && !(context.Intent is EtcdIntent.Update { Index: var restarted } && restarted == lostVoter.Index)
+            ? ReplaceMember(
                 context,
-                lost,
+                lostVoter,
                 RemovalReason.Lost,
-                $"did not respond within the grace period{MemberDiagnostics.Circumstances([lost])}"
+                $"did not respond within the grace period{MemberDiagnostics.DescribeCauses([lostVoter])}"
             )
             : null;
     }
 
     /// <summary>Starts a replacement. For a member that Kubernetes cannot run, the caller must have checked the approval.</summary>
-    public static Decision<EtcdStep>? Replace(EtcdPlanningContext context, MemberLive broken, RemovalReason reason, string because)
+    public static Decision<EtcdStep>? ReplaceMember(EtcdPlanningContext context, MemberLive member, RemovalReason reason, string cause)
     {
         // Finish one removal before starting the next. The cluster record holds only one removal. If each new removal overwrote the
         // previous one, no removal would complete.
@@ -68,21 +68,21 @@ internal static class RepairRules
             {
                 Reason: not (RemovalReason.Shrink or RemovalReason.Endangered or RemovalReason.Departed)
             };
-        if (isReplacing || context.IsLeaving(broken) || !context.IntentIsUntouched || broken.Entry is not { } entry)
+        if (isReplacing || context.IsLeaving(member) || !context.CanCancelIntent || member.Entry is not { } entry)
         {
             return null;
         }
 
-        var intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason)
+        var intent = new EtcdIntent.Remove(member.Index, entry.Id, reason)
         {
-            GivenUp = reason == RemovalReason.Lost && MemberHealth.IsUnrunnable(broken),
+            GivenUp = reason == RemovalReason.Lost && MemberHealth.IsUnrunnable(member),
         };
-        var record = RetentionRules.Retaining(context.Record, broken) with { Intent = intent };
-        var announcement = new EtcdStep.WriteRecord(record, $"{context.Name(broken.Index)} {because} and will be replaced");
-        return Gated(context, new EtcdStep.RemoveMember(broken.Index, entry.Id), announcement);
+        var record = RetentionRules.WithRetainedVolume(context.Record, member) with { Intent = intent };
+        var announcement = new EtcdStep.WriteRecord(record, $"{context.GetName(member.Index)} {cause} and will be replaced");
+        return RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, entry.Id), announcement);
     }
 
-    public static Decision<EtcdStep>? VotersAnswer(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? AwaitHealthyVoters(EtcdPlanningContext context)
     {
         var unhealthy = context.UnhealthyVoters;
         if (unhealthy.Length == 0)
@@ -90,31 +90,31 @@ internal static class RepairRules
             return null;
         }
 
-        if (UnrunnableMemberRules.FindBlocker(context) is { } unrunnable)
+        if (UnrunnableMemberRules.FindBlocker(context) is { } blocker)
         {
-            return unrunnable;
+            return blocker;
         }
 
         if (unhealthy.Length > 1 && unhealthy.Any(MemberHealth.IsUnresponsiveForLong))
         {
             return new Blocked(
-                EtcdBlockers.SeveralMembersSilent,
-                $"{context.NamesOf(unhealthy)} are unresponsive at the same time, which suggests a node or network outage",
+                EtcdBlockers.SeveralMembersUnresponsive,
+                $"{context.JoinNames(unhealthy)} are unresponsive at the same time, which suggests a node or network outage",
                 "Recover the members. The operator replaces a member only while all other members respond"
             );
         }
 
-        return MemberHealth.StateOf(unhealthy[0]) == MemberState.Unreachable
-            ? OutOfReach(context, unhealthy)
-            : new Progress($"{context.NamesOf(unhealthy)} to respond again");
+        return MemberHealth.GetState(unhealthy[0]) == MemberState.Unreachable
+            ? BlockUnreachable(context, unhealthy)
+            : new Progress($"{context.JoinNames(unhealthy)} to respond again");
     }
 
-    public static Decision<EtcdStep>.Blocked OutOfReach(EtcdPlanningContext context, MemberLive[] members) =>
+    public static Decision<EtcdStep>.Blocked BlockUnreachable(EtcdPlanningContext context, MemberLive[] members) =>
         new(
             EtcdBlockers.MemberOutOfReach,
-            $"cannot reach {context.NamesOf(members)}, although the kubelet reports the {(members.Length == 1 ? "pod" : "pods")} as ready. "
+            $"cannot reach {context.JoinNames(members)}, although the kubelet reports the {(members.Length == 1 ? "pod" : "pods")} as ready. "
                 + "This indicates a network problem, so the operator does not replace any member",
-            $"Allow the operator to reach port 2379 on {string.Join(", ", members.Select(m => $"pod {context.Names.Pod(m.Index)}"))} "
+            $"Allow the operator to reach port 2379 on {string.Join(", ", members.Select(member => $"pod {context.Names.GetPodName(member.Index)}"))} "
                 + "(check network policies and routes). If a member has actually failed, delete its pod"
         );
 }

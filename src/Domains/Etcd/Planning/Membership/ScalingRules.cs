@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Scales the cluster to the accepted size, one member at a time.</summary>
 internal static class ScalingRules
 {
-    public static Decision<EtcdStep>? Grow(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ScaleUp(EtcdPlanningContext context)
     {
         if (context.Voters.Length >= context.Size)
         {
@@ -19,12 +19,12 @@ internal static class ScalingRules
 
         if (!BringsPendingChange(context))
         {
-            return Add(context, Addition.Growth);
+            return AddMember(context, Addition.Growth);
         }
 
         // Members with ephemeral storage are updated by replacing them, so the first updated member begins the rollout.
-        var planned = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? Addition.Exchange : Addition.UpdatedReplacement;
-        return Add(context, context.DefersRollout ? Addition.Repair : planned);
+        var addition = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? Addition.Exchange : Addition.UpdatedReplacement;
+        return AddMember(context, context.DefersRollout ? Addition.Repair : addition);
     }
 
     /// <summary>
@@ -33,17 +33,17 @@ internal static class ScalingRules
     /// </summary>
     private static bool BringsPendingChange(EtcdPlanningContext context)
     {
-        if (context.Record is not { HasBegun: false, Waiting: not null, NextIndex: var index })
+        if (context.Record is not { HasStarted: false, Waiting: not null, NextIndex: var index })
         {
             return false;
         }
 
-        var target = context.Target(new(index));
+        var target = context.GetTarget(new(index));
         var (planned, previous) = (target.OnCreation, target.Repaired);
         var isReplacement = context.Voters.Length < context.Record.Voters;
 
-        var isUntouched = context.Voters.All(voter => MemberHealth.VersionOf(voter) == previous.Spec.Version);
-        return (isReplacement ? CanJoinWithPreviousVersion(context) : isUntouched)
+        var allRunPrevious = context.Voters.All(voter => MemberHealth.GetVersion(voter) == previous.Spec.Version);
+        return (isReplacement ? CanJoinWithPreviousVersion(context) : allRunPrevious)
             && (
                 planned.Spec.Version != previous.Spec.Version
                 || (isReplacement && context.Hashes.Desired(planned, index) != context.Hashes.Desired(previous, index))
@@ -53,16 +53,16 @@ internal static class ScalingRules
     /// <summary>After an interrupted rollout, the previous version can join only if a voter runs it and no voter was downgraded.</summary>
     public static bool CanJoinWithPreviousVersion(EtcdPlanningContext context)
     {
-        var ran = context.Target(new(context.Record.NextIndex)).Repaired.Spec.Version;
-        var versions = context.Voters.Select(MemberHealth.VersionOf).ToArray();
-        return versions.Contains(ran) && versions.All(version => version is { } runs && !ran.IsOfNewerMinorThan(runs));
+        var previous = context.GetTarget(new(context.Record.NextIndex)).Repaired.Spec.Version;
+        var versions = context.Voters.Select(MemberHealth.GetVersion).ToArray();
+        return versions.Contains(previous) && versions.All(version => version is { } running && !previous.HasNewerMinorThan(running));
     }
 
-    public static Decision<EtcdStep> Add(EtcdPlanningContext context, Addition addition)
+    public static Decision<EtcdStep> AddMember(EtcdPlanningContext context, Addition addition)
     {
-        if (CertificateRules.NewcomerRefused(context) is { } refused)
+        if (CertificateRules.CheckNewMember(context) is { } refusal)
         {
-            return refused;
+            return refusal;
         }
 
         if (context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue)
@@ -84,22 +84,29 @@ internal static class ScalingRules
         {
             NextIndex = index + 1,
             Intent = new EtcdIntent.Add(index) { IsRepair = addition == Addition.Repair },
-            HasBegun = context.Record.HasBegun || addition == Addition.Exchange,
+            HasStarted = context.Record.HasStarted || addition == Addition.Exchange,
         };
         var purpose = addition is Addition.Growth or Addition.Repair ? RecordPurpose.Bookkeeping : RecordPurpose.PlannedDisruption;
-        var announcement = new EtcdStep.WriteRecord(record, $"{context.Name(index)} will be added") { Purpose = purpose };
-        return Gated(context, new EtcdStep.AddLearner(index), announcement);
+        var announcement = new EtcdStep.WriteRecord(record, $"{context.GetName(index)} will be added") { Purpose = purpose };
+        return RunIfSafe(context, new EtcdStep.AddLearner(index), announcement);
     }
 
     /// <summary>
     /// Updates the voter count in the cluster record if member failures have already reduced the cluster to the requested size.
     /// </summary>
-    public static Decision<EtcdStep>? SizeReached(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? RecordReachedSize(EtcdPlanningContext context) =>
         context.Record is { Intent: null, Import: null } && context.Voters.Length == context.Size && context.Record.Voters > context.Size
-            ? Write(context, context.Record with { Voters = context.Size }, $"the cluster already has the desired size of {context.Size}")
+            ? WriteRecord(
+                context,
+                context.Record with
+                {
+                    Voters = context.Size,
+                },
+                $"the cluster already has the desired size of {context.Size}"
+            )
             : null;
 
-    public static Decision<EtcdStep>? Shrink(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ScaleDown(EtcdPlanningContext context)
     {
         if (context.Voters.Length <= context.Size)
         {
@@ -107,17 +114,17 @@ internal static class ScalingRules
         }
 
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
-        var victim = context.UnhealthyVoters.LastOrDefault() ?? MemberPlacement.ChooseDeparting(context, context.Voters.Reverse())!;
-        return !MemberHealth.IsUp(victim) && MemberHealth.StateOf(victim) is MemberState.Responding or MemberState.Starting
-            ? new Progress($"{context.Name(victim.Index)} to respond or for the grace period to expire")
-            : Remove(context, victim, isRepair: false);
+        var departing = context.UnhealthyVoters.LastOrDefault() ?? MemberPlacement.ChooseDeparting(context, context.Voters.Reverse())!;
+        return !MemberHealth.IsUp(departing) && MemberHealth.GetState(departing) is MemberState.Responding or MemberState.Starting
+            ? new Progress($"{context.GetName(departing.Index)} to respond or for the grace period to expire")
+            : RemoveMember(context, departing, isRepair: false);
     }
 
-    public static Decision<EtcdStep> Remove(EtcdPlanningContext context, MemberLive victim, bool isRepair)
+    public static Decision<EtcdStep> RemoveMember(EtcdPlanningContext context, MemberLive departing, bool isRepair)
     {
-        var intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink) { IsRepair = isRepair };
-        var announcement = Announce(context.Record, intent, $"{context.Name(victim.Index)} will be removed");
-        return Gated(context, new EtcdStep.RemoveMember(victim.Index, intent.MemberId), announcement);
+        var intent = new EtcdIntent.Remove(departing.Index, departing.Entry!.Id, RemovalReason.Shrink) { IsRepair = isRepair };
+        var announcement = AnnounceIntent(context.Record, intent, $"{context.GetName(departing.Index)} will be removed");
+        return RunIfSafe(context, new EtcdStep.RemoveMember(departing.Index, intent.MemberId), announcement);
     }
 }
 

@@ -16,7 +16,7 @@ internal static class AddedSettingRules
         members.Where(member => member is { StatefulSet.DeletesClaim: true, Claim.Terminating: false }).ToArray() is [_, ..] affected
             ? new(
                 ReconcileBlockers.DestructiveSetting,
-                $"cannot stop {context.NamesOf(affected)}: because of persistentVolumeClaimRetentionPolicy or a PVC's ownerReferences, "
+                $"cannot stop {context.JoinNames(affected)}: because of persistentVolumeClaimRetentionPolicy or a PVC's ownerReferences, "
                     + "Kubernetes would delete the data together with the StatefulSet",
                 ReconcileBlockers.RemoveSettingRemediation
             )
@@ -28,23 +28,23 @@ internal static class AddedSettingRules
         {
             EtcdStep.UpdateMember restart => BlockRestart(context, restart.Index),
             EtcdStep.RestoreMember restore => BlockRestart(context, restore.Index),
-            EtcdStep.RevertDrift { Index: { } index } when context.Member(index) is { Pod: null } => BlockRestart(context, index),
+            EtcdStep.RevertDrift { Index: { } index } when context.FindMember(index) is { Pod: null } => BlockRestart(context, index),
             _ => null,
         };
 
     private static Blocked? BlockRestart(EtcdPlanningContext context, int index)
     {
-        string[] targets = [$"StatefulSet/{context.Name(index)}", $"ConfigMap/{context.Names.Boot(index)}"];
-        var addition = context.Live.Drifts.FirstOrDefault(fact =>
-            fact.IsAddition
-            && targets.Contains(fact.Target)
-            && DestructiveVariables.Any(name => fact.Path.Contains(name, StringComparison.Ordinal))
+        string[] targets = [$"StatefulSet/{context.GetName(index)}", $"ConfigMap/{context.Names.GetBootName(index)}"];
+        var addition = context.Live.Drifts.FirstOrDefault(drift =>
+            drift.IsAddition
+            && targets.Contains(drift.Target)
+            && DestructiveVariables.Any(name => drift.Path.Contains(name, StringComparison.Ordinal))
         );
         return addition is null
             ? null
             : new(
                 ReconcileBlockers.DestructiveSetting,
-                $"cannot restart {context.Name(index)}: {addition.Location} was added outside Git, and the member could lose its data",
+                $"cannot restart {context.GetName(index)}: {addition.Location} was added outside Git, and the member could lose its data",
                 ReconcileBlockers.RemoveSettingRemediation
             );
     }

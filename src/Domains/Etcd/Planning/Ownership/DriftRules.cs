@@ -16,19 +16,21 @@ internal static class DriftRules
 {
     private const string MatchesGit = "the cluster matches Git. From now on, drift is reported but not corrected";
 
-    public static Act? Revert(EtcdPlanningContext context)
+    public static Act? RevertDrift(EtcdPlanningContext context)
     {
-        if (context.Live.Drifts.FirstOrDefault(fact => fact.Reverts) is not { Target: var target })
+        if (context.Live.Drifts.FirstOrDefault(drift => drift.Reverts) is not { Target: var target })
         {
             return null;
         }
 
-        var owner = context.Live.Members.FirstOrDefault(member => IsOf(context.Names, member.Index, target));
+        var owner = context.Live.Members.FirstOrDefault(member => BelongsToMember(context.Names, member.Index, target));
         return new(new EtcdStep.RevertDrift(target, owner?.Index, context.MinAvailable));
     }
 
-    private static bool IsOf(EtcdNames names, int index, string target) =>
-        target == $"StatefulSet/{names.Member(index)}" || target == $"ConfigMap/{names.Boot(index)}" || target == $"Pod/{names.Pod(index)}";
+    private static bool BelongsToMember(EtcdNames names, int index, string target) =>
+        target == $"StatefulSet/{names.GetMemberName(index)}"
+        || target == $"ConfigMap/{names.GetBootName(index)}"
+        || target == $"Pod/{names.GetPodName(index)}";
 
     /// <summary>Returns whether the cluster is in <c>report</c> mode and no change from Git is in progress.</summary>
     public static bool IsReportOnly(EtcdPlanningContext context) =>
@@ -38,19 +40,19 @@ internal static class DriftRules
     /// In <c>report</c> mode, allows only routine maintenance and reports the first withheld step. This rule does not block new commits.
     /// An earlier rule accepts each commit, and the operator then rolls the commit out completely.
     /// </summary>
-    public static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ApplyReportMode(EtcdPlanningContext context)
     {
         if (!IsReportOnly(context))
         {
             return null;
         }
 
-        var isRestarting = context.Intent is not null || HasOtherTrust(context);
-        var (decision, _, withheld) = SelectionMode
-            .Report(isRestarting)
-            .Select(context, PlannerRules.After(ReconcileBlockers.ReportOnly.Id));
+        var isRestarting = context.Intent is not null || HasTrustChanged(context);
+        var (decision, _, withheldStep) = SelectionMode
+            .ForReportMode(isRestarting)
+            .Select(context, PlannerRules.ListAfter(ReconcileBlockers.ReportOnly.Id));
         var takesPrecedence = decision is Act || (isRestarting && decision is not null);
-        return takesPrecedence || withheld is null ? decision : NotDone(context, withheld);
+        return takesPrecedence || withheldStep is null ? decision : ReportSkippedStep(context, withheldStep);
     }
 
     /// <summary>
@@ -58,41 +60,41 @@ internal static class DriftRules
     /// as a change, even if the key is the same. Unless the member is restarted, it rejects all connections once the old CA certificates
     /// expire.
     /// </summary>
-    private static bool HasOtherTrust(EtcdPlanningContext context) =>
-        context.Accepted.Transport.TrustDigest is { } trusted
-        && context.Live.Members.Any(member => member.StatefulSet?.TrustDigest is { } made && made != trusted);
+    private static bool HasTrustChanged(EtcdPlanningContext context) =>
+        context.Accepted.Transport.TrustDigest is { } desiredDigest
+        && context.Live.Members.Any(member => member.StatefulSet?.TrustDigest is { } liveDigest && liveDigest != desiredDigest);
 
-    private static Blocked NotDone(EtcdPlanningContext context, EtcdStep step) =>
+    private static Blocked ReportSkippedStep(EtcdPlanningContext context, EtcdStep step) =>
         new(
             ReconcileBlockers.ReportOnly,
             $"spec.mode is \"report\", so the operator skips this step: {step.Describe(context.Live).Sentence}",
             "Set spec.mode to \"correct\", or manually undo the change that was made to the live cluster"
         );
 
-    public static Decision<EtcdStep>? Reached(EtcdPlanningContext context) =>
-        context.Record.Unreached
+    public static Decision<EtcdStep>? RecordConvergence(EtcdPlanningContext context) =>
+        context.Record.IsPartlyApplied
         && context.Intent is null
-        && ObjectRules.ClientServiceRefused(context) is null
+        && ObjectRules.ReportRefusedService(context) is null
         && !PasswordRules.IsAnyPending(context)
-        && (context.Record.Accepted == context.Desired.Source || VersionChangeRules.ChangeRefused(context) is not null)
-            ? Write(context, context.Record with { Unreached = false }, MatchesGit)
+        && (context.Record.Accepted == context.Desired.Source || VersionChangeRules.FindRefusal(context) is not null)
+            ? WriteRecord(context, context.Record with { IsPartlyApplied = false }, MatchesGit)
             : null;
 
     /// <summary>
     /// Returns true if the cluster is in <c>report</c> mode and the desired manifest still has to be rolled out. A manifest that changes
     /// only the mode needs no rollout, unless the previous rollout is incomplete.
     /// </summary>
-    public static bool IsUnreached(EtcdPlanningContext context) =>
+    public static bool NeedsRollout(EtcdPlanningContext context) =>
         context.Desired.Mode == DriftMode.Report
         && (
-            context.Record.Unreached
-            || IsHalfWay(context)
+            context.Record.IsPartlyApplied
+            || IsRolloutIncomplete(context)
             || context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null }
         );
 
     /// <summary>
     /// Returns whether members still have to be restarted, added or removed. The replacement of a lost member does not count.
     /// </summary>
-    private static bool IsHalfWay(EtcdPlanningContext context) =>
+    private static bool IsRolloutIncomplete(EtcdPlanningContext context) =>
         context.Voters.Any(context.IsOutdated) || (context.Record.Voters > 0 && context.Record.Voters != context.Accepted.Spec.Size);
 }

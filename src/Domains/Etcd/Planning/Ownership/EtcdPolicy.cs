@@ -17,59 +17,65 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// The record may have been edited, so its current content is checked. Imports need no check, because the operator never contacts an
 /// external endpoint for a manifest that comes from the record.
 /// </remarks>
-internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live)
+internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired stored, EtcdLive live)
 {
-    private readonly EtcdTarget _inForce = recalled.InForce(live);
+    private readonly EtcdTarget _effective = stored.GetEffectiveTarget(live);
 
     /// <summary>
     /// Returns a copy of the live state in which objects that violate the policy are marked as rejected. The planner skips these objects.
     /// </summary>
     public EtcdLive MarkRefused(EtcdHashes hashes)
     {
-        var violations = Judge(_inForce.Spec);
+        var violations = EvaluateSpec(_effective.Spec);
         var service = $"Service/{new EtcdNames(live.Cluster).ClientService}";
-        var marked = live with
+        var markedLive = live with
         {
-            AskedSnapshotFault = violations.Pods is { } pods ? Describe(pods) : live.AskedSnapshotFault,
+            RequestedSnapshotError = violations.Pods is { } podViolation ? Describe(podViolation) : live.RequestedSnapshotError,
             Members = [.. live.Members.Select(member => IsFormerSetRefused(member) ? member with { IsSetRefused = true } : member)],
-            Drifts = [.. live.Drifts.Select(Mark)],
+            Drifts = [.. live.Drifts.Select(MarkDrift)],
         };
-        if (violations.OpenService is not { } open)
+        if (violations.OpenService is not { } serviceViolation)
         {
-            return marked;
+            return markedLive;
         }
 
-        var hash = hashes.Shared(_inForce, null).ClientServiceHash!;
-        var isIntact = live.Shared.ClientServiceHash == hash && !live.Drifts.Any(fact => fact.Reverts && fact.Target == service);
-        return isIntact ? marked : marked with { RefusedClientService = new(hash, ReconcileBlockers.NotAllowed(service, open)) };
+        var hash = hashes.Shared(_effective, null).ClientServiceHash!;
+        var isIntact = live.Shared.ClientServiceHash == hash && !live.Drifts.Any(drift => drift.Reverts && drift.Target == service);
+        return isIntact
+            ? markedLive
+            : markedLive with
+            {
+                RefusedClientService = new(hash, ReconcileBlockers.CreateNotAllowed(service, serviceViolation)),
+            };
 
-        DriftFact Mark(DriftFact fact) =>
-            fact.Reverts && (fact.Target == service ? violations.OpenService : JudgeSet(fact.Target, hashes)) is { } violation
-                ? fact with
+        DriftFact MarkDrift(DriftFact drift) =>
+            drift.Reverts && (drift.Target == service ? violations.OpenService : EvaluateStatefulSet(drift.Target, hashes)) is { } violation
+                ? drift with
                 {
                     Reverts = false,
                     Action = $"not reverted: {Describe(violation)}",
                 }
-                : fact;
+                : drift;
     }
 
     /// <summary>Returns all policy violations of the accepted manifest.</summary>
-    public PolicyViolations JudgeInForce() => Judge(_inForce.Spec);
+    public PolicyViolations EvaluateAccepted() => EvaluateSpec(_effective.Spec);
 
     /// <summary>Returns the policy violation that forbids the step, or null if the step may run.</summary>
     public Finding? FindViolation(EtcdStep step)
     {
-        var violations = Judge(_inForce.Spec);
+        var violations = EvaluateSpec(_effective.Spec);
         return step switch
         {
             EtcdStep.IssueCertificate => null,
-            _ when violations.Cluster is { } cluster => cluster,
+            _ when violations.Cluster is { } clusterViolation => clusterViolation,
             EtcdStep.ApplyShared { SkipsClientService: false } when live.RefusedClientService is { IsForbidden: true } =>
                 violations.OpenService,
-            EtcdStep.DeleteClaim when recalled.Tombstone is not null => violations.VolumeDeletion ?? Judge(recalled.Spec).VolumeDeletion,
-            EtcdStep.WriteRecord { Record: { Intent: EtcdIntent.Remove } next }
-                when live.Record?.Intent is null && Judge(StartingSpec(next.NextIndex)).Pods is { } replacement => replacement,
-            _ => FindPodSpec(step) is { } spec ? Judge(spec).Pods : null,
+            EtcdStep.DeleteClaim when stored.Tombstone is not null => violations.VolumeDeletion ?? EvaluateSpec(stored.Spec).VolumeDeletion,
+            EtcdStep.WriteRecord { Record: { Intent: EtcdIntent.Remove } record }
+                when live.Record?.Intent is null && EvaluateSpec(GetStartingSpec(record.NextIndex)).Pods is { } podViolation =>
+                podViolation,
+            _ => FindPodSpec(step) is { } spec ? EvaluateSpec(spec).Pods : null,
         };
     }
 
@@ -80,51 +86,52 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
     private EtcdSpec? FindPodSpec(EtcdStep step) =>
         step switch
         {
-            EtcdStep.StartSeed seed => StartingSpec(seed.Index),
-            EtcdStep.StartMember start => StartingSpec(start.Index),
-            EtcdStep.AddLearner learner => StartingSpec(learner.Index),
-            EtcdStep.OrphanStatefulSet orphan => StartingSpec(orphan.Index),
-            EtcdStep.RestoreMember restore when !HasSet(restore.Index) => StartingSpec(restore.Index),
-            EtcdStep.UpdateMember { IsRepair: true } repair => Target(repair.Index).Repaired.Spec,
-            EtcdStep.UpdateMember or EtcdStep.TakeSnapshot => _inForce.Spec,
-            EtcdStep.WriteRecord { Record: { Intent: not null } next } when live.Record?.Intent is null => next.Accepted?.Spec,
-            EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _inForce.Spec,
+            EtcdStep.StartSeed seed => GetStartingSpec(seed.Index),
+            EtcdStep.StartMember start => GetStartingSpec(start.Index),
+            EtcdStep.AddLearner learner => GetStartingSpec(learner.Index),
+            EtcdStep.OrphanStatefulSet orphan => GetStartingSpec(orphan.Index),
+            EtcdStep.RestoreMember restore when !HasStatefulSet(restore.Index) => GetStartingSpec(restore.Index),
+            EtcdStep.UpdateMember { IsRepair: true } repair => GetTarget(repair.Index).Repaired.Spec,
+            EtcdStep.UpdateMember or EtcdStep.TakeSnapshot => _effective.Spec,
+            EtcdStep.WriteRecord { Record: { Intent: not null } record } when live.Record?.Intent is null => record.Accepted?.Spec,
+            EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _effective.Spec,
             EtcdStep.DeleteMember => live.Record?.Successor?.Accepted.Spec,
             _ => null,
         };
 
-    private MemberTarget Target(int index) => new(_inForce, live, index, EtcdHashes.Rendered);
+    private MemberTarget GetTarget(int index) => new(_effective, live, index, EtcdHashes.Rendered);
 
-    private EtcdSpec StartingSpec(int index) => Target(index).OnCreation.Spec;
+    private EtcdSpec GetStartingSpec(int index) => GetTarget(index).OnCreation.Spec;
 
-    private bool HasSet(int index) => live.Members.Any(member => member.Index == index && member.StatefulSet is not null);
+    private bool HasStatefulSet(int index) => live.Members.Any(member => member.Index == index && member.StatefulSet is not null);
 
     /// <summary>
     /// Returns whether the policy forbids recreating a member's missing StatefulSet from the previous manifest. This applies only while a
     /// rollout is incomplete.
     /// </summary>
     private bool IsFormerSetRefused(MemberLive member) =>
-        member.StatefulSet is null && live.Record?.Waiting is not null && Judge(StartingSpec(member.Index)).Pods is not null;
+        member.StatefulSet is null && live.Record?.Waiting is not null && EvaluateSpec(GetStartingSpec(member.Index)).Pods is not null;
 
     /// <summary>
     /// Returns the policy violation that forbids reverting drift in a member's StatefulSet. Returns null if the revert is allowed or the
     /// target is not a member's StatefulSet.
     /// </summary>
-    private Finding? JudgeSet(string target, EtcdHashes hashes) =>
-        live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).Member(member.Index)}") is { } owner
-            ? Judge(new MemberTarget(_inForce, live, owner.Index, hashes).Current.Spec).Pods
+    private Finding? EvaluateStatefulSet(string target, EtcdHashes hashes) =>
+        live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).GetMemberName(member.Index)}")
+            is { } owner
+            ? EvaluateSpec(new MemberTarget(_effective, live, owner.Index, hashes).Current.Spec).Pods
             : null;
 
     private static string Describe(Finding violation) => $"{violation.Field}: {violation.Message}";
 
-    private PolicyViolations Judge(EtcdSpec spec) =>
+    private PolicyViolations EvaluateSpec(EtcdSpec spec) =>
         new(
             policy,
             "EtcdCluster",
             new EtcdClusterDocument(
-                recalled.Cluster,
-                new(recalled.Source.Path, recalled.Source.Line, 1),
-                recalled.Source.BlobId,
+                stored.Cluster,
+                new(stored.Source.Path, stored.Source.Line, 1),
+                stored.Source.BlobId,
                 ImmutableSortedDictionary<string, string>.Empty,
                 ImmutableSortedDictionary<string, string>.Empty,
                 spec

@@ -11,50 +11,52 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Creates and updates Kubernetes objects that are missing or outdated. These steps do not change membership.</summary>
 internal static class ObjectRules
 {
-    public static Decision<EtcdStep>? SharedObjects(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ApplySharedObjects(EtcdPlanningContext context)
     {
         var live = context.Live.Shared;
-        var wanted = context.Hashes.Shared(context.Accepted, context.MinAvailable);
-        var refused = RefusedClientService(context);
-        if (live == wanted || (refused is not null && live with { ClientServiceHash = wanted.ClientServiceHash } == wanted))
+        var desired = context.Hashes.Shared(context.Accepted, context.MinAvailable);
+        var refusal = FindServiceRefusal(context);
+        if (live == desired || (refusal is not null && live with { ClientServiceHash = desired.ClientServiceHash } == desired))
         {
             return null;
         }
 
-        var apply = new EtcdStep.ApplyShared(context.MinAvailable);
-        var isServiceChanged = live.ClientServiceHash is { } hash && hash != wanted.ClientServiceHash;
+        var step = new EtcdStep.ApplyShared(context.MinAvailable);
+        var isServiceChanged = live.ClientServiceHash is { } hash && hash != desired.ClientServiceHash;
         var service = isServiceChanged ? context.Accepted.Spec.ClientService ?? EtcdClientService.Default : null;
-        var isForbidden = refused is { IsForbidden: true };
-        return new Act(isForbidden ? apply with { SkipsClientService = true } : apply with { ClientServiceType = service?.Type });
+        var isForbidden = refusal is { IsForbidden: true };
+        return new Act(isForbidden ? step with { SkipsClientService = true } : step with { ClientServiceType = service?.Type });
     }
 
     /// <summary>
     /// Reports that the client Service cannot be applied. This rule runs late, so that repairs and certificate renewals are not blocked.
     /// </summary>
-    public static Blocked? ClientServiceRefused(EtcdPlanningContext context) =>
-        RefusedClientService(context) is { } refused ? new(refused.Why) : null;
+    public static Blocked? ReportRefusedService(EtcdPlanningContext context) =>
+        FindServiceRefusal(context) is { } refusal ? new(refusal.Reason) : null;
 
-    private static RefusedService? RefusedClientService(EtcdPlanningContext context) =>
-        context.Live.RefusedClientService is { } refused
-        && refused.Hash == context.Hashes.Shared(context.Accepted, context.MinAvailable).ClientServiceHash
-            ? refused
+    private static RefusedService? FindServiceRefusal(EtcdPlanningContext context) =>
+        context.Live.RefusedClientService is { } refusal
+        && refusal.Hash == context.Hashes.Shared(context.Accepted, context.MinAvailable).ClientServiceHash
+            ? refusal
             : null;
 
     /// <summary>Applies the NetworkPolicy before any member runs, so that the ports are never exposed, even briefly.</summary>
-    public static Decision<EtcdStep>? NetworkPolicy(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? ApplyNetworkPolicy(EtcdPlanningContext context)
     {
         if (context.Live.NetworkPolicy is not { } policy)
         {
-            return context.Accepted.Spec.Clients is null ? null : new Blocked(PoliciesNotManaged());
+            return context.Accepted.Spec.Clients is null ? null : new Blocked(BlockUnmanagedPolicy());
         }
 
         // Keep the current NetworkPolicy if the cluster record shows an import that Git does not request. The members of both clusters may
         // still need to reach each other, but an entry in the record is not sufficient to grant more access.
-        var isKept = policy.Hash is not null && ImportRules.IsUnrequested(context.Desired, context.Record);
-        return isKept || policy.Hash == context.Hashes.NetworkPolicy(context.Accepted) ? null : new Act(new EtcdStep.ApplyNetworkPolicy());
+        var keepsPolicy = policy.Hash is not null && ImportRules.IsUnrequested(context.Desired, context.Record);
+        return keepsPolicy || policy.Hash == context.Hashes.NetworkPolicy(context.Accepted)
+            ? null
+            : new Act(new EtcdStep.ApplyNetworkPolicy());
     }
 
-    public static Blocker PoliciesNotManaged() =>
+    public static Blocker BlockUnmanagedPolicy() =>
         new(
             EtcdBlockers.NetworkPoliciesNotManaged,
             "spec.networkPolicy is set, but the operator is not configured to manage NetworkPolicies",
@@ -63,32 +65,37 @@ internal static class ObjectRules
 
     // Seal the boot ConfigMap as early as possible, so that the member can start only from its existing data. Otherwise a member that loses
     // its data could rejoin under its old ID without remembering its Raft votes.
-    public static Act? Seal(EtcdPlanningContext context) =>
-        context.Live.Members.FirstOrDefault(m => m is { Boot.Sealed: false } && HasStartedOnce(m)) is { } member
+    public static Act? SealMember(EtcdPlanningContext context) =>
+        context.Live.Members.FirstOrDefault(candidate => candidate is { Boot.Sealed: false } && HasStartedOnce(candidate)) is { } member
             ? new(new EtcdStep.SealMember(member.Index))
             : null;
 
     private static bool HasStartedOnce(MemberLive member) => member.Entry is { Started: true } || !MemberHealth.IsUnresponsive(member);
 
     public static Act? RestoreMember(EtcdPlanningContext context) =>
-        context.Live.Members.FirstOrDefault(m =>
-            IsKept(context, m) && m is { StatefulSet: null } or { Boot: null } && MemberExpectation.CanHoldData(m)
+        context.Live.Members.FirstOrDefault(candidate =>
+            IsKept(context, candidate) && candidate is { StatefulSet: null } or { Boot: null } && MemberExpectation.CanHoldData(candidate)
         )
             is { } member
             ? new(new EtcdStep.RestoreMember(member.Index, member.Entry is not { IsLearner: true } && context.Intent is not EtcdIntent.Add))
             : null;
 
     private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
-        !context.IsDiscarded(member) && MemberExpectation.IsKept(context.Target(member), member);
+        !context.IsDiscarded(member) && MemberExpectation.ShouldRun(context.GetTarget(member), member);
 
     /// <summary>
     /// Deletes a member's StatefulSet, waits for the pod to terminate, and then deletes the volume if requested. Returns null if no object
     /// remains to be deleted.
     /// </summary>
-    /// <param name="whose">
+    /// <param name="podDescription">
     /// A phrase that describes the pod, such as "is still running". The phrase appears in the error message if the pod has no StatefulSet.
     /// </param>
-    public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, MemberLive member, bool withClaim, string whose) =>
+    public static Decision<EtcdStep>? DeleteObjects(
+        EtcdPlanningContext context,
+        MemberLive member,
+        bool withClaim,
+        string podDescription
+    ) =>
         member switch
         {
             { StatefulSet.Terminating: false } when !withClaim && AddedSettingRules.BlockStop(context, member) is { } blocked => blocked,
@@ -97,8 +104,8 @@ internal static class ObjectRules
             ),
             { StatefulSet: null, Pod.Terminating: false } => new Blocked(
                 EtcdBlockers.PodWithoutStatefulSet,
-                $"pod {context.Names.Pod(member.Index)} {whose}. Its StatefulSet was deleted, so no controller will stop the pod",
-                $"Delete the pod: {context.DeletePod(context.Names.Pod(member.Index))}"
+                $"pod {context.Names.GetPodName(member.Index)} {podDescription}. Its StatefulSet was deleted, so no controller will stop the pod",
+                $"Delete the pod: {context.SuggestPodDeletion(context.Names.GetPodName(member.Index))}"
             ),
             { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }
                 when pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
@@ -106,12 +113,12 @@ internal static class ObjectRules
                     && context.Intent is EtcdIntent.Remove { GivenUp: true } => new Act(new EtcdStep.GiveUpPod(member.Index, uid)),
             { Pod.StuckOn: { } node } => new Blocked(
                 EtcdBlockers.PodDoesNotEnd,
-                $"pod {context.Names.Pod(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
+                $"pod {context.Names.GetPodName(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
                     + "The pod may still be running on that node",
                 $"Recover the node. If the node is permanently lost, force-delete the pod: "
-                    + $"{context.DeletePod(context.Names.Pod(member.Index), isForced: true)}"
+                    + $"{context.SuggestPodDeletion(context.Names.GetPodName(member.Index), isForced: true)}"
             ),
-            { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.Pod(member.Index)} to terminate"),
+            { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.GetPodName(member.Index)} to terminate"),
             _ => withClaim || member.Claim is { Terminating: true } ? DeleteClaim(context, member.Index, member.Claim) : null,
         };
 
@@ -120,22 +127,24 @@ internal static class ObjectRules
         EtcdPlanningContext context,
         IEnumerable<MemberLive> members,
         bool withClaims,
-        string whose = "is still running"
-    ) => members.Select(member => DeleteObjects(context, member, withClaims, whose)).FirstOrDefault(step => step is not null);
+        string podDescription = "is still running"
+    ) => members.Select(member => DeleteObjects(context, member, withClaims, podDescription)).FirstOrDefault(step => step is not null);
 
-    public static Act? ClientLabels(EtcdPlanningContext context)
+    public static Act? UpdateClientLabels(EtcdPlanningContext context)
     {
-        var admit = context.Voters.FirstOrDefault(m =>
-            MemberHealth.IsHealthyVoter(m)
-            && m is { Boot.Sealed: true, StatefulSet: { Terminating: false }, Pod: { Terminating: false } }
-            && !(m.StatefulSet.VoterRole && m.Pod.VoterRole)
+        var voterToAdd = context.Voters.FirstOrDefault(member =>
+            MemberHealth.IsHealthyVoter(member)
+            && member is { Boot.Sealed: true, StatefulSet: { Terminating: false }, Pod: { Terminating: false } }
+            && !(member.StatefulSet.VoterRole && member.Pod.VoterRole)
         );
-        var withdraw = context.Learners.FirstOrDefault(m => m.StatefulSet is { VoterRole: true } || m.Pod is { VoterRole: true });
-        if (admit is not null)
+        var learnerToRemove = context.Learners.FirstOrDefault(member =>
+            member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true }
+        );
+        if (voterToAdd is not null)
         {
-            return new(new EtcdStep.AddToClientService(admit.Index));
+            return new(new EtcdStep.AddToClientService(voterToAdd.Index));
         }
 
-        return withdraw is not null ? new(new EtcdStep.RemoveFromClientService(withdraw.Index)) : null;
+        return learnerToRemove is not null ? new(new EtcdStep.RemoveFromClientService(learnerToRemove.Index)) : null;
     }
 }

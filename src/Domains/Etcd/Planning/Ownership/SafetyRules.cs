@@ -19,16 +19,18 @@ internal static class SafetyRules
     /// a second, empty cluster, and clients could reach either cluster. The check is skipped once a cluster record exists. This operator
     /// then owns the cluster's name and treats a Service with that name as an alias.
     /// </summary>
-    public static Refused? ClusterOfOtherOperator(EtcdPlanningContext context)
+    public static Refused? RejectOtherOperatorCluster(EtcdPlanningContext context)
     {
-        if (context is not { Desired.WrittenFor: { } project, Live: { Record: null, RecordFault: null, Namesake: { } namesake } })
+        if (
+            context is not { Desired.WrittenFor: { } operatorName, Live: { Record: null, RecordError: null, Namesake: { } existingObject } }
+        )
         {
             return null;
         }
 
         return new(
             EtcdBlockers.ClusterOfOtherOperator,
-            $"the manifest was written for {project}. That operator appears to be running this cluster already, because {namesake} "
+            $"the manifest was written for {operatorName}. That operator appears to be running this cluster already, because {existingObject} "
                 + "exists. GitOps Operator does not adopt the cluster or create a duplicate",
             "To leave the cluster with the other operator, remove the manifest's API group from repositories.alsoRead in the GitOps "
                 + "Operator configuration. To migrate the cluster, run gitops-operator convert, choose a different metadata.name, and set "
@@ -37,7 +39,7 @@ internal static class SafetyRules
         );
     }
 
-    public static Refused? ForeignObjects(EtcdPlanningContext context)
+    public static Refused? RejectForeignObjects(EtcdPlanningContext context)
     {
         if (context.Live.Foreign.IsEmpty)
         {
@@ -53,22 +55,22 @@ internal static class SafetyRules
         );
     }
 
-    public static Blocked? RecordUnreadable(EtcdPlanningContext context)
+    public static Blocked? BlockUnreadableRecord(EtcdPlanningContext context)
     {
-        if (context.Live.RecordFault is not { } fault)
+        if (context.Live.RecordError is not { } error)
         {
             return null;
         }
 
         return new(
             EtcdBlockers.RecordUnreadable,
-            $"cannot read the operator's record (ConfigMap {context.Names.Record}): {fault}",
+            $"cannot read the operator's record (ConfigMap {context.Names.Record}): {error}",
             "Restore the last valid version of the ConfigMap. The operator does not guess which change was in progress, because a wrong "
                 + "guess could repeat a member removal"
         );
     }
 
-    public static Refused? ForeignOwner(EtcdPlanningContext context)
+    public static Refused? RejectForeignOwner(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { } record || record.OwnerId == context.Desired.Owner.Value)
         {
@@ -87,26 +89,26 @@ internal static class SafetyRules
     /// Blocks if another operator instance writes the same cluster record. The operator that detects the conflict stops writing, so it must
     /// first flag the conflict for the other operator. The record is the only object that both operators read.
     /// </summary>
-    public static Decision<EtcdStep>? OtherOperator(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? BlockOnOtherWriter(EtcdPlanningContext context)
     {
-        if (context.Live.OtherWriter is not { } other)
+        if (context.Live.OtherWriter is not { } writer)
         {
             return null;
         }
 
-        if (other is { IsTold: false, Name: var name } && context.Live.Record is { } record)
+        if (writer is { IsReported: false, Name: var name } && context.Live.Record is { } record)
         {
-            var why = $"another operator ({name}) also writes this record, so both operators will pause";
-            return new Act(new EtcdStep.WriteRecord(record, why) { Contender = name });
+            var reason = $"another operator ({name}) also writes this record, so both operators will pause";
+            return new Act(new EtcdStep.WriteRecord(record, reason) { Contender = name });
         }
 
         return new Blocked(
             EtcdBlockers.OtherOperator,
-            $"another operator ({other.Name}) also writes this cluster's record (ConfigMap). Both operators have the ID "
+            $"another operator ({writer.Name}) also writes this cluster's record (ConfigMap). Both operators have the ID "
                 + $"'{context.Desired.Owner.Value}' but use different Leases, so they undo each other's changes"
                 + (context.Live.Record?.Accepted is { } accepted ? $". Last accepted manifest: {accepted.Path} at {accepted.Commit}" : ""),
             "Stop one operator, or change its ID. This operator resumes automatically when the other operator has made no writes for "
-                + $"{RecordWriters.Quiet.TotalMinutes:0} minutes"
+                + $"{RecordWriters.QuietPeriod.TotalMinutes:0} minutes"
         );
     }
 
@@ -115,26 +117,26 @@ internal static class SafetyRules
     /// a user can also suspend a change in progress. The cluster record keeps a copy of the value, in case the operator restarts while the
     /// manifest in Git is unusable.
     /// </summary>
-    public static Decision<EtcdStep>? Suspended(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleSuspension(EtcdPlanningContext context)
     {
-        var suspends = context.Desired.Spec.Suspend;
-        if (context.Desired.IsFromGit && context.Live.Record is { } record && (record.Suspended ?? false) != suspends)
+        var isSuspended = context.Desired.Spec.Suspend;
+        if (context.Desired.IsFromGit && context.Live.Record is { } record && (record.Suspended ?? false) != isSuspended)
         {
-            var why = suspends
+            var reason = isSuspended
                 ? "pausing all changes because spec.suspend is true"
                 : "resuming changes because spec.suspend is no longer true";
-            return Write(context, record with { Suspended = suspends }, why);
+            return WriteRecord(context, record with { Suspended = isSuspended }, reason);
         }
 
-        return suspends
+        return isSuspended
             ? new Blocked(EtcdBlockers.Suspended, $"spec.suspend is true in {context.Desired.Source.Path}", "Set spec.suspend to false")
             : null;
     }
 
-    public static Blocked? IndexAheadOfRecord(EtcdPlanningContext context)
+    public static Blocked? BlockOutdatedRecord(EtcdPlanningContext context)
     {
-        var ahead = context.Live.Members.Where(m => m.Index >= context.Record.NextIndex).ToArray();
-        if (ahead.Length == 0)
+        var unrecorded = context.Live.Members.Where(member => member.Index >= context.Record.NextIndex).ToArray();
+        if (unrecorded.Length == 0)
         {
             return null;
         }
@@ -142,28 +144,30 @@ internal static class SafetyRules
         return new(
             EtcdBlockers.IndexAheadOfRecord,
             $"the operator's record (ConfigMap) is out of date: it shows {context.Record.NextIndex} as the next unused member index, "
-                + $"but the cluster already has {context.NamesOf(ahead)}",
+                + $"but the cluster already has {context.JoinNames(unrecorded)}",
             $"Restore the newest version of ConfigMap {context.Names.Record}"
         );
     }
 
-    public static Blocked? OtherClusterId(EtcdPlanningContext context)
+    public static Blocked? BlockClusterIdMismatch(EtcdPlanningContext context)
     {
-        if (context.Record.ClusterId is not { } latched)
+        if (context.Record.ClusterId is not { } recordedId)
         {
             return null;
         }
 
-        var strays = context.Live.Members.Where(m => MemberHealth.Status(m) is { } status && status.ClusterId != latched).ToArray();
-        if (strays.Length == 0 && (context.Live.Membership is null || context.Live.Membership.ClusterId == latched))
+        var mismatched = context
+            .Live.Members.Where(member => MemberHealth.GetStatus(member) is { } status && status.ClusterId != recordedId)
+            .ToArray();
+        if (mismatched.Length == 0 && (context.Live.Membership is null || context.Live.Membership.ClusterId == recordedId))
         {
             return null;
         }
 
         return new(
             EtcdBlockers.OtherClusterId,
-            $"cluster ID mismatch: the operator's record (ConfigMap) has ID {latched:x}, "
-                + $"but {(strays.Length == 0 ? "the etcd member list" : context.NamesOf(strays))} reported a different ID",
+            $"cluster ID mismatch: the operator's record (ConfigMap) has ID {recordedId:x}, "
+                + $"but {(mismatched.Length == 0 ? "the etcd member list" : context.JoinNames(mismatched))} reported a different ID",
             "Find the source of the other cluster ID, such as a restored or copied volume, or another operator that writes the record. "
                 + "The operator makes no changes until the IDs match"
         );
@@ -174,24 +178,29 @@ internal static class SafetyRules
     /// this rule, anyone who can edit ConfigMaps could start members with an image or flags that bypass the policy. If no change is in
     /// progress, the rule that accepts new manifests overwrites the edit instead.
     /// </summary>
-    public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? RevertRecordEdit(EtcdPlanningContext context)
     {
-        if (context.Record is not { Intent: not null, Accepted: { } accepted } || context.Desired.SpecOf(accepted.BlobId) is not { } read)
+        if (
+            context.Record is not { Intent: not null, Accepted: { } accepted }
+            || context.Desired.FindSpec(accepted.BlobId) is not { } gitSpec
+        )
         {
             return null;
         }
 
-        var why =
+        var reason =
             $"undoing a manual edit of the spec in the operator's record, which no longer matched {accepted.Path} at {accepted.Commit}";
-        return read == accepted.Spec ? null : Write(context, context.Record with { Accepted = accepted with { Spec = read } }, why);
+        return gitSpec == accepted.Spec
+            ? null
+            : WriteRecord(context, context.Record with { Accepted = accepted with { Spec = gitSpec } }, reason);
     }
 
     // An unknown member that never started has no data and only makes quorum harder to reach. A running member may have been added on
     // purpose.
-    public static Decision<EtcdStep>? UnknownMembers(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleUnknownMembers(EtcdPlanningContext context)
     {
-        var unknown = context.Live.UnknownEntries;
-        if (unknown.IsEmpty)
+        var unknownEntries = context.Live.UnknownEntries;
+        if (unknownEntries.IsEmpty)
         {
             return null;
         }
@@ -199,16 +208,16 @@ internal static class SafetyRules
         if (
             context.Desired.Mode == DriftMode.Correct
             && context.Record.ClusterId is not null
-            && unknown.FirstOrDefault(entry => !entry.Started) is { } idle
+            && unknownEntries.FirstOrDefault(entry => !entry.Started) is { } unstarted
         )
         {
-            return Gated(context, new EtcdStep.RemoveUnknownMember(idle.Id, idle.PeerUrl));
+            return RunIfSafe(context, new EtcdStep.RemoveUnknownMember(unstarted.Id, unstarted.PeerUrl));
         }
 
         return new Blocked(
             EtcdBlockers.UnknownMembers,
             "etcd lists unknown members at addresses that the operator did not assign: "
-                + $"{string.Join(", ", unknown.Select(entry => entry.PeerUrl))}",
+                + $"{string.Join(", ", unknownEntries.Select(entry => entry.PeerUrl))}",
             "If you do not need these members, remove them with etcdctl member remove"
         );
     }
@@ -217,8 +226,8 @@ internal static class SafetyRules
     /// Blocks if etcd authentication is enabled and the operator has no etcd user, because etcd then rejects membership changes. etcd
     /// checks permissions after the linearizable read, so an authentication error proves that the cluster has quorum.
     /// </summary>
-    public static Blocked? AuthenticationEnabled(EtcdPlanningContext context) =>
-        context.Live.Members.Any(m => m.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
+    public static Blocked? BlockIfLockedOut(EtcdPlanningContext context) =>
+        context.Live.Members.Any(member => member.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
             ? new(
                 EtcdBlockers.AuthenticationEnabled,
                 "cannot add, remove or restart members: etcd authentication is enabled, and the operator has no etcd user. "

@@ -18,12 +18,12 @@ internal static class HistoryChoice
     internal sealed record Side(ImmutableArray<MemberLive> Followers, DiscardedHistory Others);
 
     /// <summary>Groups the members by the Raft history that they share, largest group first.</summary>
-    public static ImmutableArray<Side> Sides(EtcdLive live)
+    public static ImmutableArray<Side> ListSides(EtcdLive live)
     {
-        var given = live
-            .Members.Where(member => ListOf(live, member) is not null)
-            .GroupBy(member => MemberListComparison.Key(ListOf(live, member)!), StringComparer.Ordinal);
-        return [.. given.Select(followers => Keeping(live, [.. followers])).OrderByDescending(side => side.Followers.Length)];
+        var groups = live
+            .Members.Where(member => GetMemberList(live, member) is not null)
+            .GroupBy(member => MemberListComparison.ComputeKey(GetMemberList(live, member)!), StringComparer.Ordinal);
+        return [.. groups.Select(followers => CreateSide(live, [.. followers])).OrderByDescending(side => side.Followers.Length)];
     }
 
     /// <summary>
@@ -33,32 +33,32 @@ internal static class HistoryChoice
     /// </summary>
     public static Side CreateUnresponsiveSide(EtcdLive live)
     {
-        var silent = live.Members.Where(MemberHealth.IsUnlisted).ToImmutableArray();
-        var alone = live.Members.Where(member => ListOf(live, member) is not null);
-        return new(silent, new([], [.. alone.Select(Volume)]));
+        var unresponsive = live.Members.Where(MemberHealth.IsUnlisted).ToImmutableArray();
+        var responding = live.Members.Where(member => GetMemberList(live, member) is not null);
+        return new(unresponsive, new([], [.. responding.Select(GetVolume)]));
     }
 
     /// <summary>
     /// Returns the Raft history that a user chose to discard. Returns null if no history was chosen or the approval has been removed from
     /// Git. If the manifest is unusable, the choice still applies and the discarded members remain stopped.
     /// </summary>
-    public static DiscardedHistory? InForce(EtcdDesired desired, EtcdRecord? record) =>
+    public static DiscardedHistory? FindDiscardedHistory(EtcdDesired desired, EtcdRecord? record) =>
         record?.Discarded is { } discarded
         && (
             !desired.IsFromGit
-            || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).DiscardHistory(record.Incarnation, discarded))
+            || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).HashHistoryDiscard(record.Incarnation, discarded))
         )
             ? discarded
             : null;
 
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
-        InForce(desired, record) is { } discarded && discarded.Members.Any(volume => volume.IsOf(member));
+        FindDiscardedHistory(desired, record) is { } discarded && discarded.Members.Any(volume => volume.BelongsTo(member));
 
     /// <summary>
     /// Returns a copy of the live state in which the members of the discarded Raft history appear unresponsive. The etcd member lists that
     /// they report are ignored.
     /// </summary>
-    public static EtcdLive Apply(EtcdDesired desired, EtcdLive live)
+    public static EtcdLive MaskDiscarded(EtcdDesired desired, EtcdLive live)
     {
         var discarded = live.Members.Where(member => IsDiscarded(desired, live.Record, member)).Select(member => member.Index).ToHashSet();
         if (discarded.Count == 0)
@@ -66,37 +66,40 @@ internal static class HistoryChoice
             return live;
         }
 
-        var given = live
-            .Members.Where(member => !discarded.Contains(member.Index) && MemberHealth.Status(member) is { LinearizableRead: true })
-            .OrderByDescending(member => MemberHealth.Status(member) is { } status && status.LeaderId == status.MemberId)
+        var memberLists = live
+            .Members.Where(member => !discarded.Contains(member.Index) && MemberHealth.GetStatus(member) is { LinearizableRead: true })
+            .OrderByDescending(member => MemberHealth.GetStatus(member) is { } status && status.LeaderId == status.MemberId)
             .ThenBy(member => member.Index)
-            .Select(member => (member.Index, ListOf(live, member)));
-        var (list, others) = MemberListComparison.Compare([.. given]);
-        var silent = new EndpointLive.Unreachable(false);
-        var silenced = live with
+            .Select(member => (member.Index, GetMemberList(live, member)));
+        var (membership, otherLists) = MemberListComparison.Compare([.. memberLists]);
+        var unreachable = new EndpointLive.Unreachable(false);
+        var maskedLive = live with
         {
-            Members = [.. live.Members.Select(m => discarded.Contains(m.Index) ? m with { Endpoint = silent } : m)],
+            Members =
+            [
+                .. live.Members.Select(member => discarded.Contains(member.Index) ? member with { Endpoint = unreachable } : member),
+            ],
         };
-        return MemberListComparison.WithAuthoritativeList(silenced, list) with { OtherLists = others };
+        return MemberListComparison.WithAuthoritativeList(maskedLive, membership) with { OtherLists = otherLists };
     }
 
-    private static Side Keeping(EtcdLive live, ImmutableArray<MemberLive> followers)
+    private static Side CreateSide(EtcdLive live, ImmutableArray<MemberLive> followers)
     {
-        var list = ListOf(live, followers[0])!;
+        var membership = GetMemberList(live, followers[0])!;
         var others = live.Members.Where(member =>
-            MemberHealth.Status(member) is { MemberId: var id }
+            MemberHealth.GetStatus(member) is { MemberId: var id }
             && !followers.Contains(member)
-            && (ListOf(live, member) is not null || list.Entries.All(entry => entry.Id != id))
+            && (GetMemberList(live, member) is not null || membership.Entries.All(entry => entry.Id != id))
         );
-        return new(followers, new([.. list.Entries.Select(entry => entry.Id).Order()], [.. others.Select(Volume)]));
+        return new(followers, new([.. membership.Entries.Select(entry => entry.Id).Order()], [.. others.Select(GetVolume)]));
     }
 
     /// <summary>
     /// Returns the etcd member list that a member reports. Returns null if the member serves no linearizable reads or returned no list.
     /// </summary>
-    private static MembershipLive? ListOf(EtcdLive live, MemberLive member)
+    private static MembershipLive? GetMemberList(EtcdLive live, MemberLive member)
     {
-        if (MemberHealth.Status(member) is not { LinearizableRead: true })
+        if (MemberHealth.GetStatus(member) is not { LinearizableRead: true })
         {
             return null;
         }
@@ -104,5 +107,5 @@ internal static class HistoryChoice
         return live.OtherLists.FirstOrDefault(other => other.Index == member.Index) is { } other ? other.List : live.Membership;
     }
 
-    private static MemberVolume Volume(MemberLive member) => new(member.Index, member.Claim?.Uid);
+    private static MemberVolume GetVolume(MemberLive member) => new(member.Index, member.Claim?.Uid);
 }

@@ -19,7 +19,7 @@ internal static class HistoryRules
     /// </summary>
     private const ulong PositionStep = 1_000;
 
-    public static Decision<EtcdStep>? TwoHistories(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleSplitHistory(EtcdPlanningContext context)
     {
         if (context.Record.ClusterId is null || context.Live.Membership is not { } membership)
         {
@@ -27,73 +27,78 @@ internal static class HistoryRules
         }
 
         var unlisted = context
-            .Live.Members.Where(m =>
-                MemberHealth.Status(m) is { MemberId: var id }
+            .Live.Members.Where(member =>
+                MemberHealth.GetStatus(member) is { MemberId: var id }
                 && membership.Entries.All(entry => entry.Id != id)
-                && !IsAnnounced(context, id)
+                && !IsBeingRemoved(context, id)
             )
             .ToArray();
-        var others = context.Live.OtherLists.Where(other => other.List is not null).ToArray();
-        if (unlisted.Length == 0 && others.Length == 0)
+        var otherLists = context.Live.OtherLists.Where(other => other.List is not null).ToArray();
+        if (unlisted.Length == 0 && otherLists.Length == 0)
         {
             return null;
         }
 
-        var contradicting = context.Live.Members.Where(m => unlisted.Contains(m) || others.Any(other => other.Index == m.Index)).ToArray();
+        var contradicting = context
+            .Live.Members.Where(member => unlisted.Contains(member) || otherLists.Any(other => other.Index == member.Index))
+            .ToArray();
 
         // Wait for the cluster to stabilize. A removed member keeps responding briefly, and members see a membership change at slightly
         // different times.
         if (!context.Live.Settled)
         {
-            return new Progress($"{context.NamesOf(contradicting)} and the other members to agree on the member list");
+            return new Progress($"{context.JoinNames(contradicting)} and the other members to agree on the member list");
         }
 
-        var responding = context.Live.Members.Where(m => !MemberHealth.IsUnresponsive(m));
-        var sides = HistoryChoice.Sides(context.Live).Where(side => side.Others.Members.Count > 0).ToArray();
-        return sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosen
-            ? Discard(context, chosen)
+        var responding = context.Live.Members.Where(member => !MemberHealth.IsUnresponsive(member));
+        var sides = HistoryChoice.ListSides(context.Live).Where(side => side.Others.Members.Count > 0).ToArray();
+        return sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosenSide
+            ? RecordChoice(context, chosenSide)
             : new Blocked(
                 EtcdBlockers.TwoHistories,
                 "the members report conflicting member lists, so the cluster has split into two Raft histories. "
                     + "The operator will not change or delete any resources. "
-                    + string.Join("; ", responding.Select(m => DescribeMemberHistory(context, m, membership))),
-                KeepOne(context, sides)
+                    + string.Join("; ", responding.Select(member => DescribeMemberHistory(context, member, membership))),
+                SuggestChoosingSide(context, sides)
             );
     }
 
-    private static Remedy KeepOne(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides) =>
+    private static Remedy SuggestChoosingSide(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides) =>
         "Use etcdctl to save a snapshot from each side of the split. Choose the history that clients have written to, which usually "
         + "has more members and the higher Raft index. Then add one of these annotations to the manifest in "
         + $"{context.Desired.Source.Path}: "
-        + Remedy.Join(", or ", sides.Select(side => Keep(context, side)));
+        + Remedy.Join(", or ", sides.Select(side => DescribeChoice(context, side)));
 
-    private static Remedy Keep(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $"{Annotation(context, side)} to keep the history of {context.NamesOf(side.Followers)}{Loss(context, side)}";
+    private static Remedy DescribeChoice(EtcdPlanningContext context, HistoryChoice.Side side) =>
+        $"{CreateApproval(context, side)} to keep the history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}";
 
     /// <summary>Returns the annotation that a user adds to the manifest to keep the given Raft history.</summary>
-    public static BlockerFix Annotation(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        new BlockerFix.Approve(DigestOf(context, side)) { Members = [.. side.Others.Members.Select(volume => context.Name(volume.Index))] };
+    public static BlockerFix CreateApproval(EtcdPlanningContext context, HistoryChoice.Side side) =>
+        new BlockerFix.Approve(ComputeDigest(context, side))
+        {
+            Members = [.. side.Others.Members.Select(volume => context.GetName(volume.Index))],
+        };
 
-    public static string Loss(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $" (the data on {string.Join(", ", side.Others.Members.Select(volume => context.Name(volume.Index)))} will be deleted)";
+    public static string DescribeLoss(EtcdPlanningContext context, HistoryChoice.Side side) =>
+        $" (the data on {string.Join(", ", side.Others.Members.Select(volume => context.GetName(volume.Index)))} will be deleted)";
 
-    public static bool IsChosen(EtcdPlanningContext context, HistoryChoice.Side side) => context.IsApproved(DigestOf(context, side));
+    public static bool IsChosen(EtcdPlanningContext context, HistoryChoice.Side side) => context.IsApproved(ComputeDigest(context, side));
 
-    public static Decision<EtcdStep> Discard(EtcdPlanningContext context, HistoryChoice.Side side)
+    public static Decision<EtcdStep> RecordChoice(EtcdPlanningContext context, HistoryChoice.Side side)
     {
-        var isCanceled = context.IntentIsUntouched || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index);
+        var isCanceled = context.CanCancelIntent || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index);
 
         // Reset the log position, because the kept history may be behind the discarded history.
         var record = context.Record with
         {
             Discarded = side.Others,
-            Reached = null,
+            LastLogPosition = null,
             Intent = isCanceled ? null : context.Intent,
         };
-        return Write(
+        return WriteRecord(
             context,
             record,
-            $"a user approved keeping the Raft history of {context.NamesOf(side.Followers)}{Loss(context, side)}"
+            $"a user approved keeping the Raft history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}"
         );
     }
 
@@ -104,55 +109,57 @@ internal static class HistoryRules
     /// </summary>
     public static Decision<EtcdStep>? DiscardHistory(EtcdPlanningContext context)
     {
-        if (HistoryChoice.InForce(context.Desired, context.Record) is not { } discarded)
+        if (HistoryChoice.FindDiscardedHistory(context.Desired, context.Record) is not { } discarded)
         {
             return null;
         }
 
         if (!context.Desired.IsFromGit)
         {
-            return ApprovalUnread(context, "one of the cluster's two Raft histories is being discarded");
+            return BlockUnreadApproval(context, "one of the cluster's two Raft histories is being discarded");
         }
 
-        const string Whose = "belongs to a discarded member";
-        var left = context.Live.Members.Where(m => discarded.Members.Any(volume => volume.IsOf(m))).ToArray();
-        if (ObjectRules.DeleteObjects(context, left, withClaims: false, Whose) is { } stop)
+        const string PodDescription = "belongs to a discarded member";
+        var remaining = context.Live.Members.Where(candidate => discarded.Members.Any(volume => volume.BelongsTo(candidate))).ToArray();
+        if (ObjectRules.DeleteObjects(context, remaining, withClaims: false, PodDescription) is { } deletion)
         {
-            return stop;
+            return deletion;
         }
 
         // etcd allows one membership change at a time, so let the learner finish joining first.
-        if (context.Live.Membership is null || context.Learners.Any(m => !left.Contains(m)))
+        if (context.Live.Membership is null || context.Learners.Any(candidate => !remaining.Contains(candidate)))
         {
             return null;
         }
 
-        if (left.Length == 0)
+        if (remaining.Length == 0)
         {
-            return Write(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
+            return WriteRecord(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
         }
 
-        if (left.FirstOrDefault(m => m.Entry is not null) is not { Entry: { } entry } member)
+        if (remaining.FirstOrDefault(candidate => candidate.Entry is not null) is not { Entry: { } entry } member)
         {
-            return left.Any(context.IsLeaving) ? null : ObjectRules.DeleteObjects(context, left[0], withClaim: true, Whose);
+            return remaining.Any(context.IsLeaving)
+                ? null
+                : ObjectRules.DeleteObjects(context, remaining[0], withClaim: true, PodDescription);
         }
 
         var record = context.Record with { Intent = new EtcdIntent.Remove(member.Index, entry.Id, RemovalReason.Discarded) };
-        var why = $"{context.Name(member.Index)} will be removed because its Raft history was discarded";
-        return context.IsLeaving(member) || !context.IntentIsUntouched
+        var reason = $"{context.GetName(member.Index)} will be removed because its Raft history was discarded";
+        return context.IsLeaving(member) || !context.CanCancelIntent
             ? null
-            : Gated(context, new EtcdStep.RemoveMember(member.Index, entry.Id), new EtcdStep.WriteRecord(record, why));
+            : RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, entry.Id), new EtcdStep.WriteRecord(record, reason));
     }
 
     /// <summary>Blocks if the members agree with each other but are behind the Raft log position in the cluster record.</summary>
-    public static Decision<EtcdStep>? OlderHistory(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? BlockOlderHistory(EtcdPlanningContext context)
     {
-        if (context.Record.Reached is not { } reached || context.Position is not { } now || !now.IsBehind(reached))
+        if (context.Record.LastLogPosition is not { } recorded || context.Position is not { } position || !position.IsBehind(recorded))
         {
             return null;
         }
 
-        var digest = context.Digests.AcceptOlderHistory(context.Record.Incarnation, context.Voters, reached);
+        var digest = context.Digests.HashOlderHistory(context.Record.Incarnation, context.Voters, recorded);
         if (!context.Live.Settled)
         {
             return new Progress("the members to reach the last recorded Raft index");
@@ -160,16 +167,16 @@ internal static class HistoryRules
 
         if (context.IsApproved(digest))
         {
-            return Write(context, context.Record with { Reached = now }, "a user approved continuing with older data");
+            return WriteRecord(context, context.Record with { LastLogPosition = position }, "a user approved continuing with older data");
         }
 
         return new Blocked(
             EtcdBlockers.OlderHistory,
-            $"the data on {context.NamesOf(context.Voters)} is at Raft index {now.Index} (term {now.Term}), "
-                + $"but the operator previously recorded index {reached.Index} (term {reached.Term}). "
+            $"the data on {context.JoinNames(context.Voters)} is at Raft index {position.Index} (term {position.Term}), "
+                + $"but the operator previously recorded index {recorded.Index} (term {recorded.Term}). "
                 + "Raft positions never decrease, so the cluster must be running on an older copy of its data. Recent writes are missing. "
                 + "The operator will not change or delete any resources",
-            $"Restore the newer volumes. If they are lost and you want to continue with the older data, {AddApproval(context, digest)}"
+            $"Restore the newer volumes. If they are lost and you want to continue with the older data, {DescribeApproval(context, digest)}"
         );
     }
 
@@ -177,32 +184,35 @@ internal static class HistoryRules
     /// Updates the Raft log position in the cluster record. Every other write of the record also updates the position, so this rule is
     /// needed only after a long period without writes.
     /// </summary>
-    public static Decision<EtcdStep>? PositionBehind(EtcdPlanningContext context) =>
+    public static Decision<EtcdStep>? RecordLogPosition(EtcdPlanningContext context) =>
         context.Intent is null
         && context.Live.Settled
-        && context.CertainPosition is { } now
-        && (context.Record.Reached is not { } reached || (!now.IsBehind(reached) && now.Index / 2 > reached.Index + PositionStep))
-            ? Write(context, context.Record, $"the members reached Raft index {now.Index}")
+        && context.CertainPosition is { } position
+        && (
+            context.Record.LastLogPosition is not { } recorded
+            || (!position.IsBehind(recorded) && position.Index / 2 > recorded.Index + PositionStep)
+        )
+            ? WriteRecord(context, context.Record, $"the members reached Raft index {position.Index}")
             : null;
 
-    private static string DigestOf(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        context.Digests.DiscardHistory(context.Record.Incarnation, side.Others);
+    private static string ComputeDigest(EtcdPlanningContext context, HistoryChoice.Side side) =>
+        context.Digests.HashHistoryDiscard(context.Record.Incarnation, side.Others);
 
     /// <summary>
     /// Returns whether the cluster record shows that the operator is removing this member. A response from such a member does not mean that
     /// the cluster has diverged.
     /// </summary>
-    private static bool IsAnnounced(EtcdPlanningContext context, ulong memberId) =>
-        context.Intent is EtcdIntent.Remove remove && remove.MemberId == memberId;
+    private static bool IsBeingRemoved(EtcdPlanningContext context, ulong memberId) =>
+        context.Intent is EtcdIntent.Remove removal && removal.MemberId == memberId;
 
     /// <summary>Describes a member's leader, log position and member list, so that a user can choose a history.</summary>
     private static string DescribeMemberHistory(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
-        var status = MemberHealth.Status(member)!;
+        var status = MemberHealth.GetStatus(member)!;
         var other = context.Live.OtherLists.FirstOrDefault(other => other.Index == member.Index);
         var list = other is null && status.LinearizableRead ? membership : other?.List;
-        return $"{context.Name(member.Index)} {DescribeLeader(context, status)} (term {status.RaftTerm}, index {status.RaftIndex}) and "
-            + (list is null ? "reports no member list" : $"reports the member list [{Listed(context, list)}]");
+        return $"{context.GetName(member.Index)} {DescribeLeader(context, status)} (term {status.RaftTerm}, index {status.RaftIndex}) and "
+            + (list is null ? "reports no member list" : $"reports the member list [{JoinMemberNames(context, list)}]");
     }
 
     private static string DescribeLeader(EtcdPlanningContext context, EndpointStatus status)
@@ -217,15 +227,15 @@ internal static class HistoryRules
             return "is the leader";
         }
 
-        var leader = context.Live.Members.FirstOrDefault(m => MemberHealth.Status(m)?.MemberId == status.LeaderId);
-        return leader is null ? $"follows {status.LeaderId:x}" : $"follows {context.Name(leader.Index)}";
+        var leader = context.Live.Members.FirstOrDefault(member => MemberHealth.GetStatus(member)?.MemberId == status.LeaderId);
+        return leader is null ? $"follows {status.LeaderId:x}" : $"follows {context.GetName(leader.Index)}";
     }
 
-    private static string Listed(EtcdPlanningContext context, MembershipLive membership) =>
+    private static string JoinMemberNames(EtcdPlanningContext context, MembershipLive membership) =>
         string.Join(
             ", ",
             membership
-                .Entries.Select(entry => context.Names.IndexOfPeerUrl(entry.PeerUrl) is { } index ? context.Name(index) : entry.PeerUrl)
+                .Entries.Select(entry => context.Names.ParsePeerIndex(entry.PeerUrl) is { } index ? context.GetName(index) : entry.PeerUrl)
                 .Order(StringComparer.Ordinal)
         );
 }

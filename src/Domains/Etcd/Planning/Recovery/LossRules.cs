@@ -17,21 +17,21 @@ internal static class LossRules
     /// Handles a cluster whose record ConfigMap, members and volumes are all gone. The operator knows that the cluster existed, either from
     /// the status branch in Git or from an earlier observation.
     /// </summary>
-    public static Decision<EtcdStep>? ClusterLost(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleLostCluster(EtcdPlanningContext context)
     {
         if (context.Live.Record is not null)
         {
             return null;
         }
 
-        if ((context.Live.RecordGone?.Incarnation ?? context.Desired.KnownUid) is not { } uid)
+        if ((context.Live.DeletedRecord?.Incarnation ?? context.Desired.KnownUid) is not { } uid)
         {
-            return context.Desired.StatusUnread is { } unread
-                ? new Progress($"access to the status branch, to check whether this cluster existed before: {unread}")
+            return context.Desired.StatusUnread is { } readError
+                ? new Progress($"access to the status branch, to check whether this cluster existed before: {readError}")
                 : null;
         }
 
-        return Lost(
+        return RecoverOrBlock(
             context,
             uid,
             EtcdBlockers.ClusterLost,
@@ -43,8 +43,8 @@ internal static class LossRules
     }
 
     /// <summary>Handles a cluster that still has its record ConfigMap but has lost all members and volumes.</summary>
-    public static Decision<EtcdStep> NothingLeft(EtcdPlanningContext context) =>
-        Lost(
+    public static Decision<EtcdStep> HandleLostMembers(EtcdPlanningContext context) =>
+        RecoverOrBlock(
             context,
             context.Record.Incarnation,
             EtcdBlockers.NothingLeft,
@@ -57,50 +57,53 @@ internal static class LossRules
     /// Handles a cluster that can never regain quorum. Either no member has data, or too many members with ephemeral storage have lost
     /// their data. Returns null in all other cases, because a user can still recover the data from a remaining volume.
     /// </summary>
-    public static Decision<EtcdStep>? DataGone(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleLostData(EtcdPlanningContext context)
     {
         var members = context.Live.Members.Where(MemberHealth.HasObjects).ToArray();
-        var holding = members.Where(member => member is { Claim: not null } or { Pod: not null } or { StatefulSet: not null }).ToArray();
-        var wiped = holding.Where(MemberHealth.IsWiped).ToArray();
+        var dataHolders = members
+            .Where(member => member is { Claim: not null } or { Pod: not null } or { StatefulSet: not null })
+            .ToArray();
+        var wiped = dataHolders.Where(MemberHealth.IsWiped).ToArray();
         // The retained volume of a replaced member may still contain data.
         var volumes = context.Live.RetainedVolumes.Length;
         var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
         var voters = Math.Max(context.Record.Voters, members.Length - (context.Intent is EtcdIntent.Add ? 1 : 0));
-        if (holding.Length - wiped.Length + volumes >= (isEphemeral ? Quorum.Majority(voters) : 1))
+        if (dataHolders.Length - wiped.Length + volumes >= (isEphemeral ? Quorum.GetMajority(voters) : 1))
         {
             return null;
         }
 
-        var digest = context.Digests.DiscardAllData(context.Record.Incarnation);
-        Remedy approve = $"{AddApproval(context, digest)}. The operator then replaces the cluster with {DescribeReplacement(context)}";
+        var digest = context.Digests.HashDataDiscard(context.Record.Incarnation);
+        Remedy approvalHint =
+            $"{DescribeApproval(context, digest)}. The operator then replaces the cluster with {DescribeReplacement(context)}";
         if (context.IsApproved(digest))
         {
-            string[] names = [.. members.Select(member => context.Name(member.Index)).Order(StringComparer.Ordinal)];
+            string[] names = [.. members.Select(member => context.GetName(member.Index)).Order(StringComparer.Ordinal)];
             var record = context.Record with
             {
                 Intent = null,
-                Deleted = new([.. names], []) { BeginsAnew = true },
+                Deleted = new([.. names], []) { IsRecreated = true },
             };
-            return Write(context, record, "the cluster has lost its data, and a replacement was approved");
+            return WriteRecord(context, record, "the cluster has lost its data, and a replacement was approved");
         }
 
         if (isEphemeral)
         {
             return new Blocked(
-                EtcdBlockers.EphemeralDataGone,
-                $"the {voters}-member cluster cannot regain quorum: storage is ephemeral, so {context.NamesOf(wiped)} "
+                EtcdBlockers.EphemeralDataLost,
+                $"the {voters}-member cluster cannot regain quorum: storage is ephemeral, so {context.JoinNames(wiped)} "
                     + "lost all data when the pods stopped",
-                $"To continue without the data, {approve}. This also deletes the remaining members' data. If you need that data, "
+                $"To continue without the data, {approvalHint}. This also deletes the remaining members' data. If you need that data, "
                     + $"run etcdctl snapshot save against a remaining member first"
             );
         }
 
-        return LostQuorumRules.Approved(context)
+        return LostQuorumRules.StartApprovedRecovery(context)
             ?? new Blocked(
                 EtcdBlockers.NothingLeft,
                 $"no member of cluster {context.Record.ClusterId:x} has any data left: "
-                    + $"the volumes for {context.NamesOf(members)} are missing or empty",
-                $"Restore the volumes.{LostQuorumRules.Ways(context)} If you do not need the data, {approve}"
+                    + $"the volumes for {context.JoinNames(members)} are missing or empty",
+                $"Restore the volumes.{LostQuorumRules.FormatOptionsSentences(context)} If you do not need the data, {approvalHint}"
             );
     }
 
@@ -108,44 +111,50 @@ internal static class LossRules
     /// Returns whether the manifest in Git approves discarding all data of the cluster. An entry in the cluster record is not sufficient
     /// proof of approval.
     /// </summary>
-    public static bool MayStartOver(EtcdPlanningContext context) =>
-        context.IsApproved(context.Digests.DiscardAllData(context.Record.Incarnation));
+    public static bool IsDiscardApproved(EtcdPlanningContext context) =>
+        context.IsApproved(context.Digests.HashDataDiscard(context.Record.Incarnation));
 
-    /// <param name="bringBack">The instructions for recovering the cluster. The text has no trailing period.</param>
-    private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)
+    /// <param name="recoveryHint">The instructions for recovering the cluster. The text has no trailing period.</param>
+    private static Decision<EtcdStep> RecoverOrBlock(
+        EtcdPlanningContext context,
+        string uid,
+        BlockerRule rule,
+        string reason,
+        string recoveryHint
+    )
     {
         // The general approval also applies with spec.restore, so that one commit can add both the snapshot and the approval.
-        var general = context.Digests.ReplaceLostCluster(uid);
-        var digest = context.Desired.Spec.Restore is { } from ? context.Digests.RestoreLostCluster(uid, from) : general;
-        if (context.IsApproved(digest) || context.IsApproved(general))
+        var generalDigest = context.Digests.HashLostClusterReset(uid);
+        var digest = context.Desired.Spec.Restore is { } source ? context.Digests.HashLostClusterRestore(uid, source) : generalDigest;
+        if (context.IsApproved(digest) || context.IsApproved(generalDigest))
         {
-            return BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was lost");
+            return BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster was lost");
         }
 
         var hasRecord = context.Live.Record is not null;
-        var ways = hasRecord ? LostQuorumRules.Ways(context) : Remedy.None;
-        return (hasRecord ? LostQuorumRules.Approved(context) : null)
-            ?? new Blocked(rule, reason, $"{bringBack}.{ways} {OfferReplacement(context, digest)}");
+        var options = hasRecord ? LostQuorumRules.FormatOptionsSentences(context) : Remedy.None;
+        return (hasRecord ? LostQuorumRules.StartApprovedRecovery(context) : null)
+            ?? new Blocked(rule, reason, $"{recoveryHint}.{options} {OfferReplacement(context, digest)}");
     }
 
     private static Remedy OfferReplacement(EtcdPlanningContext context, string digest)
     {
-        Remedy approve = $"{AddApproval(context, digest)}. The operator then creates {DescribeReplacement(context)}";
+        Remedy approvalHint = $"{DescribeApproval(context, digest)}. The operator then creates {DescribeReplacement(context)}";
         if (context.Desired.Spec.Restore is not null)
         {
-            return $"To recover from the source in spec.restore instead, {approve}";
+            return $"To recover from the source in spec.restore instead, {approvalHint}";
         }
 
         var cluster = context.Live.Cluster;
         var backup = context.Desired.Spec.Backup?.Store is { } store
             ? $"a snapshot under {store.Prefix}{cluster.Namespace}/{cluster.Name}/ in bucket {store.Bucket}"
             : "a snapshot";
-        return $"To recover from a backup instead, first set spec.restore to {backup}. If you do not need the data, {approve}";
+        return $"To recover from a backup instead, first set spec.restore to {backup}. If you do not need the data, {approvalHint}";
     }
 
     /// <summary>A new cluster always starts from <c>spec.restore</c>, even if the field remains from an earlier restore.</summary>
     private static string DescribeReplacement(EtcdPlanningContext context) =>
-        context.Desired.Spec.Restore is { } from
-            ? $"a new cluster from {from.Describe(context.Names.SnapshotClaim)} (spec.restore)"
+        context.Desired.Spec.Restore is { } source
+            ? $"a new cluster from {source.Describe(context.Names.SnapshotClaim)} (spec.restore)"
             : "a new, empty cluster";
 }

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class LostQuorumRules
 {
     /// <summary>Waits, blocks or starts a recovery if the operator cannot read the etcd member list from a quorum.</summary>
-    public static Decision<EtcdStep>? MembershipUnknown(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleUnknownMembership(EtcdPlanningContext context)
     {
         if (context.Live is not { Membership: null, Members: var members })
         {
@@ -21,58 +21,64 @@ internal static class LostQuorumRules
         }
 
         // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
-        var silent = members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
+        var unresponsive = members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
         if (
-            silent.Length > 0
-            && Approved(context) is null
-            && (VolumeRules.Grow(context) ?? VolumeRules.OtherTemplate(context)) is { } larger
+            unresponsive.Length > 0
+            && StartApprovedRecovery(context) is null
+            && (VolumeRules.ExpandVolume(context) ?? VolumeRules.UpdateClaimTemplate(context)) is { } expansion
         )
         {
-            return larger;
+            return expansion;
         }
 
-        if ((members.IsEmpty ? LossRules.NothingLeft(context) : LossRules.DataGone(context)) is { } gone)
+        if ((members.IsEmpty ? LossRules.HandleLostMembers(context) : LossRules.HandleLostData(context)) is { } lossDecision)
         {
-            return gone;
+            return lossDecision;
         }
 
         // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
         if (context.Live.Settled && !members.Any(MemberHealth.IsUnresponsive))
         {
-            return QuorumLost(
+            return HandleLostQuorum(
                 context,
-                $"{context.NamesOf(members)} cannot form a quorum, and the other members have no pods or volumes left"
+                $"{context.JoinNames(members)} cannot form a quorum, and the other members have no pods or volumes left"
             );
         }
 
-        if (!silent.Any(MemberHealth.IsDown))
+        if (!unresponsive.Any(MemberHealth.IsDown))
         {
-            return silent.Length == 0 ? new Progress("a linearizable read of the member list") : RepairRules.OutOfReach(context, silent);
+            return unresponsive.Length == 0
+                ? new Progress("a linearizable read of the member list")
+                : RepairRules.BlockUnreachable(context, unresponsive);
         }
 
-        var cause = $"{context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not responded within the grace period";
-        return QuorumLost(context, $"{cause}{MemberDiagnostics.Circumstances(silent)}{AcceptanceRules.Waiting(context)}");
+        var cause =
+            $"{context.JoinNames(unresponsive)} {(unresponsive.Length == 1 ? "has" : "have")} not responded within the grace period";
+        return HandleLostQuorum(
+            context,
+            $"{cause}{MemberDiagnostics.DescribeCauses(unresponsive)}{AcceptanceRules.DescribeDeferredFields(context)}"
+        );
     }
 
-    private static Decision<EtcdStep> QuorumLost(EtcdPlanningContext context, string cause) =>
-        Approved(context)
+    private static Decision<EtcdStep> HandleLostQuorum(EtcdPlanningContext context, string cause) =>
+        StartApprovedRecovery(context)
         ?? new Blocked(
             EtcdBlockers.QuorumLost,
             $"cannot read the member list: {cause}",
             "Recover enough members to form a quorum. The operator then resumes automatically. If the manifest prevents members from "
                 + "starting (nodeSelector, image, resources), correct it in Git. The operator then restarts those members"
-                + Further(context)
+                + FormatOptionsSuffix(context)
         );
 
     /// <summary>Starts the recovery option that a user has approved. Returns null if no option is approved.</summary>
-    public static Decision<EtcdStep>? Approved(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? StartApprovedRecovery(EtcdPlanningContext context)
     {
-        if (ListRecoveryOptions(context).FirstOrDefault(way => context.IsApproved(way.Digest)) is not { } approved)
+        if (ListRecoveryOptions(context).FirstOrDefault(option => context.IsApproved(option.Digest)) is not { } approved)
         {
             return null;
         }
 
-        return SuccessionRules.Announce(
+        return SuccessionRules.AnnounceRestore(
             context,
             new(context.Desired.NewIncarnation, context.Record.NextIndex, approved.Digest, context.Accepted.Source)
             {
@@ -80,42 +86,45 @@ internal static class LostQuorumRules
                 Survivor = approved.Survivor,
                 From = approved.From,
             },
-            approved.With
+            approved.Description
         );
     }
 
     /// <summary>
-    /// Describes the recovery options, to be appended to an unfinished sentence. Unlike the text from <see cref="Ways"/>, this text starts
+    /// Describes the recovery options, to be appended to an unfinished sentence. Unlike the text from <see cref="FormatOptionsSentences"/>, this text starts
     /// with a period and has no trailing period.
     /// </summary>
-    public static Remedy Further(EtcdPlanningContext context) => Offer(context) is { } offer ? $". {offer}" : Remedy.None;
+    public static Remedy FormatOptionsSuffix(EtcdPlanningContext context) =>
+        DescribeOptions(context) is { } offer ? $". {offer}" : Remedy.None;
 
     /// <summary>
     /// Describes the recovery options in complete sentences, to be appended to a suggested fix. The result is empty if there are no
     /// options.
     /// </summary>
-    public static Remedy Ways(EtcdPlanningContext context) => Offer(context) is { } offer ? $" {offer}." : Remedy.None;
+    public static Remedy FormatOptionsSentences(EtcdPlanningContext context) =>
+        DescribeOptions(context) is { } offer ? $" {offer}." : Remedy.None;
 
     /// <summary>Describes the recovery options. The text has no trailing period. Returns null if there are no options.</summary>
-    private static Remedy? Offer(EtcdPlanningContext context)
+    private static Remedy? DescribeOptions(EtcdPlanningContext context)
     {
-        var ways = ListRecoveryOptions(context).Select(way => By(way.With, way.Digest)).ToList();
-        if (RestoreRequest.RestoreRefused(context) is { By.Approval: { } digest })
+        var options = ListRecoveryOptions(context).Select(option => DescribeOption(option.Description, option.Digest)).ToList();
+        if (RestoreRequest.FindRefusal(context) is { Cause.Approval: { } digest })
         {
-            var source = RestoreRequest.Described(context, RestoreRequest.GetRequestedRestore(context)!);
-            ways.Add(By($"{source}, as specified in spec.restore", digest));
+            var source = RestoreRequest.DescribeSource(context, RestoreRequest.GetRequestedRestore(context)!);
+            options.Add(DescribeOption($"{source}, as specified in spec.restore", digest));
         }
 
-        if (ways.Count == 0)
+        if (options.Count == 0)
         {
-            return OtherVersion(context);
+            return SuggestNewerVersion(context);
         }
 
         return $"If the members are permanently lost, approve a recovery in {context.Desired.Source.Path}. "
-            + $"Any writes that are missing from the recovered data will be lost. {Remedy.Join(". ", ways)}. "
+            + $"Any writes that are missing from the recovered data will be lost. {Remedy.Join(". ", options)}. "
             + $"The remaining volumes are kept";
 
-        static Remedy By(string with, string digest) => $"To recover from {with}, add the annotation {new BlockerFix.Approve(digest)}";
+        static Remedy DescribeOption(string dataSource, string digest) =>
+            $"To recover from {dataSource}, add the annotation {new BlockerFix.Approve(digest)}";
     }
 
     /// <summary>
@@ -124,58 +133,62 @@ internal static class LostQuorumRules
     /// </summary>
     private static IEnumerable<RecoveryOption> ListRecoveryOptions(EtcdPlanningContext context)
     {
-        if (Survivor(context) is { } survivor)
+        if (FindSurvivor(context) is { } survivor)
         {
-            var source = $"the data on {context.Name(survivor.Index)} (the most up-to-date reachable member)";
-            yield return new(source, DigestWith(context, survivor), Survivor: survivor.Index);
+            var source = $"the data on {context.GetName(survivor.Index)} (the most up-to-date reachable member)";
+            yield return new(source, ComputeDigest(context, survivor), Survivor: survivor.Index);
         }
 
-        if (context.Record.Snapshot is not { } kept || NewerSnapshot(context) is not null)
+        if (context.Record.Snapshot is not { } snapshot || FindNewerVersionSnapshot(context) is not null)
         {
             yield break;
         }
 
-        var taken = kept.Taken is { } time ? $" (taken {RestoreRequest.Shown(time)})" : "";
-        if (kept.IsOn(context.Live.SnapshotClaim))
+        var takenSuffix = snapshot.TakenAt is { } time ? $" (taken {RestoreRequest.FormatTime(time)})" : "";
+        if (snapshot.IsStoredOn(context.Live.SnapshotClaim))
         {
-            yield return new($"the snapshot {kept.File}{taken}", DigestWith(context, kept.File, kept), new(null, kept.File));
+            yield return new(
+                $"the snapshot {snapshot.File}{takenSuffix}",
+                ComputeDigest(context, snapshot.File, snapshot),
+                new(null, snapshot.File)
+            );
         }
 
         // Also offer the copy in the object store, because the snapshot PVC may be on a lost node too.
-        if (kept.Object is { } name && StoreOf(context, kept) is { } store)
+        if (snapshot.Object is { } name && GetObjectStore(context, snapshot) is { } store)
         {
             yield return new(
                 $"the snapshot {name} in bucket {store.Bucket}",
-                DigestWith(context, name, kept),
+                ComputeDigest(context, name, snapshot),
                 new(null, name) { Store = store }
             );
         }
     }
 
     /// <summary>Returns restore instructions if the newest snapshot requires a different etcd version. Otherwise returns null.</summary>
-    private static Remedy? OtherVersion(EtcdPlanningContext context)
+    private static Remedy? SuggestNewerVersion(EtcdPlanningContext context)
     {
-        if (NewerSnapshot(context) is not { } newer)
+        if (FindNewerVersionSnapshot(context) is not { } snapshot)
         {
             return null;
         }
 
-        return $"If the members are permanently lost, restore the newest snapshot, which was taken with etcd {newer.Of}. "
-            + $"Set spec.version to {newer.Of} and spec.restore to {{file: {newer.File}}}";
+        return $"If the members are permanently lost, restore the newest snapshot, which was taken with etcd {snapshot.Version}. "
+            + $"Set spec.version to {snapshot.Version} and spec.restore to {{file: {snapshot.File}}}";
     }
 
     /// <summary>
     /// Returns the newest snapshot if its etcd minor version is newer than the version in the accepted manifest. This can happen during a
     /// downgrade. Otherwise returns null.
     /// </summary>
-    private static KeptSnapshot? NewerSnapshot(EtcdPlanningContext context) =>
-        context.Record.Snapshot is { } kept && kept.Of.IsOfNewerMinorThan(context.Accepted.Spec.Version) ? kept : null;
+    private static KeptSnapshot? FindNewerVersionSnapshot(EtcdPlanningContext context) =>
+        context.Record.Snapshot is { } snapshot && snapshot.Version.HasNewerMinorThan(context.Accepted.Spec.Version) ? snapshot : null;
 
     /// <summary>
     /// Finds the responding voter with the highest applied index. A snapshot of a voter contains every entry that the voter has applied.
     /// Returns null if no voter can provide a snapshot.
     /// </summary>
-    private static MemberLive? Survivor(EtcdPlanningContext context)
+    private static MemberLive? FindSurvivor(EtcdPlanningContext context)
     {
         if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent)
         {
@@ -185,10 +198,10 @@ internal static class LostQuorumRules
         return context
             .Live.Members.Where(member =>
                 member.Pod is { Image: not null, Terminating: false }
-                && MemberHealth.VersionOf(member) is not null
-                && MemberHealth.Status(member) is { IsLearner: false, NeedsUser: false }
+                && MemberHealth.GetVersion(member) is not null
+                && MemberHealth.GetStatus(member) is { IsLearner: false, NeedsUser: false }
             )
-            .OrderByDescending(member => MemberHealth.Status(member)!.AppliedIndex)
+            .OrderByDescending(member => MemberHealth.GetStatus(member)!.AppliedIndex)
             .ThenBy(member => member.Index)
             .FirstOrDefault();
     }
@@ -197,25 +210,27 @@ internal static class LostQuorumRules
     /// Returns the settings for the object store that holds the snapshot. The settings in the manifest are used if they still point to the
     /// snapshot's bucket and endpoint. Otherwise the settings that were recorded with the snapshot are used.
     /// </summary>
-    private static EtcdObjectStore? StoreOf(EtcdPlanningContext context, KeptSnapshot kept)
+    private static EtcdObjectStore? GetObjectStore(EtcdPlanningContext context, KeptSnapshot snapshot)
     {
-        var named = context.Accepted.Spec.Backup?.Store;
-        return kept.Store is { } then && (then.Bucket, then.Endpoint) != (named?.Bucket, named?.Endpoint) ? then : named;
+        var configured = context.Accepted.Spec.Backup?.Store;
+        return snapshot.Store is { } recorded && (recorded.Bucket, recorded.Endpoint) != (configured?.Bucket, configured?.Endpoint)
+            ? recorded
+            : configured;
     }
 
-    private static string DigestWith(EtcdPlanningContext context, MemberLive survivor) =>
-        context.Digests.RecoverFromMember(
+    private static string ComputeDigest(EtcdPlanningContext context, MemberLive survivor) =>
+        context.Digests.HashMemberRecovery(
             context.Record.Incarnation,
             survivor.Index,
-            MemberHealth.Status(survivor)!.AppliedIndex,
-            context.Live.Members.Where(member => MemberHealth.Status(member) is null).Select(member => member.Index)
+            MemberHealth.GetStatus(survivor)!.AppliedIndex,
+            context.Live.Members.Where(member => MemberHealth.GetStatus(member) is null).Select(member => member.Index)
         );
 
-    private static string DigestWith(EtcdPlanningContext context, string name, KeptSnapshot kept) =>
-        context.Digests.RecoverFromSnapshot(context.Record.Incarnation, name, kept);
+    private static string ComputeDigest(EtcdPlanningContext context, string name, KeptSnapshot snapshot) =>
+        context.Digests.HashSnapshotRecovery(context.Record.Incarnation, name, snapshot);
 
     /// <summary>A recovery option that a user can approve for a cluster without quorum.</summary>
-    /// <param name="With">The description of the data source for messages.</param>
+    /// <param name="Description">The description of the data source for messages.</param>
     /// <param name="Survivor">The index of the member that provides the data, or null if the data comes from an existing snapshot.</param>
-    private sealed record RecoveryOption(string With, string Digest, EtcdRestore? From = null, int? Survivor = null);
+    private sealed record RecoveryOption(string Description, string Digest, EtcdRestore? From = null, int? Survivor = null);
 }

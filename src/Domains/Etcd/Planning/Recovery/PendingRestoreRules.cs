@@ -12,16 +12,17 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class PendingRestoreRules
 {
     /// <summary>Continues the restore. If the restore is blocked, work on the running cluster takes precedence.</summary>
-    public static Decision<EtcdStep>? Decide(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? RestoreOrMaintain(EtcdPlanningContext context)
     {
-        var restoring = SuccessionRules.Succeed(context);
-        return restoring is Blocked && Upkeep(context, SelectionMode.Normal).Decision is { } upkeep and (Act or Progress)
-            ? upkeep
-            : restoring;
+        var restoreDecision = SuccessionRules.AdvanceRestore(context);
+        return
+            restoreDecision is Blocked && SelectMaintenance(context, SelectionMode.Normal).Decision is { } maintenance and (Act or Progress)
+            ? maintenance
+            : restoreDecision;
     }
 
     /// <summary>Selects the next decision for the running cluster. Selects nothing if the cluster is not running.</summary>
-    public static Selection Upkeep(EtcdPlanningContext context, SelectionMode mode)
+    public static Selection SelectMaintenance(EtcdPlanningContext context, SelectionMode mode)
     {
         var record = context.Record;
         if (record is not { ClusterId: not null, Hibernates: false, Successor: { IsRestored: false, OnlyWithoutQuorum: false } successor })
@@ -29,12 +30,12 @@ internal static class PendingRestoreRules
             return default;
         }
 
-        var rules = PlannerRules.After(PlannerRules.Successor).Where(rule => !rule.HasAny(RuleTraits.RollsOut));
-        var next = mode.Select(WithoutRestore(context, successor), rules);
+        var rules = PlannerRules.ListAfter(PlannerRules.Successor).Where(rule => !rule.HasAny(RuleTraits.RollsOut));
+        var selection = mode.Select(WithoutRestore(context, successor), rules);
         var replacesCluster =
-            next.Decision is Act { Step: EtcdStep.WriteRecord { Record: var written } }
-            && (written.Successor != successor || written.Deleted != record.Deleted);
-        return replacesCluster ? default : next;
+            selection.Decision is Act { Step: EtcdStep.WriteRecord { Record: var newRecord } }
+            && (newRecord.Successor != successor || newRecord.Deleted != record.Deleted);
+        return replacesCluster ? default : selection;
     }
 
     /// <summary>
@@ -47,7 +48,7 @@ internal static class PendingRestoreRules
         var live = context.Live with
         {
             Members = context.Live.Members.RemoveAll(member => member.Index == successor.Seed),
-            AskedSnapshotFault = context.Live.AskedSnapshotFault ?? Overwritten(context, successor),
+            RequestedSnapshotError = context.Live.RequestedSnapshotError ?? CheckOverwrite(context, successor),
         };
         return new(desired, live, context.Hashes, context.Gate) { IsPostponed = context.IsPostponed };
     }
@@ -55,11 +56,11 @@ internal static class PendingRestoreRules
     /// <summary>
     /// Returns an error message if the next snapshot in the rotation would overwrite the file to be restored. Otherwise returns null.
     /// </summary>
-    private static string? Overwritten(EtcdPlanningContext context, SuccessorCluster successor)
+    private static string? CheckOverwrite(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        var next = KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
-        return successor.From is { } from && from.File == next && RestoreRequest.IsOnOwnClaim(context, from)
-            ? $"the snapshot would overwrite {next}, which spec.restore needs. Backups resume when the restore is complete or canceled"
+        var nextFile = KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
+        return successor.From is { } source && source.File == nextFile && RestoreRequest.IsOnOwnClaim(context, source)
+            ? $"the snapshot would overwrite {nextFile}, which spec.restore needs. Backups resume when the restore is complete or canceled"
             : null;
     }
 }

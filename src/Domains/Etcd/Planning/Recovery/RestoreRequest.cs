@@ -16,29 +16,29 @@ internal static class RestoreRequest
     /// </summary>
     public static EtcdRestore? GetRequestedRestore(EtcdPlanningContext context) =>
         context.Record is { Accepted: { } accepted } and ({ ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } })
-        && context.Desired.Spec.Restore is { } from
-        && !from.IsSameDataAs(accepted.Spec.Restore)
+        && context.Desired.Spec.Restore is { } source
+        && !source.IsSameDataAs(accepted.Spec.Restore)
         && context.Desired.Spec.Storage is EtcdStorage.Persistent
-            ? from
+            ? source
             : null;
 
     /// <summary>
     /// Returns the reason that a requested restore is rejected. Returns null if no restore is requested or the restore may start. A restore
     /// requires an approval, because a user who adds <c>spec.restore</c> to a running cluster may have intended a new cluster.
     /// </summary>
-    public static Refused? RestoreRefused(EtcdPlanningContext context)
+    public static Refused? FindRefusal(EtcdPlanningContext context)
     {
-        if (GetRequestedRestore(context) is not { } from)
+        if (GetRequestedRestore(context) is not { } source)
         {
             return null;
         }
 
-        if (Unfit(context, from) is { } unfit)
+        if (FindBlocker(context, source) is { } blocker)
         {
-            return new(unfit);
+            return new(blocker);
         }
 
-        if (context.IsApproved(Digest(context, from)))
+        if (context.IsApproved(ComputeDigest(context, source)))
         {
             return null;
         }
@@ -46,14 +46,14 @@ internal static class RestoreRequest
         return new(
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
-                $"spec.restore would replace all data in this cluster with {Described(context, from)}. Any newer data would be "
-                    + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
-                $"To approve the restore, {AddApproval(context, Digest(context, from))}. The operator then restores the snapshot, stops "
+                $"spec.restore would replace all data in this cluster with {DescribeSource(context, source)}. Any newer data would be "
+                    + $"lost{WarnIfUnlisted(context, source)}. No changes from this commit are applied",
+                $"To approve the restore, {DescribeApproval(context, ComputeDigest(context, source))}. The operator then restores the snapshot, stops "
                     + $"the cluster and restarts it with the restored data. The current volumes are kept. To cancel the restore, remove "
                     + $"spec.restore"
             )
             {
-                Approval = Digest(context, from),
+                Approval = ComputeDigest(context, source),
             }
         );
     }
@@ -63,28 +63,31 @@ internal static class RestoreRequest
     /// does not list it. The restore is still allowed, because a user may have copied the file to the PVC. The caller appends the warning
     /// to a message.
     /// </summary>
-    private static string Unlisted(EtcdPlanningContext context, EtcdRestore from)
+    private static string WarnIfUnlisted(EtcdPlanningContext context, EtcdRestore source)
     {
-        if (!IsOnOwnClaim(context, from) || KeptSnapshots.Find(context, from) is not null)
+        if (!IsOnOwnClaim(context, source) || KeptSnapshots.Find(context, source) is not null)
         {
             return "";
         }
 
-        var files = KeptSnapshot.AllOf(context.Record).Where(kept => kept.IsOn(context.Live.SnapshotClaim)).Select(kept => kept.File);
-        return $". The operator has no record of {from.File} on that PVC "
+        var files = KeptSnapshot
+            .ListAll(context.Record)
+            .Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim))
+            .Select(snapshot => snapshot.File);
+        return $". The operator has no record of {source.File} on that PVC "
             + $"(known snapshots: {string.Join(", ", files.DefaultIfEmpty("none"))})";
     }
 
-    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore from) =>
-        from is { Store: null, Etcd: null } && (from.Claim is null || from.Claim == context.Names.SnapshotClaim);
+    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore source) =>
+        source is { Store: null, Etcd: null } && (source.Claim is null || source.Claim == context.Names.SnapshotClaim);
 
     /// <summary>
     /// Returns a blocker if the restored cluster could not start or would reject clients. Otherwise returns null. The check must run before
     /// the restore, because the current members are stopped before the restored cluster starts.
     /// </summary>
-    public static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from)
+    public static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source)
     {
-        var was = context.Accepted.Spec;
+        var previous = context.Accepted.Spec;
         var desired = context.Desired.Spec;
         if (context.Record.Import is not null)
         {
@@ -95,47 +98,50 @@ internal static class RestoreRequest
             );
         }
 
-        if (was.Tls != desired.Tls || was.Clients != desired.Clients)
+        if (previous.Tls != desired.Tls || previous.Clients != desired.Clients)
         {
             return new(
                 EtcdBlockers.RestoreFailed,
-                $"cannot combine spec.restore with a change to {(was.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
+                $"cannot combine spec.restore with a change to {(previous.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
                     + "is rolled out one member at a time, but a restore stops all members. No changes from this commit are applied",
                 "Make the two changes in separate commits. Merge the second commit after the first has been applied"
             );
         }
 
-        if (desired.Tls is not null && context.Live.Certificates?.Authority is { Fault: { } fault })
+        if (desired.Tls is not null && context.Live.Certificates?.Authority is { Error: { } error })
         {
             return new(
                 EtcdBlockers.AuthorityUnusable,
-                $"cannot issue the member certificate that spec.restore requires: {fault}. No changes from this commit are applied",
-                $"Restore Secret {desired.Tls.Outside ?? context.Names.Authority}. The operator then resumes automatically"
+                $"cannot issue the member certificate that spec.restore requires: {error}. No changes from this commit are applied",
+                $"Restore Secret {desired.Tls.ExternalSecret ?? context.Names.Authority}. The operator then resumes automatically"
             );
         }
 
-        return KeptSnapshots.Find(context, from) is { Of: var of } && EtcdVersionRules.CheckSnapshot(of, desired.Version) is { } other
-            ? other with
+        return
+            KeptSnapshots.Find(context, source) is { Version: var version }
+            && EtcdVersionRules.CheckSnapshot(version, desired.Version) is { } blocker
+            ? blocker with
             {
                 Reason =
-                    $"{Described(context, from)} was created by etcd {of}, but spec.version is {desired.Version}: {other.Reason}. "
+                    $"{DescribeSource(context, source)} was created by etcd {version}, but spec.version is {desired.Version}: {blocker.Reason}. "
                     + "No changes from this commit are applied",
             }
-            : AuthenticationRules.CutOff(context, was, desired)?.By
-                ?? QuotaCheck.CheckRestore(context, from, desired)
+            : AuthenticationRules.RejectLockout(context, previous, desired)?.Cause
+                ?? QuotaCheck.CheckRestore(context, source, desired)
                 ?? context.Live.PodCheck?.Rejection;
     }
 
-    public static string Shown(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+    public static string FormatTime(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
-    public static string Described(EtcdPlanningContext context, EtcdRestore from) =>
-        from.Describe(context.Names.SnapshotClaim)
-        + (KeptSnapshots.Find(context, from) is { Taken: { } taken } ? $" (taken {Shown(taken)})" : "");
+    public static string DescribeSource(EtcdPlanningContext context, EtcdRestore source) =>
+        source.Describe(context.Names.SnapshotClaim)
+        + (KeptSnapshots.Find(context, source) is { TakenAt: { } takenAt } ? $" (taken {FormatTime(takenAt)})" : "");
 
     /// <summary>
     /// Returns the approval digest for a restore. Snapshot rotation reuses file names on the PVC, so the digest includes the purpose and
     /// time of the snapshot. These details are not needed for an object store, where names are never reused.
     /// </summary>
-    public static string Digest(EtcdPlanningContext context, EtcdRestore from) =>
-        context.Digests.Restore(context.Record.Incarnation, from, from.Store is null ? KeptSnapshots.Find(context, from) : null);
+    public static string ComputeDigest(EtcdPlanningContext context, EtcdRestore source) =>
+        context.Digests.HashRestore(context.Record.Incarnation, source, source.Store is null ? KeptSnapshots.Find(context, source) : null);
 }

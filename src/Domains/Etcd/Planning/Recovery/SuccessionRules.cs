@@ -23,95 +23,103 @@ internal static class SuccessionRules
     /// <summary>
     /// Continues a restore that is in progress. If no restore is in progress, starts one when the manifest both requests and approves it.
     /// </summary>
-    public static Decision<EtcdStep>? Succeed(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? AdvanceRestore(EtcdPlanningContext context)
     {
         if (context.Record.Successor is not { } successor)
         {
-            return RestoreRequest.GetRequestedRestore(context) is { } from && RestoreRequest.RestoreRefused(context) is null
-                ? Announce(context, from)
+            return RestoreRequest.GetRequestedRestore(context) is { } source && RestoreRequest.FindRefusal(context) is null
+                ? AnnounceRestore(context, source)
                 : null;
         }
 
-        if (Obsolete(context, successor) is { } why)
+        if (FindCancelReason(context, successor) is { } reason)
         {
-            return RestoreRules.Discard(context, successor.Seed)
-                ?? Write(context, context.Record with { Successor = null }, $"canceling the restore because {why}");
+            return RestoreRules.DiscardRestore(context, successor.Seed)
+                ?? WriteRecord(context, context.Record with { Successor = null }, $"canceling the restore because {reason}");
         }
 
         if (!successor.IsRestored)
         {
-            return Correct(context, successor) ?? Restore(context, successor);
+            return AcceptNewerManifest(context, successor) ?? RestoreData(context, successor);
         }
 
         var members = context
             .Live.Members.Where(member => member.Index != successor.Seed && MemberHealth.HasObjects(member))
             .OrderByDescending(member => member.Index)
             .ToArray();
-        return ToolPod.Restore(context).DeleteAndWait()
-            ?? ToolPod.Snapshot(context).Delete()
+        return ToolPod.ForRestore(context).DeleteAndWait()
+            ?? ToolPod.ForSnapshot(context).Delete()
             ?? ObjectRules.DeleteObjects(context, members, withClaims: false)
-            ?? TakeOver(context, successor, members);
+            ?? BootstrapSuccessor(context, successor, members);
     }
 
     /// <summary>
     /// Accepts a newer manifest for the restored cluster, because the newer manifest may fix a failing restore. Returns null if there is no
     /// newer manifest or the newer manifest would prevent the restored cluster from starting.
     /// </summary>
-    private static Decision<EtcdStep>? Correct(EtcdPlanningContext context, SuccessorCluster successor)
+    private static Decision<EtcdStep>? AcceptNewerManifest(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        if (successor.From is not { } from || !context.Desired.IsFromGit || RestoreRequest.Unfit(context, from) is not null)
+        if (successor.From is not { } source || !context.Desired.IsFromGit || RestoreRequest.FindBlocker(context, source) is not null)
         {
             return null;
         }
 
-        var was = successor.Accepted.Spec;
+        var previous = successor.Accepted.Spec;
         var newest = context.Desired.Source;
-        var isSame = from.IsSameDataAs(newest.Spec.Restore);
+        var isSameSource = source.IsSameDataAs(newest.Spec.Restore);
 
         // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.Unfit performs that check,
         // but only for snapshots that the cluster record lists.
-        var isVersionJudged = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, from) is not null;
-        var spec = isVersionJudged ? newest.Spec : AcceptanceRules.WithVersion(context, was.Version);
+        var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, source) is not null;
+        var spec = isVersionChecked ? newest.Spec : AcceptanceRules.WithVersion(context, previous.Version);
 
         // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
-        spec = isSame ? spec : spec with { Restore = was.Restore };
-        if (spec == was || spec.Storage is not EtcdStorage.Persistent)
+        spec = isSameSource ? spec : spec with { Restore = previous.Restore };
+        if (spec == previous || spec.Storage is not EtcdStorage.Persistent)
         {
             return null;
         }
 
-        if (spec.Storage != was.Storage && context.Live.Restore is not null)
+        if (spec.Storage != previous.Storage && context.Live.Restore is not null)
         {
-            return ToolPod.Restore(context).Delete();
+            return ToolPod.ForRestore(context).Delete();
         }
 
-        var accepted = spec == newest.Spec ? newest : newest.InPart(spec);
-        var corrected = successor with { Accepted = accepted, From = isSame ? newest.Spec.Restore : from };
-        var why = $"the restore from {RestoreRequest.Described(context, from)} will use commit {PlanText.ShortCommit(newest.Commit)}";
-        return Write(context, context.Record with { Successor = corrected }, why);
+        var accepted = spec == newest.Spec ? newest : newest.WithPartialSpec(spec);
+        var corrected = successor with { Accepted = accepted, From = isSameSource ? newest.Spec.Restore : source };
+        var reason =
+            $"the restore from {RestoreRequest.DescribeSource(context, source)} will use commit {PlanText.ShortenCommit(newest.Commit)}";
+        return WriteRecord(context, context.Record with { Successor = corrected }, reason);
     }
 
-    private static Decision<EtcdStep> Restore(EtcdPlanningContext context, SuccessorCluster successor)
+    private static Decision<EtcdStep> RestoreData(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        if (successor.From is not { } from)
+        if (successor.From is not { } source)
         {
-            return SaveSurvivor(context, successor, successor.Survivor!.Value);
+            return SnapshotSurvivor(context, successor, successor.Survivor!.Value);
         }
 
-        const string Or = "or cancel the restore by removing the approval";
-        var next = RestoreRules.Restore(context, successor.Seed, successor.Incarnation, from, Or, PutInPlace(context, successor, from));
+        const string AlternativeFix = "or cancel the restore by removing the approval";
+        var decision = RestoreRules.RestoreSnapshot(
+            context,
+            successor.Seed,
+            successor.Incarnation,
+            source,
+            AlternativeFix,
+            MarkRestored(context, successor, source)
+        );
 
         // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
         // PVC.
-        var isReading = next is Progress or Act { Step: EtcdStep.RestoreSnapshot };
+        var isReading = decision is Progress or Act { Step: EtcdStep.RestoreSnapshot };
         var isBackup = RequestedSnapshotRules.OwnsPod(context);
-        return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : ToolPod.Snapshot(context).Delete() ?? next;
+        return isBackup && !isReading && !successor.OnlyWithoutQuorum ? decision : ToolPod.ForSnapshot(context).Delete() ?? decision;
     }
 
-    private static Decision<EtcdStep> PutInPlace(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore from)
+    private static Decision<EtcdStep> MarkRestored(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore source)
     {
         var blocked =
-            CertificateRules.SuccessorRefused(context, successor.Accepted.Spec)
+            CertificateRules.CheckRestoredCluster(context, successor.Accepted.Spec)
             ?? AddedSettingRules.BlockStop(context, context.Live.Members);
         if (blocked is not null)
         {
@@ -119,33 +127,41 @@ internal static class SuccessionRules
         }
 
         // The source etcd cluster has kept accepting writes while the restore was waiting, so copy the data again.
-        if (from.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var old })
+        if (source.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var podUid })
         {
-            return new Act(new EtcdStep.EndRestore(old) { PrecedesDisruption = true });
+            return new Act(new EtcdStep.EndRestore(podUid) { PrecedesDisruption = true });
         }
 
-        var why = $"{from.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped";
-        return Write(context, context.Record with { Successor = successor with { IsRestored = true } }, why, RecordPurpose.Restore);
+        var reason = $"{source.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped";
+        return WriteRecord(
+            context,
+            context.Record with
+            {
+                Successor = successor with { IsRestored = true },
+            },
+            reason,
+            RecordPurpose.Restore
+        );
     }
 
-    private static Decision<EtcdStep> Announce(EtcdPlanningContext context, EtcdRestore from)
+    private static Decision<EtcdStep> AnnounceRestore(EtcdPlanningContext context, EtcdRestore source)
     {
-        var digest = RestoreRequest.Digest(context, from);
+        var digest = RestoreRequest.ComputeDigest(context, source);
         var successor = new SuccessorCluster(context.Desired.NewIncarnation, context.Record.NextIndex, digest, context.Desired.Source);
-        return Announce(context, successor with { From = from }, RestoreRequest.Described(context, from));
+        return AnnounceRestore(context, successor with { From = source }, RestoreRequest.DescribeSource(context, source));
     }
 
-    public static Decision<EtcdStep> Announce(EtcdPlanningContext context, SuccessorCluster successor, string with)
+    public static Decision<EtcdStep> AnnounceRestore(EtcdPlanningContext context, SuccessorCluster successor, string description)
     {
         var record = context.Record with { NextIndex = successor.Seed + 1, Successor = successor };
-        return Write(context, record, $"starting the approved restore from {with}");
+        return WriteRecord(context, record, $"starting the approved restore from {description}");
     }
 
     /// <summary>
     /// Returns the reason to cancel the restore, or null if the restore should continue. After a cancellation, any stopped members restart
     /// with their existing volumes.
     /// </summary>
-    private static string? Obsolete(EtcdPlanningContext context, SuccessorCluster successor)
+    private static string? FindCancelReason(EtcdPlanningContext context, SuccessorCluster successor)
     {
         if (successor.OnlyWithoutQuorum && context.Live.Membership is not null)
         {
@@ -162,7 +178,7 @@ internal static class SuccessionRules
             return "the manifest in Git no longer requests it";
         }
 
-        return IsOtherFile(context, successor) ? $"{successor.From!.File} was overwritten after the restore was approved" : null;
+        return IsFileOverwritten(context, successor) ? $"{successor.From!.File} was overwritten after the restore was approved" : null;
     }
 
     /// <summary>
@@ -171,39 +187,49 @@ internal static class SuccessionRules
     /// </summary>
     private static bool IsNoLongerRequested(EtcdPlanningContext context, SuccessorCluster successor) =>
         context.Desired.IsFromGit
-        && successor is { OnlyWithoutQuorum: false, From: { } from }
-        && !from.IsSameDataAs(context.Desired.Spec.Restore);
+        && successor is { OnlyWithoutQuorum: false, From: { } source }
+        && !source.IsSameDataAs(context.Desired.Spec.Restore);
 
     /// <summary>
     /// Returns whether the snapshot file was overwritten after the restore was approved. This can happen if the file belongs to another
     /// cluster that keeps taking snapshots. If the snapshot's time was not recorded, the result is false.
     /// </summary>
-    private static bool IsOtherFile(EtcdPlanningContext context, SuccessorCluster successor) =>
-        successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } from }
-        && KeptSnapshots.Find(context, from) is { Taken: not null }
-        && successor.Approval != RestoreRequest.Digest(context, from)
+    private static bool IsFileOverwritten(EtcdPlanningContext context, SuccessorCluster successor) =>
+        successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } source }
+        && KeptSnapshots.Find(context, source) is { TakenAt: not null }
+        && successor.Approval != RestoreRequest.ComputeDigest(context, source)
         // Also accept an approval from an earlier operator release, which identified the file only by name.
-        && successor.Approval != context.Digests.Restore(context.Record.Incarnation, from, snapshot: null);
+        && successor.Approval != context.Digests.HashRestore(context.Record.Incarnation, source, snapshot: null);
 
     /// <summary>
     /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.
     /// </summary>
-    private static Decision<EtcdStep> SaveSurvivor(EtcdPlanningContext context, SuccessorCluster successor, int index)
+    private static Decision<EtcdStep> SnapshotSurvivor(EtcdPlanningContext context, SuccessorCluster successor, int index)
     {
-        var name = context.Name(index);
-        return KeptSnapshots.Take(context, $"{name}-alone-{successor.Seed}.db", context.Member(index)) is { } take
-            ? KeptSnapshots.Keep(context, take, $"the snapshot of {name}", "or cancel the recovery by removing the approval", AsSource)
+        var name = context.GetName(index);
+        return KeptSnapshots.CreateSnapshotStep(context, $"{name}-alone-{successor.Seed}.db", context.FindMember(index)) is { } step
+            ? KeptSnapshots.TakeAndRecord(
+                context,
+                step,
+                $"the snapshot of {name}",
+                "or cancel the recovery by removing the approval",
+                WithSnapshotAsSource
+            )
             : new Progress($"{name} to respond so that the operator can take a snapshot");
 
-        EtcdRecord AsSource(EtcdRecord record) => record with { Successor = successor with { From = new(null, record.Snapshot!.File) } };
+        EtcdRecord WithSnapshotAsSource(EtcdRecord record) =>
+            record with
+            {
+                Successor = successor with { From = new(null, record.Snapshot!.File) },
+            };
     }
 
-    private static Decision<EtcdStep> TakeOver(EtcdPlanningContext context, SuccessorCluster successor, MemberLive[] members)
+    private static Decision<EtcdStep> BootstrapSuccessor(EtcdPlanningContext context, SuccessorCluster successor, MemberLive[] members)
     {
-        MemberVolume[] former =
+        MemberVolume[] formerVolumes =
         [
             .. context.Record.Former?.Members ?? [],
-            .. context.Live.RetainedVolumes.Select(kept => new MemberVolume(kept.Index, kept.Claim.Uid)),
+            .. context.Live.RetainedVolumes.Select(volume => new MemberVolume(volume.Index, volume.Claim.Uid)),
             .. members.Where(member => member.Claim is not null).Select(member => new MemberVolume(member.Index, member.Claim!.Uid)),
         ];
         var seed = new EtcdIntent.Bootstrap(successor.Seed)
@@ -212,14 +238,14 @@ internal static class SuccessionRules
             IsRestored = true,
             IsSuccessor = true,
         };
-        var record = BootstrapRules.Founded(
+        var record = BootstrapRules.CreateInitialRecord(
             context,
             successor.Accepted,
             successor.Incarnation,
             seed,
-            former.Length == 0 ? null : new([.. former])
+            formerVolumes.Length == 0 ? null : new([.. formerVolumes])
         );
-        var why = $"recreating the cluster from {successor.From!.Describe(context.Names.SnapshotClaim)}";
-        return new Act(new EtcdStep.WriteRecord(record, why));
+        var reason = $"recreating the cluster from {successor.From!.Describe(context.Names.SnapshotClaim)}";
+        return new Act(new EtcdStep.WriteRecord(record, reason));
     }
 }

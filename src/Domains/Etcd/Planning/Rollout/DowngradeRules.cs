@@ -19,9 +19,9 @@ internal static class DowngradeRules
     /// Cancels an enabled downgrade if the manifest does not request the downgrade or if a new member has to join. The downgrade is never
     /// canceled during a restart, because a member needs the migrated data to start with the older release.
     /// </summary>
-    public static Act? Cancel(EtcdPlanningContext context)
+    public static Act? CancelDowngrade(EtcdPlanningContext context)
     {
-        if (Target(context) is not { } target || context.Intent is EtcdIntent.Update)
+        if (FindDowngradeTarget(context) is not { } target || context.Intent is EtcdIntent.Update)
         {
             return null;
         }
@@ -40,47 +40,54 @@ internal static class DowngradeRules
     /// Prepares the members' data before any member restarts with an older minor release. Returns a decision to enable the downgrade, to
     /// wait or to block. Returns null if the data of all members is ready.
     /// </summary>
-    public static Decision<EtcdStep>? ReadyFirst(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? PrepareDowngrade(EtcdPlanningContext context)
     {
-        var to = context.Accepted.Spec.Version;
-        if (context.Record is not { DowngradedFrom.Version: var from, Intent: not { IsRepair: true } })
+        var toVersion = context.Accepted.Spec.Version;
+        if (context.Record is not { DowngradedFrom.Version: var fromVersion, Intent: not { IsRepair: true } })
         {
             return null;
         }
 
         // Include unresponsive members that last ran the older release. Such a member may still be running, and etcd then cannot raise the
         // cluster version.
-        var isKept = Target(context) is not null || !IsLeftByAll(VersionChangeRules.Versions(context), to);
-        var unready = Unready(context);
-        if (isKept && unready.Length == 0)
+        var isEnabled = FindDowngradeTarget(context) is not null || !AreAllNewerThan(VersionChangeRules.ListVersions(context), toVersion);
+        var unmigrated = ListUnmigrated(context);
+        if (isEnabled && unmigrated.Length == 0)
         {
             return null;
         }
 
         // etcd does not migrate any data until it knows the version of every member.
-        return RepairRules.VotersAnswer(context)
+        return RepairRules.AwaitHealthyVoters(context)
             ?? (
-                isKept
-                    ? new Progress($"etcd to migrate the data on {context.NamesOf(unready)} to version {to.MinorRelease}")
-                    : new Act(new EtcdStep.EnableDowngrade(from, to))
+                isEnabled
+                    ? new Progress($"etcd to migrate the data on {context.JoinNames(unmigrated)} to version {toVersion.MinorRelease}")
+                    : new Act(new EtcdStep.EnableDowngrade(fromVersion, toVersion))
             );
     }
 
     /// <summary>Returns the members whose storage version is too new for the accepted release.</summary>
-    public static MemberLive[] Unready(EtcdPlanningContext context) =>
+    public static MemberLive[] ListUnmigrated(EtcdPlanningContext context) =>
         [
-            .. context.Live.Members.Where(m =>
-                MemberHealth.Status(m)?.StorageVersion?.IsOfNewerMinorThan(context.Accepted.Spec.Version) == true
+            .. context.Live.Members.Where(member =>
+                MemberHealth.GetStatus(member)?.StorageVersion?.HasNewerMinorThan(context.Accepted.Spec.Version) == true
             ),
         ];
 
     /// <summary>Marks the downgrade as complete once all voters run the older release.</summary>
-    public static Decision<EtcdStep>? Over(EtcdPlanningContext context) =>
-        context is { Record.DowngradedFrom: { } former, Intent: null }
-        && context.Voters.All(m =>
-            !context.IsOutdated(m) && MemberHealth.VersionOf(m) is { } runs && former.Version.IsOfNewerMinorThan(runs)
+    public static Decision<EtcdStep>? CompleteDowngrade(EtcdPlanningContext context) =>
+        context is { Record.DowngradedFrom: { } release, Intent: null }
+        && context.Voters.All(member =>
+            !context.IsOutdated(member) && MemberHealth.GetVersion(member) is { } version && release.Version.HasNewerMinorThan(version)
         )
-            ? Write(context, context.Record with { DowngradedFrom = null }, $"the downgrade from {former.Version.MinorRelease} is complete")
+            ? WriteRecord(
+                context,
+                context.Record with
+                {
+                    DowngradedFrom = null,
+                },
+                $"the downgrade from {release.Version.MinorRelease} is complete"
+            )
             : null;
 
     /// <summary>
@@ -88,23 +95,25 @@ internal static class DowngradeRules
     /// the first, the value is the release that the first downgrade reached.
     /// </summary>
     /// <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
-    public static FormerRelease? From(EtcdPlanningContext context) =>
-        new[] { FormerRelease.FromSpec(Reached(context)), context.Record.DowngradedFrom }.FirstOrDefault(former =>
-            former?.Version is { } version
-            && version.IsOfNewerMinorThan(context.Desired.Spec.Version)
+    public static FormerRelease? FindSourceRelease(EtcdPlanningContext context) =>
+        new[] { FormerRelease.FromSpec(GetRunningSpec(context)), context.Record.DowngradedFrom }.FirstOrDefault(release =>
+            release?.Version is { } version
+            && version.HasNewerMinorThan(context.Desired.Spec.Version)
             && EtcdReleases.Find(version)?.Downgrade is not null
         );
 
     /// <summary>
     /// Returns the accepted spec. If no member has been updated to that spec's minor release yet, returns the previous spec instead.
     /// </summary>
-    private static EtcdSpec Reached(EtcdPlanningContext context)
+    private static EtcdSpec GetRunningSpec(EtcdPlanningContext context)
     {
         var accepted = context.Accepted.Spec;
-        var isUntouched = context.Live.Members.All(member =>
-            !HasAnotherImageWaiting(member) && context.Target(member).LastVersion is { } last && accepted.Version.IsOfNewerMinorThan(last)
+        var isNoneUpdated = context.Live.Members.All(member =>
+            !HasAnotherImageWaiting(member)
+            && context.GetTarget(member).LastVersion is { } version
+            && accepted.Version.HasNewerMinorThan(version)
         );
-        return isUntouched && context.Intent is not EtcdIntent.Update ? context.PreviousSpec : accepted;
+        return isNoneUpdated && context.Intent is not EtcdIntent.Update ? context.PreviousSpec : accepted;
     }
 
     /// <summary>Returns whether the member's next pod would use a different image than its current pod.</summary>
@@ -117,7 +126,7 @@ internal static class DowngradeRules
     /// <param name="running">The versions that the members run.</param>
     public static Blocker? FindDowngradeBlocker(EtcdPlanningContext context, EtcdVersion[] running, EtcdVersion to)
     {
-        if (!IsLeftByAll(running, to))
+        if (!AreAllNewerThan(running, to))
         {
             return null;
         }
@@ -142,7 +151,7 @@ internal static class DowngradeRules
             );
         }
 
-        if (context.Record.DowngradedFrom is null && !context.Accepted.Spec.Version.IsOfNewerMinorThan(to))
+        if (context.Record.DowngradedFrom is null && !context.Accepted.Spec.Version.HasNewerMinorThan(to))
         {
             return new(
                 EtcdBlockers.VersionDowngrade,
@@ -159,10 +168,10 @@ internal static class DowngradeRules
     /// Returns whether all members run a newer minor release than the given one. If so, etcd can raise the cluster version above the given
     /// release.
     /// </summary>
-    private static bool IsLeftByAll(EtcdVersion[] running, EtcdVersion minor) =>
-        running.Length > 0 && running.All(version => version.IsOfNewerMinorThan(minor));
+    private static bool AreAllNewerThan(EtcdVersion[] running, EtcdVersion minor) =>
+        running.Length > 0 && running.All(version => version.HasNewerMinorThan(minor));
 
     /// <summary>Returns the downgrade target that any member reports, or null if no member reports one.</summary>
-    private static EtcdVersion? Target(EtcdPlanningContext context) =>
+    private static EtcdVersion? FindDowngradeTarget(EtcdPlanningContext context) =>
         context.Statuses.Select(status => status.DowngradeTarget).FirstOrDefault(target => target is not null);
 }

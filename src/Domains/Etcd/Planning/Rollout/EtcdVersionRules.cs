@@ -9,7 +9,7 @@ public static class EtcdVersionRules
 {
     /// <param name="running">The versions that the members report, which differ during a version change. Must not be empty.</param>
     /// <returns>A blocker, or null if the change is allowed.</returns>
-    public static Blocker? Check(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
+    public static Blocker? CheckChange(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
     {
         // The etcd cluster version is the lowest minor version of any member. The cluster version determines which etcd versions can join
         // and which upgrades can be reverted.
@@ -17,20 +17,20 @@ public static class EtcdVersionRules
         var highest = running.Max();
         if (EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null)
         {
-            return Unknown(running, desired);
+            return BlockUnknownVersion(running, desired);
         }
 
         if (desired.Major != lowest.Major || desired.Minor < lowest.Minor || desired.Minor < highest.Minor - 1)
         {
-            return Back(highest, desired);
+            return CheckDowngrade(highest, desired);
         }
 
         if (desired.Minor > lowest.Minor + 1)
         {
-            return Jump(lowest, desired);
+            return BlockSkippedMinor(lowest, desired);
         }
 
-        if (EtcdReleases.WithdrawalOf(desired) is { } reason)
+        if (EtcdReleases.FindWithdrawalReason(desired) is { } reason)
         {
             return new(
                 EtcdBlockers.VersionWithdrawn,
@@ -39,13 +39,13 @@ public static class EtcdVersionRules
             );
         }
 
-        if (desired.Minor == lowest.Minor + 1 && running.Where(version => version < release.Floor).ToArray() is { Length: > 0 } behind)
+        if (desired.Minor == lowest.Minor + 1 && running.Where(version => version < release.Floor).ToArray() is { Length: > 0 } tooOld)
         {
             return new(
                 EtcdBlockers.VersionFloor,
-                $"cannot upgrade from {behind.Min()} to {desired.MinorRelease}: all members must first run {release.Floor} or later "
+                $"cannot upgrade from {tooOld.Min()} to {desired.MinorRelease}: all members must first run {release.Floor} or later "
                     + $"({release.Source})",
-                $"Upgrade in this order, with one commit per version: {string.Join(" -> ", Hops(lowest, desired))}"
+                $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowest, desired))}"
             );
         }
 
@@ -56,125 +56,133 @@ public static class EtcdVersionRules
     /// Checks whether a cluster can start from a snapshot that was taken with another etcd version. Returns null if the versions are
     /// compatible.
     /// </summary>
-    /// <param name="of">The version of the member that the snapshot was taken from.</param>
-    public static Blocker? CheckSnapshot(EtcdVersion of, EtcdVersion desired) =>
-        of.IsOfNewerMinorThan(desired)
+    /// <param name="snapshotVersion">The version of the member that the snapshot was taken from.</param>
+    public static Blocker? CheckSnapshot(EtcdVersion snapshotVersion, EtcdVersion desired) =>
+        snapshotVersion.HasNewerMinorThan(desired)
             ? new(
                 EtcdBlockers.VersionDowngrade,
-                $"etcd {desired.MinorRelease} cannot use data from etcd {of.MinorRelease}. "
+                $"etcd {desired.MinorRelease} cannot use data from etcd {snapshotVersion.MinorRelease}. "
                     + "The cluster would either fail to start or be impossible to upgrade later",
-                $"Set spec.version to {of}, or use a snapshot that was taken before the upgrade to {of.MinorRelease}"
+                $"Set spec.version to {snapshotVersion}, or use a snapshot that was taken before the upgrade to {snapshotVersion.MinorRelease}"
             )
-            : Check([of], desired);
+            : CheckChange([snapshotVersion], desired);
 
     /// <summary>
     /// Returns whether the cluster version rises once the last member moves from <paramref name="from"/> to <paramref name="to"/>.
     /// </summary>
-    public static bool RaisesClusterVersion(EtcdVersion from, EtcdVersion to) => to.IsOfNewerMinorThan(from);
+    public static bool RaisesClusterVersion(EtcdVersion from, EtcdVersion to) => to.HasNewerMinorThan(from);
 
     /// <summary>
     /// Checks a downgrade to a minor version that no member runs yet. Every member must migrate its data first, and only etcd 3.6 and later
     /// support this migration. Returns null if the downgrade is allowed.
     /// </summary>
-    private static Blocker? Back(EtcdVersion from, EtcdVersion to)
+    private static Blocker? CheckDowngrade(EtcdVersion from, EtcdVersion to)
     {
-        EtcdRelease[] left =
+        EtcdRelease[] releases =
         [
-            .. EtcdReleases.Known.Where(r => r.Major == from.Major && to.Minor < r.Minor && r.Minor <= from.Minor).Reverse(),
+            .. EtcdReleases
+                .Known.Where(candidate => candidate.Major == from.Major && to.Minor < candidate.Minor && candidate.Minor <= from.Minor)
+                .Reverse(),
         ];
         if (EtcdReleases.Find(from) is null)
         {
-            return Unknown([from], to);
+            return BlockUnknownVersion([from], to);
         }
 
-        if (left.FirstOrDefault(release => release.Downgrade is null) is { } without)
+        if (releases.FirstOrDefault(release => release.Downgrade is null) is { } unsupported)
         {
-            return Downgrade(from, to, without);
+            return BlockDowngrade(from, to, unsupported);
         }
 
-        if (left.Length > 1)
+        if (releases.Length > 1)
         {
             return new(
                 EtcdBlockers.VersionJump,
-                $"cannot downgrade from {from} to {to}, because this skips {Skipped(to, from)}. "
+                $"cannot downgrade from {from} to {to}, because this skips {JoinSkippedMinors(to, from)}. "
                     + "etcd can only be downgraded one minor version at a time",
-                $"Downgrade in this order, with one commit per version: {string.Join(" -> ", HopsBack(from, to, left))}"
+                $"Downgrade in this order, with one commit per version: {string.Join(" -> ", ListDowngradePath(from, to, releases))}"
             );
         }
 
-        if (to < left[0].Floor)
+        if (to < releases[0].Floor)
         {
             return new(
                 EtcdBlockers.VersionFloor,
-                $"cannot downgrade to {to}: etcd {from.MinorRelease} requires all members to run {left[0].Floor} or later "
-                    + $"({left[0].Source}). With {to}, you could neither cancel the downgrade partway through nor upgrade again",
-                $"Use {left[0].Floor} or a later {to.MinorRelease} patch release"
+                $"cannot downgrade to {to}: etcd {from.MinorRelease} requires all members to run {releases[0].Floor} or later "
+                    + $"({releases[0].Source}). With {to}, you could neither cancel the downgrade partway through nor upgrade again",
+                $"Use {releases[0].Floor} or a later {to.MinorRelease} patch release"
             );
         }
 
         return null;
     }
 
-    /// <param name="left">The minor releases to downgrade from, newest first.</param>
-    private static IEnumerable<string> HopsBack(EtcdVersion from, EtcdVersion to, EtcdRelease[] left) =>
+    /// <param name="releases">The minor releases to downgrade from, newest first.</param>
+    private static IEnumerable<string> ListDowngradePath(EtcdVersion from, EtcdVersion to, EtcdRelease[] releases) =>
         [
             from.ToString(),
-            .. left.Select(release => release == left[^1] && to >= release.Floor ? to.ToString() : $"{release.Floor} or later"),
+            .. releases.Select(release => release == releases[^1] && to >= release.Floor ? to.ToString() : $"{release.Floor} or later"),
         ];
 
     /// <summary>
     /// Returns the upgrade path, starting with the running version. Each intermediate version is a minimum, so a later patch release also
     /// works.
     /// </summary>
-    internal static ImmutableArray<string> Hops(EtcdVersion from, EtcdVersion to)
+    internal static ImmutableArray<string> ListUpgradePath(EtcdVersion from, EtcdVersion to)
     {
-        var hops = ImmutableArray.CreateBuilder<string>();
-        hops.Add(from.ToString());
-        var at = from;
-        foreach (var release in EtcdReleases.Known.Where(r => r.Major == from.Major && r.Minor > from.Minor && r.Minor <= to.Minor))
+        var path = ImmutableArray.CreateBuilder<string>();
+        path.Add(from.ToString());
+        var current = from;
+        foreach (
+            var release in EtcdReleases.Known.Where(candidate =>
+                candidate.Major == from.Major && candidate.Minor > from.Minor && candidate.Minor <= to.Minor
+            )
+        )
         {
-            if (at < release.Floor)
+            if (current < release.Floor)
             {
-                at = release.Floor;
-                hops.Add($"{at} or later");
+                current = release.Floor;
+                path.Add($"{current} or later");
             }
 
             // Choose a patch release that is recent enough to be upgraded to the next minor version.
-            var next = EtcdReleases.Known.FirstOrDefault(r => r.Major == release.Major && r.Minor == release.Minor + 1);
-            at = release.Minor == to.Minor ? to : next?.Floor ?? new(release.Major, release.Minor, 0);
-            hops.Add(release.Minor == to.Minor ? to.ToString() : $"{at} or later");
+            var nextRelease = EtcdReleases.Known.FirstOrDefault(candidate =>
+                candidate.Major == release.Major && candidate.Minor == release.Minor + 1
+            );
+            current = release.Minor == to.Minor ? to : nextRelease?.Floor ?? new(release.Major, release.Minor, 0);
+            path.Add(release.Minor == to.Minor ? to.ToString() : $"{current} or later");
         }
 
-        return hops.ToImmutable();
+        return path.ToImmutable();
     }
 
-    private static Blocker Unknown(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired) =>
+    private static Blocker BlockUnknownVersion(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired) =>
         new(
             EtcdBlockers.VersionUnknown,
             $"unsupported version change from {string.Join(", ", running.Distinct().Order())} to {desired}. The operator supports etcd "
-                + string.Join(", ", EtcdReleases.Known.Select(r => $"{r.Major}.{r.Minor}")),
+                + string.Join(", ", EtcdReleases.Known.Select(candidate => $"{candidate.Major}.{candidate.Minor}")),
             "Use a supported etcd version, or install an operator release that supports your version"
         );
 
-    /// <param name="without">The newest release on the downgrade path that lacks downgrade support.</param>
-    private static Blocker Downgrade(EtcdVersion from, EtcdVersion to, EtcdRelease without) =>
+    /// <param name="unsupported">The newest release on the downgrade path that lacks downgrade support.</param>
+    private static Blocker BlockDowngrade(EtcdVersion from, EtcdVersion to, EtcdRelease unsupported) =>
         new(
             EtcdBlockers.VersionDowngrade,
-            $"cannot downgrade to {to}: all members already run {without.Major}.{without.Minor} or later, and etcd {to} cannot start "
+            $"cannot downgrade to {to}: all members already run {unsupported.Major}.{unsupported.Minor} or later, and etcd {to} cannot start "
                 + "with their data. Only etcd 3.6 and later can migrate data to the previous minor version",
             $"Revert spec.version to {from}. To return to {to.MinorRelease}, restore a snapshot taken with etcd {to.MinorRelease}. "
                 + "All writes made after that snapshot will be lost"
         );
 
-    private static Blocker Jump(EtcdVersion lowest, EtcdVersion desired) =>
+    private static Blocker BlockSkippedMinor(EtcdVersion lowest, EtcdVersion desired) =>
         new(
             EtcdBlockers.VersionJump,
-            $"cannot upgrade from {lowest} to {desired}, because this skips {Skipped(lowest, desired)}. "
+            $"cannot upgrade from {lowest} to {desired}, because this skips {JoinSkippedMinors(lowest, desired)}. "
                 + "etcd can only be upgraded one minor version at a time",
-            $"Upgrade in this order, with one commit per version: {string.Join(" -> ", Hops(lowest, desired))}"
+            $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowest, desired))}"
         );
 
-    private static string Skipped(EtcdVersion lowest, EtcdVersion desired) =>
+    private static string JoinSkippedMinors(EtcdVersion lowest, EtcdVersion desired) =>
         string.Join(
             " and ",
             Enumerable.Range(lowest.Minor + 1, desired.Minor - lowest.Minor - 1).Select(minor => $"{lowest.Major}.{minor}")

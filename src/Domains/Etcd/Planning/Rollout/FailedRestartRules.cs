@@ -19,23 +19,23 @@ internal static class FailedRestartRules
     /// depend on the restarted member. The newest manifest has already been accepted at this point, so a user can fix the member with a
     /// commit.
     /// </summary>
-    public static Decision<EtcdStep>? UpdateFailed(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? HandleFailedRestart(EtcdPlanningContext context)
     {
-        if (context.Intent is not EtcdIntent.Update { Index: var index } || context.Member(index) is not { } member)
+        if (context.Intent is not EtcdIntent.Update { Index: var index } || context.FindMember(index) is not { } member)
         {
             return null;
         }
 
         if (VolumeHealth.IsEndangered(member))
         {
-            return ClearIntent(context, $"{context.Name(index)} is not restarted, because it would lose its data");
+            return ClearIntent(context, $"{context.GetName(index)} is not restarted, because it would lose its data");
         }
 
-        var state = MemberHealth.StateOf(member);
+        var state = MemberHealth.GetState(member);
         if (state == MemberState.Responding)
         {
-            return IsAtFormerAddress(context, member) && IsCutOff(context, member)
-                ? new Act(RollingRestartRules.Update(context, member))
+            return IsAtFormerAddress(context, member) && IsIsolated(context, member)
+                ? new Act(RollingRestartRules.CreateUpdateStep(context, member))
                 : null;
         }
 
@@ -46,10 +46,10 @@ internal static class FailedRestartRules
             return null;
         }
 
-        var version = context.Target(member).OnRestart.Spec.Version;
+        var version = context.GetTarget(member).OnRestart.Spec.Version;
         if (state == MemberState.Starting)
         {
-            return context.Live.Membership is null ? new Progress($"{context.Name(index)} to restart with etcd {version}") : null;
+            return context.Live.Membership is null ? new Progress($"{context.GetName(index)} to restart with etcd {version}") : null;
         }
 
         if (MemberHealth.IsWiped(member))
@@ -57,35 +57,38 @@ internal static class FailedRestartRules
             return null;
         }
 
-        if (RollingRestartRules.IsToRestart(context, member))
+        if (RollingRestartRules.NeedsRestart(context, member))
         {
-            return context.IsOutdated(member) && VersionChangeRules.VersionRefusal(context, version) is { } far
-                ? new Blocked(far)
+            return context.IsOutdated(member) && VersionChangeRules.FindVersionBlocker(context, version) is { } versionBlocker
+                ? new Blocked(versionBlocker)
                 : RestartUnresponsive(context, member);
         }
 
         // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
         if (
             (context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null)
-            && RecreateStopped(context) is { } other
+            && RecreateStopped(context) is { } otherRestart
         )
         {
-            return other;
+            return otherRestart;
         }
 
-        if (VersionChangeRules.ChangeRefused(context) is { } refused)
+        if (VersionChangeRules.FindRefusal(context) is { } refusal)
         {
-            return refused;
+            return refusal;
         }
 
         var isUnrunnable = context.UnrunnableVoters.Any(voter => voter.Index == index);
         return state switch
         {
-            MemberState.Unreachable => context.Live.Membership is null ? null : RepairRules.OutOfReach(context, [member]),
+            MemberState.Unreachable => context.Live.Membership is null ? null : RepairRules.BlockUnreachable(context, [member]),
             _ when isUnrunnable && UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
             MemberState.Unscheduled or MemberState.NodeLost when isUnrunnable => UnrunnableMemberRules.FindBlocker(context),
-            _ when member.Pod is { Terminating: true, StuckOn: null } => new Progress($"pod {context.Names.Pod(index)} to terminate"),
-            _ => (context.Live.Membership is null ? LostQuorumRules.Approved(context) : null) ?? NotBack(context, member),
+            _ when member.Pod is { Terminating: true, StuckOn: null } => new Progress(
+                $"pod {context.Names.GetPodName(index)} to terminate"
+            ),
+            _ => (context.Live.Membership is null ? LostQuorumRules.StartApprovedRecovery(context) : null)
+                ?? BlockFailedRestart(context, member),
         };
     }
 
@@ -93,7 +96,7 @@ internal static class FailedRestartRules
     /// Returns whether a responding member has lost contact with the cluster. The quorum safety checks can never pass in this state, but a
     /// restart is safe: either quorum is already lost, as in a two-member cluster, or the other voters form a quorum.
     /// </summary>
-    private static bool IsCutOff(EtcdPlanningContext context, MemberLive member) =>
+    private static bool IsIsolated(EtcdPlanningContext context, MemberLive member) =>
         context.Live.Membership is null || (!MemberHealth.IsHealthyVoter(member) && context.HasHealthyQuorum);
 
     /// <summary>
@@ -108,29 +111,30 @@ internal static class FailedRestartRules
             return false;
         }
 
-        var former = context.Accepted with
+        var previous = context.Accepted with
         {
             Transport = transport with { Addresses = transport.Addresses.SetItem(member.Index, !isEncrypted) },
         };
-        return member.Pod is { Terminating: false, SpecHash: { } made }
-            && MemberDefaults.Find(former, member.Index, made, context.Hashes) is not null;
+        return member.Pod is { Terminating: false, SpecHash: { } podHash }
+            && MemberDefaults.Find(previous, member.Index, podHash, context.Hashes) is not null;
     }
 
-    private static Blocked NotBack(EtcdPlanningContext context, MemberLive member)
+    private static Blocked BlockFailedRestart(EtcdPlanningContext context, MemberLive member)
     {
-        var isAwaited = MemberHealth.NodeNotReadyReason(member) is not null || member is { Pod: { Phase: PodPhase.Pending, Fault: null } };
-        var remedy = isAwaited
+        var isPending =
+            MemberHealth.GetNodeNotReadyReason(member) is not null || member is { Pod: { Phase: PodPhase.Pending, Problem: null } };
+        var remedy = isPending
             ? "Check the pod's events for the cause. The operator resumes automatically when the pod is running. If the manifest is the "
                 + "cause, correct it in Git. The operator then restarts the member"
             : "Revert or correct the change in Git. The operator then restarts the member. If the operator rejects the revert, "
                 + "delete the member's StatefulSet and PVC so that the operator replaces the member";
         return new(
             EtcdBlockers.UpdateFailed,
-            $"{context.Name(member.Index)} failed to restart with etcd {context.Target(member).OnRestart.Spec.Version}: "
-                + $"{Why(member)}. The rollout to the other members is paused"
-                + AcceptanceRules.Waiting(context),
+            $"{context.GetName(member.Index)} failed to restart with etcd {context.GetTarget(member).OnRestart.Spec.Version}: "
+                + $"{DescribeFailure(member)}. The rollout to the other members is paused"
+                + AcceptanceRules.DescribeDeferredFields(context),
             // The member may be needed for quorum and may be permanently lost, so also offer the recovery options.
-            remedy + (context.Live.Membership is null ? LostQuorumRules.Further(context) : Remedy.None)
+            remedy + (context.Live.Membership is null ? LostQuorumRules.FormatOptionsSuffix(context) : Remedy.None)
         );
     }
 
@@ -142,16 +146,16 @@ internal static class FailedRestartRules
     private static Decision<EtcdStep>? RestartUnresponsive(EtcdPlanningContext context, MemberLive member)
     {
         var isOnLostNode = member.Pod is { Terminating: false, Node: not null, NodeNotReadyReason: not null };
-        var isFree =
+        var isSafe =
             MemberHealth.IsStopped(member)
             || (context.Live.Membership is null && !isOnLostNode && (MemberHealth.IsDown(member) || context.Live.Members.Length == 1));
-        if (isFree && DowngradeRules.Unready(context).Length == 0)
+        if (isSafe && DowngradeRules.ListUnmigrated(context).Length == 0)
         {
-            return new Act(RollingRestartRules.Update(context, member));
+            return new Act(RollingRestartRules.CreateUpdateStep(context, member));
         }
 
         // The operator cannot transfer leadership away from a leader that it cannot reach.
-        return context.Leader?.Index == member.Index ? RepairRules.OutOfReach(context, [member]) : null;
+        return context.Leader?.Index == member.Index ? RepairRules.BlockUnreachable(context, [member]) : null;
     }
 
     /// <summary>
@@ -161,7 +165,7 @@ internal static class FailedRestartRules
     /// again. If the rollout of the manifest is postponed, the member gets only the settings that may cure it.
     /// </summary>
     public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) =>
-        MayGiveUpIntent(context) ? RecreateStopped(context) : null;
+        MayCancelIntent(context) ? RecreateStopped(context) : null;
 
     /// <summary>
     /// Returns whether the operator may cancel the member change in the cluster record in order to restart a stopped member. An addition or
@@ -169,14 +173,14 @@ internal static class FailedRestartRules
     /// etcd member list is available. A restart may be canceled if the restarted member responds. A removal from a two-member cluster is
     /// never canceled, because the operator could not determine later which member had left.
     /// </summary>
-    private static bool MayGiveUpIntent(EtcdPlanningContext context) =>
+    private static bool MayCancelIntent(EtcdPlanningContext context) =>
         context.Intent switch
         {
             null => true,
             _ when context.Live.Membership is not null => false,
             EtcdIntent.Add => true,
             EtcdIntent.Remove => context.Live.Members.Length > 2,
-            EtcdIntent.Update { Index: var index } => context.Member(index) is { } restarted && !MemberHealth.IsUnresponsive(restarted),
+            EtcdIntent.Update { Index: var index } => context.FindMember(index) is { } restarted && !MemberHealth.IsUnresponsive(restarted),
             _ => false,
         };
 
@@ -188,52 +192,56 @@ internal static class FailedRestartRules
         }
 
         // A snapshot cannot be taken and a downgrade cannot be prepared while a member is down, so a version change cannot begin either.
-        var version = context.Target(stopped).LastVersion;
+        var version = context.GetTarget(stopped).LastVersion;
         var isSnapshotStale = context.Live.IsSnapshotOld && version != context.Accepted.Spec.Version;
-        if (context.DefersRollout || (!context.Record.HasBegun && (isSnapshotStale || !AreVersionPrerequisitesMet(context))))
+        if (context.DefersRollout || (!context.Record.HasStarted && (isSnapshotStale || !AreVersionPrerequisitesMet(context))))
         {
             // This restart is not recorded. If it does not help, the member is handled like any other failed member.
-            var curable = context.StoppedVoters.FirstOrDefault(member =>
-                NeedsRecreation(context, member) && PendingCures.NeededBy(member) != Cures.None && context.Target(member).IsRepairable
+            var repairable = context.StoppedVoters.FirstOrDefault(member =>
+                NeedsRecreation(context, member)
+                && PendingRepairs.FindNeeded(member) != RepairSettings.None
+                && context.GetTarget(member).IsRepairable
             );
-            return curable is null ? null : new Act(RollingRestartRules.Repair(context, curable));
+            return repairable is null ? null : new Act(RollingRestartRules.CreateRepairStep(context, repairable));
         }
 
-        var record = context.Intent is EtcdIntent.Remove remove ? RetentionRules.NoLonger(context.Record, remove.Index) : context.Record;
-        var why = $"{context.Name(stopped.Index)} is not running and will be restarted with the current manifest";
-        record = record with { Intent = new EtcdIntent.Update(stopped.Index, version), HasBegun = true };
-        return AreVersionPrerequisitesMet(context) ? Write(context, record, why, RecordPurpose.PlannedDisruption) : null;
+        var record = context.Intent is EtcdIntent.Remove removal
+            ? RetentionRules.WithoutRetainedVolume(context.Record, removal.Index)
+            : context.Record;
+        var reason = $"{context.GetName(stopped.Index)} is not running and will be restarted with the current manifest";
+        record = record with { Intent = new EtcdIntent.Update(stopped.Index, version), HasStarted = true };
+        return AreVersionPrerequisitesMet(context) ? WriteRecord(context, record, reason, RecordPurpose.PlannedDisruption) : null;
     }
 
     private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member) =>
         !MemberHealth.IsWiped(member)
         && !VolumeHealth.IsEndangered(member)
         && context.Accepted.Spec.Storage is EtcdStorage.Persistent storage
-        && member.StatefulSet is { } set
-        && (set.ClaimSize, set.StorageClass) == (storage.Size, storage.StorageClassName)
+        && member.StatefulSet is { } statefulSet
+        && (statefulSet.ClaimSize, statefulSet.StorageClass) == (storage.Size, storage.StorageClassName)
         && context.IsOutdated(member);
 
     /// <summary>Returns whether all prerequisites for restarting a member with the accepted version are met.</summary>
     private static bool AreVersionPrerequisitesMet(EtcdPlanningContext context) =>
         !context.Record.SnapshotDue
-        && VersionChangeRules.VersionRefusal(context, context.Accepted.Spec.Version) is null
+        && VersionChangeRules.FindVersionBlocker(context, context.Accepted.Spec.Version) is null
         && (
             context.Record.DowngradedFrom is null
             || context.Live.Members.Any(member =>
-                MemberHealth.VersionOf(member) is { } runs && !runs.IsOfNewerMinorThan(context.Accepted.Spec.Version)
+                MemberHealth.GetVersion(member) is { } version && !version.HasNewerMinorThan(context.Accepted.Spec.Version)
             )
         );
 
-    private static string Why(MemberLive member)
+    private static string DescribeFailure(MemberLive member)
     {
-        var why = member.Pod switch
+        var cause = member.Pod switch
         {
-            _ when MemberHealth.NodeNotReadyReason(member) is { } reason => reason,
+            _ when MemberHealth.GetNodeNotReadyReason(member) is { } reason => reason,
             null => member.StatefulSet?.PodRefusal ?? "the StatefulSet controller has not created a pod",
-            { Fault: { } fault } => fault,
+            { Problem: { } error } => error,
             { WaitingReason: { } reason } => reason,
             { Phase: var phase } => $"it did not respond within the grace period, and its pod is {phase.ToString().ToLowerInvariant()}",
         };
-        return $"{why}{MemberDiagnostics.FormatLastLogMessage([member])}";
+        return $"{cause}{MemberDiagnostics.FormatLastLogMessage([member])}";
     }
 }

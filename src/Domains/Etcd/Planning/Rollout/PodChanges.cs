@@ -10,23 +10,25 @@ internal static class PodChanges
     /// The maximum combined length of a field's old and new values in a plan. If the values are longer, the plan shows only the field name.
     /// The values are still visible in the Git diff.
     /// </summary>
-    private const int LongestShown = 120;
+    private const int MaxDisplayLength = 120;
 
-    public static IEnumerable<string> Describe(EtcdPodSettings was, EtcdPodSettings desired)
+    public static IEnumerable<string> Describe(EtcdPodSettings previous, EtcdPodSettings desired)
     {
-        var before = JsonNode.Parse(was.Spec)!.AsObject();
+        var before = JsonNode.Parse(previous.Spec)!.AsObject();
         var after = JsonNode.Parse(desired.Spec)!.AsObject();
         foreach (var field in before.Concat(after).Select(entry => entry.Key).Distinct())
         {
-            var from = before[field]?.ToJsonString() ?? "unset";
-            var to = after[field]?.ToJsonString() ?? "unset";
-            if (from != to)
+            var oldValue = before[field]?.ToJsonString() ?? "unset";
+            var newValue = after[field]?.ToJsonString() ?? "unset";
+            if (oldValue != newValue)
             {
-                yield return from.Length + to.Length <= LongestShown ? $"{field} {from} -> {to}" : $"{field} changes";
+                yield return oldValue.Length + newValue.Length <= MaxDisplayLength
+                    ? $"{field} {oldValue} -> {newValue}"
+                    : $"{field} changes";
             }
         }
 
-        if (was with { Spec = desired.Spec } != desired)
+        if (previous with { Spec = desired.Spec } != desired)
         {
             yield return "changes to the pod labels, annotations or template";
         }

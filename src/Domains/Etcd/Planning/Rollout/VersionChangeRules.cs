@@ -13,45 +13,47 @@ internal static class VersionChangeRules
     /// Returns the first reason to reject the desired manifest, or null if the manifest is allowed. No part of a rejected manifest is
     /// applied.
     /// </summary>
-    public static Refused? ChangeRefused(EtcdPlanningContext context)
+    public static Refused? FindRefusal(EtcdPlanningContext context)
     {
-        var was = context.Accepted.Spec;
+        var previous = context.Accepted.Spec;
         var desired = context.Desired.Spec;
-        return RestoreRequest.RestoreRefused(context)
-            ?? ImportRules.IntoExisting(context)
-            ?? VolumeRules.Refusal(context, was.Storage, desired.Storage)
-            ?? Reject(was.Version == desired.Version ? null : VersionRefusal(context, desired.Version))
-            ?? AlarmRules.QuotaRefused(context)
-            ?? CutOff(context, ClientsOf(was), ClientsOf(desired))
-            ?? AuthenticationRules.CutOff(context, was, desired)
-            ?? Reject(FindUnmanagedAddition(context, was, desired) ?? (was == desired ? null : context.Live.PodCheck?.Rejection));
+        return RestoreRequest.FindRefusal(context)
+            ?? ImportRules.RejectExistingCluster(context)
+            ?? VolumeRules.CheckStorageChange(context, previous.Storage, desired.Storage)
+            ?? RejectCommit(previous.Version == desired.Version ? null : FindVersionBlocker(context, desired.Version))
+            ?? AlarmRules.RejectQuotaReduction(context)
+            ?? RejectDirectTlsSwitch(context, GetClientTlsMode(previous), GetClientTlsMode(desired))
+            ?? AuthenticationRules.RejectLockout(context, previous, desired)
+            ?? RejectCommit(
+                FindUnmanagedAddition(context, previous, desired) ?? (previous == desired ? null : context.Live.PodCheck?.Rejection)
+            );
     }
 
     /// <summary>Rejects the whole commit because of the blocker. Returns null if there is no blocker.</summary>
-    private static Refused? Reject(Blocker? blocker) =>
+    private static Refused? RejectCommit(Blocker? blocker) =>
         blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });
 
     /// <summary>
     /// Rejects a manifest that enables TLS or a NetworkPolicy if the operator is not configured to manage that feature. A running cluster
     /// keeps its current settings, and repairs continue.
     /// </summary>
-    private static Blocker? FindUnmanagedAddition(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
+    private static Blocker? FindUnmanagedAddition(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
     {
-        var addsTls = was.Tls is null && desired.Tls is not null;
+        var addsTls = previous.Tls is null && desired.Tls is not null;
         if (addsTls && context.Live.Certificates is null)
         {
-            return CertificateRules.NotManaged();
+            return CertificateRules.BlockUnmanagedSecrets();
         }
 
-        var addsClients = was.Clients is null && desired.Clients is not null;
-        return addsClients && context.Live.NetworkPolicy is null ? ObjectRules.PoliciesNotManaged() : null;
+        var addsClients = previous.Clients is null && desired.Clients is not null;
+        return addsClients && context.Live.NetworkPolicy is null ? ObjectRules.BlockUnmanagedPolicy() : null;
     }
 
     /// <summary>
     /// Rejects a direct switch between plain text and required TLS. The operator could migrate the members without downtime, but clients
     /// are outside its control and need time to migrate.
     /// </summary>
-    private static Refused? CutOff(EtcdPlanningContext context, TlsMode accepted, TlsMode desired)
+    private static Refused? RejectDirectTlsSwitch(EtcdPlanningContext context, TlsMode accepted, TlsMode desired)
     {
         if (desired == accepted || desired == TlsMode.Allowed)
         {
@@ -60,7 +62,7 @@ internal static class VersionChangeRules
 
         // The restarts for the accepted manifest can be postponed for days, so check the settings that the members actually use.
         var opposite = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
-        if (!Listed(context).Select(member => ClientsOf(context, member)).DefaultIfEmpty(accepted).Contains(opposite))
+        if (!ListKnownVoters(context).Select(member => GetClientTlsMode(context, member)).DefaultIfEmpty(accepted).Contains(opposite))
         {
             return null;
         }
@@ -75,18 +77,18 @@ internal static class VersionChangeRules
     }
 
     /// <summary>Returns the member's client TLS mode. For a stopped member, returns the mode that it last ran with.</summary>
-    private static TlsMode ClientsOf(EtcdPlanningContext context, MemberLive member) =>
+    private static TlsMode GetClientTlsMode(EtcdPlanningContext context, MemberLive member) =>
         member.StatefulSet?.Clients
-        ?? ClientsOf(context.Record.Waiting?.Indexes.Contains(member.Index) == true ? context.PreviousSpec : context.Accepted.Spec);
+        ?? GetClientTlsMode(context.Record.Waiting?.Indexes.Contains(member.Index) == true ? context.PreviousSpec : context.Accepted.Spec);
 
-    private static TlsMode ClientsOf(EtcdSpec spec) => spec.Tls?.Clients ?? TlsMode.Disabled;
+    private static TlsMode GetClientTlsMode(EtcdSpec spec) => spec.Tls?.Clients ?? TlsMode.Disabled;
 
     /// <summary>
     /// Checks the accepted version again before every restart. A member that was restarting when the manifest changed may now run an
     /// unexpected version.
     /// </summary>
-    public static Blocked? VersionOutOfReach(EtcdPlanningContext context) =>
-        context.Voters.Any(context.IsOutdated) && VersionRefusal(context, context.Accepted.Spec.Version) is { } refusal
+    public static Blocked? RecheckAcceptedVersion(EtcdPlanningContext context) =>
+        context.Voters.Any(context.IsOutdated) && FindVersionBlocker(context, context.Accepted.Spec.Version) is { } refusal
             ? new(refusal)
             : null;
 
@@ -94,43 +96,45 @@ internal static class VersionChangeRules
     /// Blocks a version change if a member reports a version that is not an etcd release. This rule runs only when all members respond, so
     /// waiting would not help.
     /// </summary>
-    public static Blocked? VersionUnsaid(EtcdPlanningContext context)
+    public static Blocked? BlockUnreportedVersion(EtcdPlanningContext context)
     {
-        var silent = Listed(context).Where(m => context.Target(m).DataVersion is null);
-        if (context.Accepted.Spec.Version == context.Desired.Spec.Version || !silent.Any())
+        var unversioned = ListKnownVoters(context).Where(member => context.GetTarget(member).DataVersion is null);
+        if (context.Accepted.Spec.Version == context.Desired.Spec.Version || !unversioned.Any())
         {
             return null;
         }
 
         return new(
-            EtcdBlockers.VersionUnsaid,
+            EtcdBlockers.VersionUnreported,
             $"cannot validate the spec.version change from {context.Accepted.Spec.Version} to {context.Desired.Spec.Version}: "
-                + $"{context.NamesOf(silent)} did not report a valid etcd release version",
+                + $"{context.JoinNames(unversioned)} did not report a valid etcd release version",
             "Run a released version of etcd on every member, or revert spec.version"
         );
     }
 
     /// <summary>Returns the voters. If the etcd member list is unavailable, returns every member that has Kubernetes objects.</summary>
-    public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext context) =>
+    public static ImmutableArray<MemberLive> ListKnownVoters(EtcdPlanningContext context) =>
         context.Live.Membership is null ? context.Live.Members : context.Voters;
 
-    public static Blocker? VersionRefusal(EtcdPlanningContext context, EtcdVersion desired) =>
-        Versions(context) is { Length: > 0 } known
-            ? EtcdVersionRules.Check(known, desired) ?? DowngradeRules.FindDowngradeBlocker(context, known, desired)
+    public static Blocker? FindVersionBlocker(EtcdPlanningContext context, EtcdVersion desired) =>
+        ListVersions(context) is { Length: > 0 } versions
+            ? EtcdVersionRules.CheckChange(versions, desired) ?? DowngradeRules.FindDowngradeBlocker(context, versions, desired)
             : null;
 
     /// <summary>
     /// Returns the known etcd versions of the members. While a restored cluster is bootstrapping, returns the version of its snapshot
     /// instead.
     /// </summary>
-    public static EtcdVersion[] Versions(EtcdPlanningContext context) =>
-        context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } from }
+    public static EtcdVersion[] ListVersions(EtcdPlanningContext context) =>
+        context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } source }
             ?
             [
                 .. KeptSnapshot
-                    .AllOf(context.Record)
-                    .Where(kept => from.Store is not null ? kept.Object == from.File : from.Claim is null && kept.File == from.File)
-                    .Select(kept => kept.Of),
+                    .ListAll(context.Record)
+                    .Where(snapshot =>
+                        source.Store is not null ? snapshot.Object == source.File : source.Claim is null && snapshot.File == source.File
+                    )
+                    .Select(snapshot => snapshot.Version),
             ]
-            : [.. Listed(context).Select(m => context.Target(m).DataVersion).OfType<EtcdVersion>()];
+            : [.. ListKnownVoters(context).Select(member => context.GetTarget(member).DataVersion).OfType<EtcdVersion>()];
 }

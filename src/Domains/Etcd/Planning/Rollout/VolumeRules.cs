@@ -18,45 +18,50 @@ internal static class VolumeRules
     /// <summary>
     /// Expands a PVC that is too small. The expansion does not interrupt any member, and a stopped member may need the space to start.
     /// </summary>
-    public static Act? Grow(EtcdPlanningContext context) =>
-        FindSmallVolume(context, (claim, wanted) => claim.Size < wanted && !claim.IsRefused(wanted))
-            is ({ Claim: { } small } member, var size)
-            ? new(new EtcdStep.GrowClaim(member.Index, small.Uid, small.Size!.Value, size))
+    public static Act? ExpandVolume(EtcdPlanningContext context) =>
+        FindSmallVolume(context, (claim, desired) => claim.Size < desired && !claim.IsExpansionRefused(desired))
+            is ({ Claim: { } smallClaim } member, var size)
+            ? new(new EtcdStep.GrowClaim(member.Index, smallClaim.Uid, smallClaim.Size!.Value, size))
             : null;
 
     /// <summary>
     /// Recreates a StatefulSet that has an outdated PVC template, without deleting the pod or the volume. If the member needs a different
     /// volume, this rule cancels the member's pending restart so that the member is replaced instead.
     /// </summary>
-    public static Decision<EtcdStep>? OtherTemplate(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? UpdateClaimTemplate(EtcdPlanningContext context)
     {
         if (
             context.Intent is EtcdIntent.Update { Pod: null, IsRepair: false, Index: var index }
-            && context.Member(index) is { } restarted
+            && context.FindMember(index) is { } restarted
             && NeedsDifferentVolume(context, restarted)
         )
         {
-            return ClearIntent(context, $"{context.Name(index)} will be replaced because it needs a different volume");
+            return ClearIntent(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
         }
 
-        if (context.Live.Members.FirstOrDefault(m => HasOtherTemplate(context, m)) is not { StatefulSet: { } set } member)
+        if (
+            context.Live.Members.FirstOrDefault(candidate => HasOutdatedTemplate(context, candidate))
+            is not { StatefulSet: { } statefulSet } member
+        )
         {
             return null;
         }
 
-        return set.Terminating ? AwaitRecreation(context, member) : new Act(new EtcdStep.OrphanStatefulSet(member.Index, set.Uid));
+        return statefulSet.Terminating
+            ? AwaitRecreation(context, member)
+            : new Act(new EtcdStep.OrphanStatefulSet(member.Index, statefulSet.Uid));
     }
 
     /// <summary>
     /// Waits for a volume expansion, or reports that the expansion failed. This rule runs late, so that a storage class without expansion
     /// support does not block other changes.
     /// </summary>
-    public static Decision<EtcdStep>? Grown(EtcdPlanningContext context) =>
-        FindSmallVolume(context, (claim, wanted) => (claim.Capacity ?? claim.Size) < wanted) switch
+    public static Decision<EtcdStep>? AwaitExpansion(EtcdPlanningContext context) =>
+        FindSmallVolume(context, (claim, desired) => (claim.Capacity ?? claim.Size) < desired) switch
         {
             null => null,
-            var (member, size) when member.Claim!.IsRefused(size) => NotGrown(context, member, size),
-            var (member, size) => new Progress($"{context.Name(member.Index)}'s volume to expand to {size}"),
+            var (member, size) when member.Claim!.IsExpansionRefused(size) => BlockFailedExpansion(context, member, size),
+            var (member, size) => new Progress($"{context.GetName(member.Index)}'s volume to expand to {size}"),
         };
 
     /// <summary>Returns the first member that keeps a volume which is too small, together with the accepted size.</summary>
@@ -65,8 +70,8 @@ internal static class VolumeRules
         Func<ClaimLive, Quantity, bool> isSmall
     ) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var size }
-        && context.Live.Members.FirstOrDefault(m =>
-            m.Claim is { Terminating: false } claim && isSmall(claim, size) && !NeedsDifferentVolume(context, m)
+        && context.Live.Members.FirstOrDefault(candidate =>
+            candidate.Claim is { Terminating: false } claim && isSmall(claim, size) && !NeedsDifferentVolume(context, candidate)
         )
             is { } member
             ? (member, size)
@@ -74,22 +79,22 @@ internal static class VolumeRules
 
     /// <summary>Returns whether the member must be replaced because a restart cannot give it the desired volume.</summary>
     public static bool NeedsDifferentVolume(EtcdPlanningContext context, MemberLive member) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Persistent wanted
-        && member.StatefulSet is { } set
-        && !EtcdVolume.Keeps(member.Claim, set.Storage, wanted);
+        context.Accepted.Spec.Storage is EtcdStorage.Persistent desired
+        && member.StatefulSet is { } statefulSet
+        && !EtcdVolume.CanKeep(member.Claim, statefulSet.Storage, desired);
 
     /// <summary>Returns true if the member can keep its volume but the PVC template in its StatefulSet is outdated.</summary>
-    private static bool HasOtherTemplate(EtcdPlanningContext context, MemberLive member) =>
-        member.StatefulSet is { ClaimSize: not null } set
-        && context.Accepted.Spec.Storage is EtcdStorage.Persistent wanted
-        && set.Storage != wanted
+    private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member) =>
+        member.StatefulSet is { ClaimSize: not null } statefulSet
+        && context.Accepted.Spec.Storage is EtcdStorage.Persistent desired
+        && statefulSet.Storage != desired
         && !NeedsDifferentVolume(context, member)
-        && member.Claim?.IsRefused(wanted.Size) != true;
+        && member.Claim?.IsExpansionRefused(desired.Size) != true;
 
-    private static Blocked NotGrown(EtcdPlanningContext context, MemberLive member, Quantity wanted) =>
+    private static Blocked BlockFailedExpansion(EtcdPlanningContext context, MemberLive member, Quantity desired) =>
         new(
             EtcdBlockers.VolumeNotEnlarged,
-            $"cannot expand {context.Name(member.Index)}'s volume to {wanted}: {member.Claim!.GrowthFault!.Reason}",
+            $"cannot expand {context.GetName(member.Index)}'s volume to {desired}: {member.Claim!.ExpansionError!.Reason}",
             "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
                 + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
@@ -98,40 +103,43 @@ internal static class VolumeRules
     /// Rejects a storage change that would lose data or leave too little space. Returns null if the storage is unchanged or the change is
     /// allowed.
     /// </summary>
-    public static Refused? Refusal(EtcdPlanningContext context, EtcdStorage was, EtcdStorage desired)
+    public static Refused? CheckStorageChange(EtcdPlanningContext context, EtcdStorage previous, EtcdStorage desired)
     {
-        if (was == desired)
+        if (previous == desired)
         {
             return null;
         }
 
-        var change = $"from {Text(was)} to {Text(desired)}";
+        var change = $"from {DescribeStorage(previous)} to {DescribeStorage(desired)}";
         if (desired is not EtcdStorage.Persistent { Size: var size })
         {
-            return AreAllEphemeral(context) ? null : Refuse($"{change}: every member would lose its data when its pod stops");
+            return AreAllEphemeral(context) ? null : RejectChange($"{change}: every member would lose its data when its pod stops");
         }
 
-        var large = context.Voters.FirstOrDefault(m => MemberHealth.Status(m)?.DbSizeBytes + EtcdVolumeSizing.Log > (long)size.Units);
-        return large is null
+        var oversized = context.Voters.FirstOrDefault(member =>
+            MemberHealth.GetStatus(member)?.DbSizeBytes + EtcdVolumeSizing.WalBytes > (long)size.Units
+        );
+        return oversized is null
             ? null
-            : Refuse($"{change}: the volume would be too small for {context.Name(large.Index)}'s data and write-ahead log");
+            : RejectChange($"{change}: the volume would be too small for {context.GetName(oversized.Index)}'s data and write-ahead log");
     }
 
     /// <summary>Returns true if no voter has a persistent volume yet. A switch to persistent storage can then still be reverted.</summary>
     private static bool AreAllEphemeral(EtcdPlanningContext context)
     {
-        var voters = VersionChangeRules.Listed(context);
-        return voters.Any(m => m.StatefulSet is not null) && voters.All(m => m.Claim is null && m.StatefulSet?.ClaimSize is null);
+        var voters = VersionChangeRules.ListKnownVoters(context);
+        return voters.Any(member => member.StatefulSet is not null)
+            && voters.All(member => member.Claim is null && member.StatefulSet?.ClaimSize is null);
     }
 
-    private static Refused Refuse(string why) =>
+    private static Refused RejectChange(string reason) =>
         new(
             ReconcileBlockers.StorageChange,
-            $"cannot change spec.storage {why}. No changes from this commit are applied",
+            $"cannot change spec.storage {reason}. No changes from this commit are applied",
             "Revert spec.storage. To use the new storage settings, create a separate cluster"
         );
 
-    private static string Text(EtcdStorage storage) =>
+    private static string DescribeStorage(EtcdStorage storage) =>
         storage switch
         {
             EtcdStorage.Persistent { StorageClassName: { } name } persistent => $"{persistent.Size} (storage class {name})",

@@ -12,30 +12,30 @@ internal static class AllowedClients
     /// <summary>
     /// Describes the clients that lose access when the NetworkPolicy peers change. The result is empty if no client loses access.
     /// </summary>
-    /// <param name="was">The previous peers as a JSON array, or null if all clients were allowed.</param>
-    public static ImmutableArray<string> FindRefused(string? was, string? becomes)
+    /// <param name="previous">The previous peers as a JSON array, or null if all clients were allowed.</param>
+    public static ImmutableArray<string> FindRefused(string? previous, string? desired)
     {
-        if (becomes is null)
+        if (desired is null)
         {
             return [];
         }
 
-        if (was is null)
+        if (previous is null)
         {
             return [UnlistedClients];
         }
 
-        var allowed = Parse(becomes);
-        return [.. Parse(was).Where(peer => !allowed.Any(other => Covers(other, peer))).Select(DescribePeer)];
+        var allowedPeers = ParsePeers(desired);
+        return [.. ParsePeers(previous).Where(peer => !allowedPeers.Any(other => CoversPeer(other, peer))).Select(DescribePeer)];
     }
 
-    private static JsonObject[] Parse(string peers) => [.. JsonNode.Parse(peers)!.AsArray().OfType<JsonObject>()];
+    private static JsonObject[] ParsePeers(string peers) => [.. JsonNode.Parse(peers)!.AsArray().OfType<JsonObject>()];
 
     /// <summary>
     /// Returns whether the NetworkPolicy peer <c>wide</c> allows every client that the peer <c>narrow</c> allows. Label selectors are
     /// compared term by term.
     /// </summary>
-    private static bool Covers(JsonObject wide, JsonObject narrow)
+    private static bool CoversPeer(JsonObject wide, JsonObject narrow)
     {
         if (wide["ipBlock"] is JsonObject block || narrow["ipBlock"] is JsonObject)
         {
@@ -57,29 +57,30 @@ internal static class AllowedClients
             return narrow is null;
         }
 
-        return narrow is null ? Terms(wide).Count == 0 : IsSubset(wide, narrow);
+        return narrow is null ? ListTerms(wide).Count == 0 : IsSubset(wide, narrow);
     }
 
     private static bool CoversBlock(JsonObject wide, JsonObject narrow)
     {
-        if (!IPNetwork.TryParse(Text(wide["cidr"]), out var outer) || !IPNetwork.TryParse(Text(narrow["cidr"]), out var inner))
+        if (!IPNetwork.TryParse(GetText(wide["cidr"]), out var outer) || !IPNetwork.TryParse(GetText(narrow["cidr"]), out var inner))
         {
             return JsonNode.DeepEquals(wide, narrow);
         }
 
-        var excepted = Blocks(narrow).ToList();
+        var exceptions = ListExceptions(narrow).ToList();
         return outer.PrefixLength <= inner.PrefixLength
             && outer.Contains(inner.BaseAddress)
-            && Blocks(wide)
-                .Where(block => Overlap(block, inner))
-                .All(block => excepted.Exists(other => other.PrefixLength <= block.PrefixLength && other.Contains(block.BaseAddress)));
+            && ListExceptions(wide)
+                .Where(block => Overlaps(block, inner))
+                .All(block => exceptions.Exists(other => other.PrefixLength <= block.PrefixLength && other.Contains(block.BaseAddress)));
     }
 
-    private static bool Overlap(IPNetwork one, IPNetwork other) => one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
+    private static bool Overlaps(IPNetwork network, IPNetwork other) =>
+        network.Contains(other.BaseAddress) || other.Contains(network.BaseAddress);
 
-    private static IEnumerable<IPNetwork> Blocks(JsonObject block) =>
+    private static IEnumerable<IPNetwork> ListExceptions(JsonObject block) =>
         from except in block["except"] as JsonArray ?? []
-        let network = IPNetwork.TryParse(Text(except), out var parsed) ? parsed : (IPNetwork?)null
+        let network = IPNetwork.TryParse(GetText(except), out var parsed) ? parsed : (IPNetwork?)null
         where network is not null
         select network.Value;
 
@@ -87,9 +88,9 @@ internal static class AllowedClients
     /// Returns whether every term of the selector <c>wide</c> is also in the selector <c>narrow</c>. If so, <c>wide</c> matches every
     /// object that <c>narrow</c> matches.
     /// </summary>
-    private static bool IsSubset(JsonNode? wide, JsonNode? narrow) => Terms(wide).IsSubsetOf(Terms(narrow));
+    private static bool IsSubset(JsonNode? wide, JsonNode? narrow) => ListTerms(wide).IsSubsetOf(ListTerms(narrow));
 
-    private static HashSet<string> Terms(JsonNode? selector) =>
+    private static HashSet<string> ListTerms(JsonNode? selector) =>
         [
             .. (selector?["matchLabels"] as JsonObject ?? []).Select(label => $"{label.Key}={label.Value}"),
             .. (selector?["matchExpressions"] as JsonArray ?? []).Select(term =>
@@ -101,19 +102,19 @@ internal static class AllowedClients
     {
         if (peer["ipBlock"] is JsonObject block)
         {
-            return Text(block["cidr"]);
+            return GetText(block["cidr"]);
         }
 
-        var pods = Terms(peer["podSelector"]) is { Count: > 0 } labels ? $"pods with {string.Join(", ", labels)}" : "all pods";
-        if (peer["namespaceSelector"] is not { } spaces)
+        var pods = ListTerms(peer["podSelector"]) is { Count: > 0 } labels ? $"pods with {string.Join(", ", labels)}" : "all pods";
+        if (peer["namespaceSelector"] is not { } namespaceSelector)
         {
             return $"{pods} in the cluster's namespace";
         }
 
-        return Terms(spaces) is { Count: > 0 } terms
+        return ListTerms(namespaceSelector) is { Count: > 0 } terms
             ? $"{pods} in namespaces with {string.Join(", ", terms)}"
             : $"{pods} in all namespaces";
     }
 
-    private static string Text(JsonNode? value) => value?.ToString() ?? "";
+    private static string GetText(JsonNode? value) => value?.ToString() ?? "";
 }

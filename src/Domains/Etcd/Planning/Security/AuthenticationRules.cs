@@ -19,7 +19,7 @@ internal static class AuthenticationRules
     /// Returns whether authentication may still be enabled although the manifest no longer configures it. The operator needs the
     /// certificate of etcd's root user until authentication is disabled.
     /// </summary>
-    public static bool IsToBeOff(EtcdPlanningContext context) => context.Accepted.Spec.Auth is null && context.Record.HasAuth;
+    public static bool MustDisable(EtcdPlanningContext context) => context.Accepted.Spec.Auth is null && context.Record.HasAuth;
 
     /// <summary>
     /// Disables etcd authentication if the operator enabled it and the manifest no longer configures it. This rule runs before members are
@@ -27,7 +27,7 @@ internal static class AuthenticationRules
     /// </summary>
     public static Decision<EtcdStep>? DisableIfUnconfigured(EtcdPlanningContext context)
     {
-        if (!IsToBeOff(context))
+        if (!MustDisable(context))
         {
             return null;
         }
@@ -39,26 +39,26 @@ internal static class AuthenticationRules
 
         return live.IsOn
             ? new Act(new EtcdStep.SwitchAuthentication(On: false))
-            : Write(context, context.Record with { HasAuth = false }, "etcd authentication is disabled, as specified in Git");
+            : WriteRecord(context, context.Record with { HasAuth = false }, "etcd authentication is disabled, as specified in Git");
     }
 
     /// <summary>
     /// Returns true if the snapshot that a new cluster is restored from might have authentication enabled. The new cluster record does not
     /// contain this information, so the operator must query etcd.
     /// </summary>
-    public static bool MayBeOn(EtcdPlanningContext context, EtcdIntent.Bootstrap founding) =>
-        founding.From is { } from
+    public static bool MayBeEnabled(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap) =>
+        bootstrap.From is { } source
         && EtcdReleases.Find(context.Accepted.Spec.Version) is { FirstWithAuth: not null }
-        && KeptSnapshots.Find(context, from) is not { HasAuth: false };
+        && KeptSnapshots.Find(context, source) is not { HasAuth: false };
 
     /// <summary>
     /// Applies user and role changes as soon as the manifest is accepted, because clients keep a revoked permission until etcd is updated.
     /// These changes require only quorum. Authentication is enabled only after all members have restarted, because a member that accepts
     /// plain text would reject the operator.
     /// </summary>
-    public static Decision<EtcdStep>? Authentication(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? SyncAuthentication(EtcdPlanningContext context)
     {
-        if (context.Accepted.Spec.Auth is not { } wanted)
+        if (context.Accepted.Spec.Auth is not { } desired)
         {
             return null;
         }
@@ -71,7 +71,7 @@ internal static class AuthenticationRules
                 : new Progress(AwaitedAuthState);
         }
 
-        if (Difference(wanted, live) is { } step)
+        if (FindNextChange(desired, live) is { } step)
         {
             return new Act(step);
         }
@@ -84,7 +84,7 @@ internal static class AuthenticationRules
 
         if (!context.Record.HasAuth)
         {
-            return Write(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
+            return WriteRecord(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
         }
 
         return live.IsOn ? null : new Act(new EtcdStep.SwitchAuthentication(On: true));
@@ -94,34 +94,39 @@ internal static class AuthenticationRules
     /// Applies user and role changes while a member joins or leaves. Authentication is not enabled or disabled during that time.
     /// </summary>
     public static Act? SyncDuringMemberChange(EtcdPlanningContext context) =>
-        context is { Intent: EtcdIntent.Add or EtcdIntent.Remove, Accepted.Spec.Auth: { } wanted, Live.Auth: { } live }
-        && Difference(wanted, live) is { } step
+        context is { Intent: EtcdIntent.Add or EtcdIntent.Remove, Accepted.Spec.Auth: { } desired, Live.Auth: { } live }
+        && FindNextChange(desired, live) is { } step
             ? new(step)
             : null;
 
     /// <summary>
     /// Returns the next step that makes etcd's users and roles match the manifest. Additions and updates precede removals.
     /// </summary>
-    private static EtcdStep? Difference(EtcdAuth wanted, AuthLive live)
+    private static EtcdStep? FindNextChange(EtcdAuth desired, AuthLive live)
     {
-        var has = live.Granted;
-        if (wanted.Roles.Except(has.Roles).FirstOrDefault() is { } role)
+        var liveAuth = live.Granted;
+        if (desired.Roles.Except(liveAuth.Roles).FirstOrDefault() is { } role)
         {
             return new EtcdStep.ApplyRole(role);
         }
 
-        if (live.ListApplicableUsers(wanted).Except(has.Users).FirstOrDefault() is { } user)
+        if (live.ListApplicableUsers(desired).Except(liveAuth.Users).FirstOrDefault() is { } user)
         {
             return new EtcdStep.ApplyUser(user);
         }
 
-        if (Surplus(has.Users.Select(one => one.Name), wanted.Users.Select(one => one.Name)) is { } nobody)
+        if (
+            FindSurplus(liveAuth.Users.Select(etcdUser => etcdUser.Name), desired.Users.Select(etcdUser => etcdUser.Name)) is
+            { } surplusUser
+        )
         {
-            return new EtcdStep.RemoveUser(nobody);
+            return new EtcdStep.RemoveUser(surplusUser);
         }
 
-        return Surplus(has.Roles.Select(one => one.Name), wanted.Roles.Select(one => one.Name)) is { } unused
-            ? new EtcdStep.RemoveRole(unused)
+        return
+            FindSurplus(liveAuth.Roles.Select(etcdRole => etcdRole.Name), desired.Roles.Select(etcdRole => etcdRole.Name))
+                is { } surplusRole
+            ? new EtcdStep.RemoveRole(surplusRole)
             : null;
     }
 
@@ -129,14 +134,14 @@ internal static class AuthenticationRules
     /// Rejects a manifest that would lock out applications that use the shared client certificate. The etcd user for that certificate must
     /// keep at least one permission until the applications have their own certificates.
     /// </summary>
-    public static Refused? CutOff(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
+    public static Refused? RejectLockout(EtcdPlanningContext context, EtcdSpec previous, EtcdSpec desired)
     {
-        if (context.Record.ClusterId is null || was.Auth is not null || desired.Auth is not { } auth)
+        if (context.Record.ClusterId is null || previous.Auth is not null || desired.Auth is not { } auth)
         {
             return null;
         }
 
-        if (was.Tls?.Certificates is not null)
+        if (previous.Tls?.Certificates is not null)
         {
             return new(
                 EtcdBlockers.ClientsCutOff,
@@ -147,7 +152,7 @@ internal static class AuthenticationRules
             );
         }
 
-        return !auth.Users.Any(user => user.Name == EtcdAuth.Client && user.Roles.Any(role => MayDoAnything(auth, role)))
+        return !auth.Users.Any(user => user.Name == EtcdAuth.Client && user.Roles.Any(role => HasAnyPermission(auth, role)))
             ? new(
                 EtcdBlockers.ClientsCutOff,
                 $"spec.auth grants no permissions to the user \"{EtcdAuth.Client}\", so applications that connect with Secret "
@@ -158,8 +163,8 @@ internal static class AuthenticationRules
             : null;
     }
 
-    private static bool MayDoAnything(EtcdAuth auth, string role) =>
-        role == EtcdAuth.Root || auth.Roles.Any(one => one.Name == role && one.Permissions.Count > 0);
+    private static bool HasAnyPermission(EtcdAuth auth, string role) =>
+        role == EtcdAuth.Root || auth.Roles.Any(etcdRole => etcdRole.Name == role && etcdRole.Permissions.Count > 0);
 
-    private static string? Surplus(IEnumerable<string> live, IEnumerable<string> wanted) => live.Except(wanted).FirstOrDefault();
+    private static string? FindSurplus(IEnumerable<string> live, IEnumerable<string> desired) => live.Except(desired).FirstOrDefault();
 }

@@ -13,25 +13,25 @@ internal static class AuthorityRules
     /// Replaces the operator-managed CA if the manifest requests a rotation or the CA is due for renewal. A rotation starts only after the
     /// previous rotation is complete: all members must trust the current CA, and the current CA must have signed all certificates.
     /// </summary>
-    public static Act? AnotherAuthority(EtcdPlanningContext context, CertificateNeeds needs, AuthorityLive authority)
+    public static Act? RotateAuthority(EtcdPlanningContext context, CertificateNeeds needs, AuthorityLive authority)
     {
-        if (context.Accepted.Spec.Tls is not { Outside: null } tls)
+        if (context.Accepted.Spec.Tls is not { ExternalSecret: null } tls)
         {
             return null;
         }
 
-        var isAsked = tls.Rotate is { } rotation && rotation != authority.Rotation;
-        if (!isAsked && !(authority is { Fault: null, IsDue: true }))
+        var isRequested = tls.Rotate is { } rotation && rotation != authority.Rotation;
+        if (!isRequested && !(authority is { Error: null, IsDue: true }))
         {
             return null;
         }
 
-        if (authority.Fault is not null || !needs.IsAuthorityInUse)
+        if (authority.Error is not null || !needs.IsAuthorityInUse)
         {
             return new(new EtcdStep.CreateAuthority { Anew = true });
         }
 
-        var isPreviousComplete = context.Live.Certificates!.OverlapSigner is null && needs.AreAllCurrent && needs.Next() is null;
+        var isPreviousComplete = context.Live.Certificates!.OverlapSigner is null && needs.AreAllCurrent && needs.FindNextStep() is null;
         return isPreviousComplete ? new(new EtcdStep.RotateAuthority(authority.KeyId)) : null;
     }
 
@@ -41,7 +41,10 @@ internal static class AuthorityRules
     /// </summary>
     public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
     {
-        if (context.Accepted.Spec.Tls is null || CertificateNeeds.Of(context) is not { Authority: { Fault: null } authority } needs)
+        if (
+            context.Accepted.Spec.Tls is null
+            || CertificateNeeds.FromContext(context) is not { Authority: { Error: null } authority } needs
+        )
         {
             return null;
         }
@@ -52,13 +55,16 @@ internal static class AuthorityRules
             return null;
         }
 
-        if (certificates.Others.Any(one => !one.IsTakenUp))
+        if (certificates.ClientCertificates.Any(certificate => !certificate.IsLoaded))
         {
             return new Progress("applications to receive their new certificates");
         }
 
-        return authority.Leaving is { IsEmpty: false } leaving && areAllCurrent && certificates.Members.Values.All(one => one.IsTakenUp)
-            ? new Act(new EtcdStep.RetireAuthority(leaving))
+        return
+            authority.Leaving is { IsEmpty: false } retiring
+            && areAllCurrent
+            && certificates.Members.Values.All(certificate => certificate.IsLoaded)
+            ? new Act(new EtcdStep.RetireAuthority(retiring))
             : null;
     }
 
@@ -66,49 +72,49 @@ internal static class AuthorityRules
     /// Reports that a required certificate cannot be issued. This rule runs after the rules that change members, so that member changes are
     /// not blocked.
     /// </summary>
-    public static Blocked? AuthorityUnusable(EtcdPlanningContext context)
+    public static Blocked? ReportUnusableAuthority(EtcdPlanningContext context)
     {
-        if (context.Accepted.Spec.Tls is not { } tls || CertificateNeeds.Of(context) is not { Authority: var authority } needs)
+        if (context.Accepted.Spec.Tls is not { } tls || CertificateNeeds.FromContext(context) is not { Authority: var authority } needs)
         {
             return null;
         }
 
-        if (authority.Fault is not null)
+        if (authority.Error is not null)
         {
-            return tls.Outside is not null || needs.IsAnyUnmet ? Unusable(context, authority) : null;
+            return tls.ExternalSecret is not null || needs.IsAnyUnmet ? BlockUnusable(context, authority) : null;
         }
 
-        return needs.Next() is { } next ? CertificateRules.Uncovered(context, next) : null;
+        return needs.FindNextStep() is { } step ? CertificateRules.CheckNameCoverage(context, step) : null;
     }
 
     /// <summary>Reports a broken operator-managed CA early, before a certificate has to be issued.</summary>
     public static Blocked? ReportBrokenAuthority(EtcdPlanningContext context) =>
-        context.Accepted is { Transport.Trust: not null, Spec.Tls.Outside: null }
-        && context.Live.Certificates is { Authority: { Fault: { } fault } authority }
-        && fault != AuthorityLive.NotNamed
-            ? Unusable(context, authority)
+        context.Accepted is { Transport.Trust: not null, Spec.Tls.ExternalSecret: null }
+        && context.Live.Certificates is { Authority: { Error: { } error } authority }
+        && error != AuthorityLive.NotNamed
+            ? BlockUnusable(context, authority)
             : null;
 
-    public static Blocked Unusable(EtcdPlanningContext context, AuthorityLive authority) =>
+    public static Blocked BlockUnusable(EtcdPlanningContext context, AuthorityLive authority) =>
         new(
             EtcdBlockers.AuthorityUnusable,
-            $"cannot issue member certificates: {Reason(context, authority)}. Members keep their current certificates",
-            Remediation(context, context.Accepted.Spec.Tls)
+            $"cannot issue member certificates: {DescribeProblem(context, authority)}. Members keep their current certificates",
+            GetRemediation(context, context.Accepted.Spec.Tls)
         );
 
-    public static string Remediation(EtcdPlanningContext context, EtcdTls? tls) =>
+    public static string GetRemediation(EtcdPlanningContext context, EtcdTls? tls) =>
         tls switch
         {
-            { Certificates: { } given } =>
-                $"Make sure that Secrets {given.MemberSecret} and {given.ClientSecret} each contain a certificate (tls.crt), "
+            { Certificates: { } external } =>
+                $"Make sure that Secrets {external.MemberSecret} and {external.ClientSecret} each contain a certificate (tls.crt), "
                     + "its private key (tls.key) and the trusted CAs (ca.crt)",
             { Issuer: { } issuer } => $"Store a CA certificate and its private key in Secret {issuer}. Use the original CA if possible",
             _ => $"Restore Secret {context.Names.Authority}, including its labels. If the CA's private key is permanently lost, set "
                 + "spec.tls.rotate to a new value to create a new CA",
         };
 
-    private static string Reason(EtcdPlanningContext context, AuthorityLive authority) =>
-        authority.Fault
+    private static string DescribeProblem(EtcdPlanningContext context, AuthorityLive authority) =>
+        authority.Error
         ?? "some members do not trust the current CA, and the previous CA's private key is missing"
             + (
                 context.Accepted.Spec.Storage is EtcdStorage.Ephemeral

@@ -12,20 +12,20 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal sealed class CertificateNeeds(EtcdPlanningContext context, CertificatesLive certificates, AuthorityLive authority)
 {
-    private readonly ExternalCertificates? _given = context.Accepted.Spec.Tls?.Certificates;
+    private readonly ExternalCertificates? _external = context.Accepted.Spec.Tls?.Certificates;
     private readonly CertificateHolder.Member[] _members =
     [
-        .. Members(context).Order().Select(index => new CertificateHolder.Member(index)),
+        .. ListMembers(context).Order().Select(index => new CertificateHolder.Member(index)),
     ];
     private readonly CertificateHolder[] _clients =
     [
         new CertificateHolder.Operator(),
         new CertificateHolder.Clients(),
-        .. Users(context).Select(user => new CertificateHolder.User(user, IsAnonymous(context, certificates, user))),
+        .. ListUsers(context).Select(user => new CertificateHolder.User(user, IsAnonymous(context, certificates, user))),
     ];
 
     /// <summary>Returns the cluster's needs, or null if the cluster uses no TLS or its CA has not been observed.</summary>
-    public static CertificateNeeds? Of(EtcdPlanningContext context) =>
+    public static CertificateNeeds? FromContext(EtcdPlanningContext context) =>
         context is { Accepted.Transport.Trust: not null, Live.Certificates: { Authority: { } authority } certificates }
             ? new(context, certificates, authority)
             : null;
@@ -36,13 +36,13 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     private IEnumerable<CertificateHolder> Holders => _clients.Concat(_members);
 
     /// <summary>Returns the indexes of the existing members and of the member that is about to join.</summary>
-    public static IEnumerable<int> Members(EtcdPlanningContext context) =>
+    public static IEnumerable<int> ListMembers(EtcdPlanningContext context) =>
         context
             .Live.Members.Select(member => member.Index)
             .Union(context.Intent is EtcdIntent.Add or EtcdIntent.Bootstrap ? [context.Intent.Index] : []);
 
     /// <summary>Returns the etcd users that have their own certificate.</summary>
-    public static IEnumerable<string> Users(EtcdPlanningContext context) =>
+    public static IEnumerable<string> ListUsers(EtcdPlanningContext context) =>
         context.Accepted.Spec.Auth?.Users.Select(user => user.Name).Where(name => name != EtcdAuth.Client) ?? [];
 
     /// <summary>
@@ -58,164 +58,178 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
 
     /// <summary>True if any member trusts the current CA, or if any member or client has a certificate from that CA.</summary>
     public bool IsAuthorityInUse =>
-        Holders.Any(holder => holder.Has(certificates)?.Issuer == authority.KeyId)
+        Holders.Any(holder => holder.FindCertificate(certificates)?.Issuer == authority.KeyId)
         || context.Live.Members.Any(member =>
-            IsAmong(member.StatefulSet?.Trusted, authority.KeyId) || IsAmong(member.Pod?.Trusted, authority.KeyId)
+            ContainsKey(member.StatefulSet?.Trusted, authority.KeyId) || ContainsKey(member.Pod?.Trusted, authority.KeyId)
         );
 
     /// <summary>Whether every member and client has a certificate from the CA that should sign it now.</summary>
-    public bool AreAllCurrent => Holders.All(holder => holder.Has(certificates) is not null && !IsOfFormer(holder));
+    public bool AreAllCurrent => Holders.All(holder => holder.FindCertificate(certificates) is not null && !IsFromPreviousCa(holder));
 
     /// <summary>The first member without a certificate, or null if every member has one.</summary>
-    public CertificateHolder.Member? FirstWithout => _members.FirstOrDefault(member => member.Has(certificates) is null);
+    public CertificateHolder.Member? FirstWithoutCertificate =>
+        _members.FirstOrDefault(member => member.FindCertificate(certificates) is null);
 
     /// <summary>Whether any member or client needs a new certificate. Callers check this property when the CA cannot sign.</summary>
-    public bool IsAnyUnmet => Holders.Any(NeedsAnother);
+    public bool IsAnyUnmet => Holders.Any(NeedsNewCertificate);
 
     /// <summary>
     /// Returns the step that writes the next certificate Secret. Returns null if all Secrets are up to date or if members must restart
     /// first.
     /// </summary>
-    public EtcdStep.IssueCertificate? Next() => Issue() ?? UpdateClientTrust() ?? Replace();
+    public EtcdStep.IssueCertificate? FindNextStep() => IssueMissing() ?? UpdateClientTrust() ?? ReplaceOutdated();
 
     /// <summary>Returns renewals for expiring certificates. Each renewal uses a CA that is already trusted.</summary>
-    public IEnumerable<EtcdStep.IssueCertificate> Renewals() =>
+    public IEnumerable<EtcdStep.IssueCertificate> ListRenewals() =>
         Holders
-            .Where(holder => holder.Has(certificates) is { } has && (_given is null ? has.IsDue : IsReplaced(holder)))
-            .Select(Accepted)
+            .Where(holder =>
+                holder.FindCertificate(certificates) is { } certificate && (_external is null ? certificate.IsDue : CanReplace(holder))
+            )
+            .Select(IssueTrusted)
             .OfType<EtcdStep.IssueCertificate>();
 
     /// <summary>
     /// Returns a step that issues the first missing, expiring or mismatched certificate. CA rotations are handled separately.
     /// </summary>
-    private EtcdStep.IssueCertificate? Issue() => Holders.Where(NeedsAnother).Select(Accepted).FirstOrDefault(issue => issue is not null);
+    private EtcdStep.IssueCertificate? IssueMissing() =>
+        Holders.Where(NeedsNewCertificate).Select(IssueTrusted).FirstOrDefault(step => step is not null);
 
     private EtcdStep.IssueCertificate? UpdateClientTrust() =>
-        authority.Fault is null && _clients.FirstOrDefault(IsUnaware) is { } unaware ? new(unaware) { TrustAlone = true } : null;
+        authority.Error is null && _clients.FirstOrDefault(HasOutdatedTrust) is { } client ? new(client) { TrustAlone = true } : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
-    private EtcdStep.IssueCertificate? Replace() =>
-        authority.Fault is null && Holders.FirstOrDefault(IsReplaced) is { } holder ? Current(holder) : null;
+    private EtcdStep.IssueCertificate? ReplaceOutdated() =>
+        authority.Error is null && Holders.FirstOrDefault(CanReplace) is { } holder ? IssueFromCurrentCa(holder) : null;
 
     /// <summary>
     /// Returns whether the holder's certificate can be replaced now. If authentication is about to be disabled, client certificates are
     /// replaced only afterward, because an externally issued certificate does not identify an etcd user.
     /// </summary>
-    private bool IsReplaced(CertificateHolder holder) =>
-        IsOfFormer(holder)
-        && IsAccepted(IssuerFor(holder), holder)
-        && (holder is CertificateHolder.Member || !AuthenticationRules.IsToBeOff(context));
+    private bool CanReplace(CertificateHolder holder) =>
+        IsFromPreviousCa(holder)
+        && IsIssuerTrusted(GetIssuer(holder), holder)
+        && (holder is CertificateHolder.Member || !AuthenticationRules.MustDisable(context));
 
     /// <summary>
     /// Returns a step that provides the holder with a certificate. The certificate must be trusted by every member and client that has to
     /// verify it. Returns null if no such certificate is available yet.
     /// </summary>
-    public EtcdStep.IssueCertificate? Accepted(CertificateHolder holder)
+    public EtcdStep.IssueCertificate? IssueTrusted(CertificateHolder holder)
     {
-        if (authority.Fault is null && !UsesOverlapSigner(holder) && IsAccepted(IssuerFor(holder), holder))
+        if (authority.Error is null && !UsesOverlapSigner(holder) && IsIssuerTrusted(GetIssuer(holder), holder))
         {
-            return Current(holder);
+            return IssueFromCurrentCa(holder);
         }
 
-        if (authority.Former is { } former && IsAccepted(former, holder))
+        if (authority.Former is { } previousCa && IsIssuerTrusted(previousCa, holder))
         {
             return new(holder) { ByFormer = true };
         }
 
-        return holder is CertificateHolder.Member member && holder.Has(certificates) is null ? CopyOfAnother(member) : null;
+        return holder is CertificateHolder.Member member && holder.FindCertificate(certificates) is null
+            ? CopyFromOtherMember(member)
+            : null;
     }
 
     /// <summary>
     /// Copies another member's certificate if that certificate is already trusted and also covers the given member's names.
     /// </summary>
-    private EtcdStep.IssueCertificate? CopyOfAnother(CertificateHolder.Member member)
+    private EtcdStep.IssueCertificate? CopyFromOtherMember(CertificateHolder.Member member)
     {
-        var names = EtcdRendering.NamesOfMember(context.Accepted, member.Index);
+        var names = EtcdRendering.ListHostNames(context.Accepted, member.Index);
         foreach (var (index, certificate) in certificates.Members)
         {
-            if (names.All(name => Covers(certificate.Names, name)) && IsAccepted(certificate.Issuer, member))
+            if (names.All(name => CoversName(certificate.Names, name)) && IsIssuerTrusted(certificate.Issuer, member))
             {
-                return new(member) { From = context.Names.MemberCertificate(index) };
+                return new(member) { From = context.Names.GetMemberSecretName(index) };
             }
         }
 
         return null;
     }
 
-    private EtcdStep.IssueCertificate Current(CertificateHolder holder) =>
-        new(holder) { From = holder is CertificateHolder.Member ? _given?.MemberSecret : _given?.ClientSecret };
+    private EtcdStep.IssueCertificate IssueFromCurrentCa(CertificateHolder holder) =>
+        new(holder) { From = holder is CertificateHolder.Member ? _external?.MemberSecret : _external?.ClientSecret };
 
-    private bool NeedsAnother(CertificateHolder holder)
+    private bool NeedsNewCertificate(CertificateHolder holder)
     {
-        if (holder.Has(certificates) is not { } has)
+        if (holder.FindCertificate(certificates) is not { } certificate)
         {
             return true;
         }
 
         if (context.Accepted.Spec.Tls is not { Certificates: null })
         {
-            return _given is null && has.IsDue;
+            return _external is null && certificate.IsDue;
         }
 
-        var hasWrongSubject = holder is CertificateHolder.User user && user.IsAnonymous != has.IsAnonymous;
-        return has.IsDue || hasWrongSubject || !holder.Wanted(context.Accepted).IsMetBy(has.Names);
+        var hasWrongSubject = holder is CertificateHolder.User user && user.IsAnonymous != certificate.IsAnonymous;
+        return certificate.IsDue || hasWrongSubject || !holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names);
     }
 
-    private bool IsUnaware(CertificateHolder holder) =>
-        holder.Has(certificates) is { } has
-        && (has.Trusted != authority.Trusted || (holder is CertificateHolder.Operator && has.Rotation != authority.Rotation));
+    private bool HasOutdatedTrust(CertificateHolder holder) =>
+        holder.FindCertificate(certificates) is { } certificate
+        && (
+            certificate.Trusted != authority.Trusted || (holder is CertificateHolder.Operator && certificate.Rotation != authority.Rotation)
+        );
 
     private bool UsesOverlapSigner(CertificateHolder holder) =>
         holder is CertificateHolder.Member && certificates.OverlapSigner is not null;
 
-    private bool IsOfFormer(CertificateHolder holder)
+    private bool IsFromPreviousCa(CertificateHolder holder)
     {
-        if (UsesOverlapSigner(holder) || holder.Has(certificates) is not { } has)
+        if (UsesOverlapSigner(holder) || holder.FindCertificate(certificates) is not { } certificate)
         {
             return false;
         }
 
-        return GivenTo(holder) is { } given ? has.Serial != given.Serial : has.Issuer != authority.KeyId;
+        return FindExternalCertificate(holder) is { } external
+            ? certificate.Serial != external.Serial
+            : certificate.Issuer != authority.KeyId;
     }
 
-    private string IssuerFor(CertificateHolder holder) => GivenTo(holder)?.Issuer ?? authority.KeyId;
+    private string GetIssuer(CertificateHolder holder) => FindExternalCertificate(holder)?.Issuer ?? authority.KeyId;
 
-    private CertificateLive? GivenTo(CertificateHolder holder) =>
-        holder is CertificateHolder.Member ? certificates.GivenToMembers : certificates.GivenToOperator;
+    private CertificateLive? FindExternalCertificate(CertificateHolder holder) =>
+        holder is CertificateHolder.Member ? certificates.ProvidedForMembers : certificates.ProvidedForOperator;
 
     /// <summary>
     /// Returns whether the issuer is trusted by all members and clients that will verify the holder's certificate. A member connects to
     /// itself, so the member must also trust the issuer of its own certificate. A member that has no certificate yet is exempt, because
     /// that member must restart anyway.
     /// </summary>
-    private bool IsAccepted(string issuer, CertificateHolder holder)
+    private bool IsIssuerTrusted(string issuer, CertificateHolder holder)
     {
         var member = holder as CertificateHolder.Member;
-        var without = holder.Has(certificates) is null ? member?.Index : null;
-        return context.Live.Members.All(other => other.Index == without || Trusts(other, issuer))
-            && (member is null || IsKnownToClients(issuer));
+        var exemptIndex = holder.FindCertificate(certificates) is null ? member?.Index : null;
+        return context.Live.Members.All(other => other.Index == exemptIndex || TrustsIssuer(other, issuer))
+            && (member is null || IsTrustedByClients(issuer));
     }
 
-    private bool IsKnownToClients(string issuer) =>
+    private bool IsTrustedByClients(string issuer) =>
         certificates.Members.IsEmpty
-        || certificates.Members.Values.Any(one => one.Issuer == issuer)
-        || _clients.All(client => client.Has(certificates) is { IsTakenUp: true } has && IsAmong(has.Trusted, issuer));
+        || certificates.Members.Values.Any(certificate => certificate.Issuer == issuer)
+        || _clients.All(client =>
+            client.FindCertificate(certificates) is { IsLoaded: true } certificate && ContainsKey(certificate.Trusted, issuer)
+        );
 
     /// <summary>
     /// Returns whether the member trusts the issuer. Also returns true if the member has no TLS or is not running, because such a member
     /// verifies no certificates.
     /// </summary>
-    private static bool Trusts(MemberLive member, string issuer) =>
-        (member.StatefulSet?.Trusted is not { } next || IsAmong(next, issuer))
-        && (member.Pod?.Trusted is not { } now || IsAmong(now, issuer));
+    private static bool TrustsIssuer(MemberLive member, string issuer) =>
+        (member.StatefulSet?.Trusted is not { } templateTrust || ContainsKey(templateTrust, issuer))
+        && (member.Pod?.Trusted is not { } podTrust || ContainsKey(podTrust, issuer));
 
-    private static bool IsAmong(TrustSet? keys, string key) => keys?.Contains(key) == true;
+    private static bool ContainsKey(TrustSet? keys, string key) => keys?.Contains(key) == true;
 
     /// <summary>
     /// Returns whether one of the names in a certificate matches the given name. A wildcard matches one label (RFC 6125, 6.4.3).
     /// </summary>
-    public static bool Covers(string certificate, string name) =>
-        certificate
+    public static bool CoversName(string certificateNames, string name) =>
+        certificateNames
             .Split(',')
-            .Any(one => one == name || (one.StartsWith("*.", StringComparison.Ordinal) && name[(name.IndexOf('.') + 1)..] == one[2..]));
+            .Any(pattern =>
+                pattern == name || (pattern.StartsWith("*.", StringComparison.Ordinal) && name[(name.IndexOf('.') + 1)..] == pattern[2..])
+            );
 }

@@ -17,7 +17,7 @@ internal static class CertificateRules
     /// <summary>
     /// Issues missing certificates and renews expiring ones. These steps do not change etcd, so they skip the quorum safety checks.
     /// </summary>
-    public static Decision<EtcdStep>? Certificates(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? IssueCertificates(EtcdPlanningContext context)
     {
         if (context.Accepted.Transport.Trust is null)
         {
@@ -26,46 +26,46 @@ internal static class CertificateRules
 
         if (context.Live.Certificates is not { } certificates)
         {
-            return new Blocked(NotManaged());
+            return new Blocked(BlockUnmanagedSecrets());
         }
 
-        if (CertificateNeeds.Of(context) is not { Authority: { IsAbsent: false } authority } needs)
+        if (CertificateNeeds.FromContext(context) is not { Authority: { IsAbsent: false } authority } needs)
         {
-            return context.Accepted.Spec.Tls?.Outside is { } outside
-                ? new Progress($"Secret {outside} to be loaded")
+            return context.Accepted.Spec.Tls?.ExternalSecret is { } externalSecret
+                ? new Progress($"Secret {externalSecret} to be loaded")
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
-        if (AuthorityRules.AnotherAuthority(context, needs, authority) is { } another)
+        if (AuthorityRules.RotateAuthority(context, needs, authority) is { } rotation)
         {
-            return another;
+            return rotation;
         }
 
-        if (needs.Next() is { } next)
+        if (needs.FindNextStep() is { } step)
         {
-            if (Uncovered(context, next) is not { } uncovered)
+            if (CheckNameCoverage(context, step) is not { } blocker)
             {
-                return new Act(next);
+                return new Act(step);
             }
 
             // If the member already has a certificate, keep using it. Repairs then do not have to wait until a user corrects the Secret.
-            if (next.Holder.Has(certificates) is null)
+            if (step.Holder.FindCertificate(certificates) is null)
             {
-                return uncovered;
+                return blocker;
             }
         }
 
-        return needs.FirstWithout is { } member ? WithoutCertificate(context, authority, member.Index) : null;
+        return needs.FirstWithoutCertificate is { } member ? HandleMissingCertificate(context, authority, member.Index) : null;
     }
 
     /// <summary>
     /// Renews certificates even while other changes to the cluster are blocked or postponed, because members and clients reject expired
     /// certificates.
     /// </summary>
-    public static Act? Renewal(EtcdPlanningContext context) =>
+    public static Act? RenewExpiring(EtcdPlanningContext context) =>
         context.Live.Record?.ClusterId is not null
-        && CertificateNeeds.Of(context) is { Authority.IsAbsent: false } needs
-        && needs.Renewals().FirstOrDefault(one => Uncovered(context, one) is null) is { } renewal
+        && CertificateNeeds.FromContext(context) is { Authority.IsAbsent: false } needs
+        && needs.ListRenewals().FirstOrDefault(step => CheckNameCoverage(context, step) is null) is { } renewal
             ? new(renewal)
             : null;
 
@@ -73,37 +73,39 @@ internal static class CertificateRules
     /// Handles a member for which no trusted certificate can be issued. If the member has not started to join, the operator postpones
     /// adding the member, so that other changes can proceed.
     /// </summary>
-    private static Decision<EtcdStep> WithoutCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
-        context.Intent is EtcdIntent.Add { Index: var joining } && joining == index && context.IntentIsUntouched
-            ? ClearIntent(context, $"{context.Name(index)} will join once it has a certificate that the other members trust")
-            : AuthorityRules.Unusable(context, authority);
+    private static Decision<EtcdStep> HandleMissingCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
+        context.Intent is EtcdIntent.Add { Index: var joiningIndex } && joiningIndex == index && context.CanCancelIntent
+            ? ClearIntent(context, $"{context.GetName(index)} will join once it has a certificate that the other members trust")
+            : AuthorityRules.BlockUnusable(context, authority);
 
     /// <summary>
     /// Returns a decision to wait or block if a new member cannot get a certificate that the other members accept. Otherwise returns null.
     /// </summary>
-    public static Decision<EtcdStep>? NewcomerRefused(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? CheckNewMember(EtcdPlanningContext context)
     {
-        if (CertificateNeeds.Of(context) is not { Authority: { IsAbsent: false } authority } needs)
+        if (CertificateNeeds.FromContext(context) is not { Authority: { IsAbsent: false } authority } needs)
         {
             return null;
         }
 
-        var newcomer = new CertificateHolder.Member(context.Record.NextIndex);
-        if (needs.Accepted(newcomer) is { } certificate)
+        var newMember = new CertificateHolder.Member(context.Record.NextIndex);
+        if (needs.IssueTrusted(newMember) is { } certificate)
         {
-            return Uncovered(context, certificate);
+            return CheckNameCoverage(context, certificate);
         }
 
-        return authority.Fault is not null || context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
-            ? AuthorityRules.Unusable(context, authority)
-            : new Progress($"all members and clients to trust the CA that will sign the certificate for {context.Name(newcomer.Index)}");
+        return authority.Error is not null || context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
+            ? AuthorityRules.BlockUnusable(context, authority)
+            : new Progress(
+                $"all members and clients to trust the CA that will sign the certificate for {context.GetName(newMember.Index)}"
+            );
     }
 
     /// <summary>
     /// Returns a blocker if certificates cannot be issued for the restored cluster that will replace this cluster. Otherwise returns null.
     /// The current members keep running while the restore is blocked.
     /// </summary>
-    public static Blocked? SuccessorRefused(EtcdPlanningContext context, EtcdSpec spec)
+    public static Blocked? CheckRestoredCluster(EtcdPlanningContext context, EtcdSpec spec)
     {
         if (spec.Tls is not { } tls)
         {
@@ -112,15 +114,15 @@ internal static class CertificateRules
 
         if (context.Live.Certificates is not { } certificates)
         {
-            return new Blocked(NotManaged());
+            return new Blocked(BlockUnmanagedSecrets());
         }
 
-        var isReplaced = tls is { Outside: null, Rotate: { } rotation } && rotation != certificates.OfSuccessor?.Rotation;
-        return certificates.OfSuccessor is { Fault: { } fault } && !isReplaced
+        var isReplaced = tls is { ExternalSecret: null, Rotate: { } rotation } && rotation != certificates.OfSuccessor?.Rotation;
+        return certificates.OfSuccessor is { Error: { } error } && !isReplaced
             ? new(
                 EtcdBlockers.AuthorityUnusable,
-                $"cannot issue certificates for the restored cluster, so the current members keep running: {fault}",
-                AuthorityRules.Remediation(context, tls)
+                $"cannot issue certificates for the restored cluster, so the current members keep running: {error}",
+                AuthorityRules.GetRemediation(context, tls)
             )
             : null;
     }
@@ -135,8 +137,8 @@ internal static class CertificateRules
 
         CertificateHolder[] orphans =
         [
-            .. certificates.Members.Keys.Except(CertificateNeeds.Members(context)).Select(index => new CertificateHolder.Member(index)),
-            .. certificates.Users.Keys.Except(CertificateNeeds.Users(context)).Select(user => new CertificateHolder.User(user)),
+            .. certificates.Members.Keys.Except(CertificateNeeds.ListMembers(context)).Select(index => new CertificateHolder.Member(index)),
+            .. certificates.Users.Keys.Except(CertificateNeeds.ListUsers(context)).Select(user => new CertificateHolder.User(user)),
         ];
         return orphans is [var orphan, ..] ? new(new EtcdStep.DeleteCertificate(orphan)) : null;
     }
@@ -145,15 +147,18 @@ internal static class CertificateRules
     /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet takes up to
     /// two minutes to update the mounted Secret. A member that waits for its restart may not mount the Secret yet.
     /// </summary>
-    public static Progress? CertificateNotShown(EtcdPlanningContext context) =>
+    public static Progress? AwaitCertificateReload(EtcdPlanningContext context) =>
         context.Live.Certificates?.Members.FirstOrDefault(member =>
-            !member.Value.IsTakenUp && context.Member(member.Key) is { } holder && MemberHealth.IsUp(holder) && !context.IsOutdated(holder)
+            !member.Value.IsLoaded
+            && context.FindMember(member.Key) is { } holder
+            && MemberHealth.IsUp(holder)
+            && !context.IsOutdated(holder)
         )
-            is { Value: not null } late
-            ? new($"{context.Name(late.Key)} to serve its new certificate")
+            is { Value: not null } pending
+            ? new($"{context.GetName(pending.Key)} to serve its new certificate")
             : null;
 
-    public static Blocker NotManaged() =>
+    public static Blocker BlockUnmanagedSecrets() =>
         new(
             EtcdBlockers.SecretsNotManaged,
             "spec.tls requires Secrets to store the certificates, but the operator is not configured to manage Secrets",
@@ -164,30 +169,30 @@ internal static class CertificateRules
     /// Returns a blocker if a user-supplied certificate does not cover all DNS names of a member. A member verifies a connecting peer by
     /// resolving the names in the peer's certificate. Clients verify the name that they connect to.
     /// </summary>
-    public static Blocked? Uncovered(EtcdPlanningContext context, EtcdStep.IssueCertificate needed)
+    public static Blocked? CheckNameCoverage(EtcdPlanningContext context, EtcdStep.IssueCertificate step)
     {
         if (
-            needed is not { From: not null, Holder: CertificateHolder.Member { Index: var index } }
-            || needed.From != context.Accepted.Spec.Tls?.Certificates?.MemberSecret
-            || context.Live.Certificates?.GivenToMembers is not { } given
+            step is not { From: not null, Holder: CertificateHolder.Member { Index: var index } }
+            || step.From != context.Accepted.Spec.Tls?.Certificates?.MemberSecret
+            || context.Live.Certificates?.ProvidedForMembers is not { } external
         )
         {
             return null;
         }
 
-        var missing = EtcdRendering
-            .NamesOfMember(context.Accepted, index)
-            .Where(name => !CertificateNeeds.Covers(given.Names, name))
+        var missingNames = EtcdRendering
+            .ListHostNames(context.Accepted, index)
+            .Where(name => !CertificateNeeds.CoversName(external.Names, name))
             .ToArray();
-        if (missing.Length == 0)
+        if (missingNames.Length == 0)
         {
             return null;
         }
 
         return new(
             EtcdBlockers.AuthorityUnusable,
-            $"the certificate in Secret {needed.From} does not cover all of {context.Name(index)}'s DNS names "
-                + $"(missing: {string.Join(", ", missing)})",
+            $"the certificate in Secret {step.From} does not cover all of {context.GetName(index)}'s DNS names "
+                + $"(missing: {string.Join(", ", missingNames)})",
             "Reissue the certificate with the missing names. The wildcard "
                 + $"*.{context.Names.PeerService}.{context.Live.Cluster.Namespace}.svc covers all members"
         );

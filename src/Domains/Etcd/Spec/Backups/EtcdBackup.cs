@@ -21,26 +21,26 @@ public sealed record EtcdBackup(
     public SnapshotRetention? Retain { get; init; }
 
     /// <summary>The minimum number of snapshots to keep, so that the previous snapshot is available while a new one is written.</summary>
-    public const int FewestKept = 2;
+    public const int MinKept = 2;
 
     /// <summary>The maximum delay that is added to a cluster's scheduled time to spread the load.</summary>
-    private static readonly TimeSpan Spread = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxJitter = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// Returns the start time of the next snapshot, or null if the schedule never fires again. Each cluster adds its own fixed delay, so
     /// that clusters with the same schedule do not all start pods and upload snapshots simultaneously.
     /// </summary>
     /// <param name="incarnation">The cluster's unique ID, from which the delay is derived.</param>
-    public DateTimeOffset? Next(DateTimeOffset after, string incarnation)
+    public DateTimeOffset? GetNextStart(DateTimeOffset after, string incarnation)
     {
-        var named = Schedule.Next(after);
-        if (named is not { } next || Schedule.Next(next) is not { } second)
+        var occurrence = Schedule.GetNextOccurrence(after);
+        if (occurrence is not { } next || Schedule.GetNextOccurrence(next) is not { } second)
         {
-            return named;
+            return occurrence;
         }
 
-        var minutes = (uint)Math.Min(Spread.TotalMinutes, (second - next).TotalMinutes / 10);
-        var own = minutes == 0 ? 0 : incarnation.Aggregate(0u, (hash, letter) => unchecked((hash * 31) + letter)) % minutes;
-        return next.AddMinutes(own);
+        var minutes = (uint)Math.Min(MaxJitter.TotalMinutes, (second - next).TotalMinutes / 10);
+        var jitter = minutes == 0 ? 0 : incarnation.Aggregate(0u, (hash, letter) => unchecked((hash * 31) + letter)) % minutes;
+        return next.AddMinutes(jitter);
     }
 }

@@ -12,25 +12,29 @@ internal static class EtcdBackupReader
             return null;
         }
 
-        var schedule = EtcdSchedule.Read(backup, EtcdRules.Backup);
+        var schedule = EtcdSchedule.Read(backup, EtcdValidationRules.Backup);
         var keep = backup.GetInteger("keep");
         if (storage is EtcdStorage.Ephemeral)
         {
-            spec.Error("backup", "backups require persistent storage, but the cluster's storage is ephemeral", EtcdRules.Backup);
+            spec.AddError(
+                "backup",
+                "backups require persistent storage, but the cluster's storage is ephemeral",
+                EtcdValidationRules.Backup
+            );
         }
 
         var store = EtcdObjectStore.Read(backup);
         var retain = ReadRetention(backup);
         if (retain is not null && store is null)
         {
-            backup.Error(
+            backup.AddError(
                 "retain",
                 "backup.retain requires an object store (backup.s3), because the snapshot PVC keeps only the most recent " + "snapshots",
-                EtcdRules.Backup
+                EtcdValidationRules.Backup
             );
         }
 
-        return schedule is null ? null : new(schedule, keep ?? EtcdBackup.FewestKept) { Store = store, Retain = retain };
+        return schedule is null ? null : new(schedule, keep ?? EtcdBackup.MinKept) { Store = store, Retain = retain };
     }
 
     private static SnapshotRetention? ReadRetention(SpecSection backup)
@@ -40,11 +44,11 @@ internal static class EtcdBackupReader
             return null;
         }
 
-        var read = new SnapshotRetention(
+        var retention = new SnapshotRetention(
             retain.GetInteger("daily") ?? 0,
             retain.GetInteger("weekly") ?? 0,
             retain.GetInteger("monthly") ?? 0
         );
-        return read == SnapshotRetention.None ? null : read;
+        return retention == SnapshotRetention.None ? null : retention;
     }
 }

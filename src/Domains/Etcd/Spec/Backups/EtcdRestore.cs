@@ -20,9 +20,9 @@ public sealed record EtcdRestore([property: JsonPropertyName("Claim")] string? C
     public ExternalEtcd? Etcd { get; init; }
 
     /// <summary>Returns true if both restore sources refer to the same data. Credentials are ignored.</summary>
-    public bool IsSameDataAs(EtcdRestore? other) => other is not null && WithoutAccess == other.WithoutAccess;
+    public bool IsSameDataAs(EtcdRestore? other) => other is not null && WithoutCredentials == other.WithoutCredentials;
 
-    private EtcdRestore WithoutAccess =>
+    private EtcdRestore WithoutCredentials =>
         this with
         {
             Store = Store is null ? null : Store with { Secret = null, Authorities = null },
@@ -30,28 +30,28 @@ public sealed record EtcdRestore([property: JsonPropertyName("Claim")] string? C
         };
 
     /// <summary>Returns a description of the source for use in messages.</summary>
-    /// <param name="own">The name of the cluster's own snapshot PVC.</param>
-    public string Describe(string own) =>
+    /// <param name="defaultClaim">The name of the cluster's own snapshot PVC.</param>
+    public string Describe(string defaultClaim) =>
         this switch
         {
-            { Etcd: { } other } => $"a copy of {other.Endpoint}",
+            { Etcd: { } external } => $"a copy of {external.Endpoint}",
             { Store: { } store } => $"{File} in bucket {store.Bucket}",
-            _ => $"{File} on PVC {Claim ?? own}",
+            _ => $"{File} on PVC {Claim ?? defaultClaim}",
         };
 
     /// <summary>
     /// Returns a key that identifies the restore source. The key's format must never change, because approval digests and an annotation on
     /// the restore pod contain the key.
     /// </summary>
-    /// <param name="own">The name of the cluster's own snapshot PVC.</param>
-    public string GetStableKey(string own)
+    /// <param name="defaultClaim">The name of the cluster's own snapshot PVC.</param>
+    public string GetStableKey(string defaultClaim)
     {
-        if (Etcd is { } other)
+        if (Etcd is { } external)
         {
-            return $"a copy of {other.Endpoint}";
+            return $"a copy of {external.Endpoint}";
         }
 
-        return Store is { } store ? $"{File} of bucket {store.Bucket}" : $"{File} of claim {Claim ?? own}";
+        return Store is { } store ? $"{File} of bucket {store.Bucket}" : $"{File} of claim {Claim ?? defaultClaim}";
     }
 }
 

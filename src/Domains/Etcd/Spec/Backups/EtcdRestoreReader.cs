@@ -18,10 +18,14 @@ internal static partial class EtcdRestoreReader
 
         if (storage is EtcdStorage.Ephemeral)
         {
-            spec.Error("restore", "a restore requires persistent storage, but the cluster's storage is ephemeral", EtcdRules.Restore);
+            spec.AddError(
+                "restore",
+                "a restore requires persistent storage, but the cluster's storage is ephemeral",
+                EtcdValidationRules.Restore
+            );
         }
 
-        return ReadEtcd(restore) is { } other ? new EtcdRestore(null, "") { Etcd = other } : ReadSnapshot(restore);
+        return ReadEtcd(restore) is { } external ? new EtcdRestore(null, "") { Etcd = external } : ReadSnapshot(restore);
     }
 
     private static ExternalEtcd? ReadEtcd(SpecSection restore)
@@ -32,7 +36,7 @@ internal static partial class EtcdRestoreReader
         {
             if (secret is not null)
             {
-                restore.Missing("endpoint", restore.GetAdvice("endpoint"));
+                restore.ReportMissing("endpoint", restore.GetAdvice("endpoint"));
             }
 
             return null;
@@ -40,11 +44,11 @@ internal static partial class EtcdRestoreReader
 
         foreach (var field in SnapshotFields.Where(restore.Has))
         {
-            restore.Error(
+            restore.AddError(
                 field,
                 "cannot be combined with endpoint, which takes a new snapshot from a running etcd cluster. Remove one of the two "
                     + "fields",
-                EtcdRules.Restore
+                EtcdValidationRules.Restore
             );
         }
 
@@ -55,24 +59,28 @@ internal static partial class EtcdRestoreReader
     {
         if (!restore.Has("file"))
         {
-            restore.Missing("file", restore.GetAdvice("file"));
+            restore.ReportMissing("file", restore.GetAdvice("file"));
         }
 
         var file = restore["file"].Text;
-        var pattern = restore.Has("s3") ? ObjectName() : FileName();
+        var pattern = restore.Has("s3") ? ObjectNameRegex() : FileNameRegex();
         if (file is not null && !pattern.IsMatch(file))
         {
-            restore.Error("file", $"invalid file name {DisplayText.Quoted(file)}: {restore.GetAdvice("file")}", EtcdRules.Restore);
+            restore.AddError(
+                "file",
+                $"invalid file name {DisplayText.Quote(file)}: {restore.GetAdvice("file")}",
+                EtcdValidationRules.Restore
+            );
         }
 
         var claim = restore["claim"].Text;
         var store = EtcdObjectStore.Read(restore);
         if (store is not null && claim is not null)
         {
-            restore.Error(
+            restore.AddError(
                 "claim",
                 "claim and s3 are mutually exclusive. Use claim for a snapshot on a PVC, or s3 for a snapshot in a bucket",
-                EtcdRules.Restore
+                EtcdValidationRules.Restore
             );
         }
 
@@ -81,8 +89,8 @@ internal static partial class EtcdRestoreReader
 
     /// <summary>Matches a file name that is safe to use in a path and as a command-line argument.</summary>
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,200}\z", RegexOptions.CultureInvariant)]
-    private static partial Regex FileName();
+    private static partial Regex FileNameRegex();
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]*(?:/[A-Za-z0-9._-]+)*\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex ObjectName();
+    private static partial Regex ObjectNameRegex();
 }

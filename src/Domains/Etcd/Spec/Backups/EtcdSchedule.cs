@@ -34,7 +34,7 @@ public sealed record EtcdSchedule
     public string? TimeZone { get; }
 
     /// <summary>Returns the next occurrence after the given time. Returns null if the schedule never fires, as with February 30.</summary>
-    public DateTimeOffset? Next(DateTimeOffset after) => _times.Next(after, _zone);
+    public DateTimeOffset? GetNextOccurrence(DateTimeOffset after) => _times.GetNextOccurrence(after, _zone);
 
     public bool Equals(EtcdSchedule? other) => other is not null && (Cron, TimeZone) == (other.Cron, other.TimeZone);
 
@@ -49,14 +49,14 @@ public sealed record EtcdSchedule
         }
 
         var zone = fields["timeZone"].Text;
-        var isKnown = zone is null || EtcdFormats.IsTimeZone(zone);
-        var read = new EtcdSchedule(schedule, isKnown ? zone : null);
-        if (read.Next(DateTimeOffset.UnixEpoch) is null)
+        var isZoneValid = zone is null || EtcdFormats.IsTimeZone(zone);
+        var result = new EtcdSchedule(schedule, isZoneValid ? zone : null);
+        if (result.GetNextOccurrence(DateTimeOffset.UnixEpoch) is null)
         {
-            fields.Error("schedule", $"schedule {DisplayText.Quoted(schedule)} never runs: {CronTimes.Advice}", rule);
+            fields.AddError("schedule", $"schedule {DisplayText.Quote(schedule)} never runs: {CronTimes.Advice}", rule);
         }
 
-        return isKnown ? read : null;
+        return isZoneValid ? result : null;
     }
 }
 
@@ -65,15 +65,18 @@ internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
 {
     public override EtcdSchedule Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        var words = CronTimes.SplitFields(reader.GetString() ?? "");
-        var ofCron = words is [['@', ..], ..] ? 1 : CronTimes.Fields;
+        var fields = CronTimes.SplitFields(reader.GetString() ?? "");
+        var cronLength = fields is [['@', ..], ..] ? 1 : CronTimes.FieldCount;
         try
         {
-            return new(string.Join(' ', words.Take(ofCron)), words.Length > ofCron ? string.Join(' ', words.Skip(ofCron)) : null);
+            return new(
+                string.Join(' ', fields.Take(cronLength)),
+                fields.Length > cronLength ? string.Join(' ', fields.Skip(cronLength)) : null
+            );
         }
-        catch (CronFormatException e)
+        catch (CronFormatException exception)
         {
-            throw new JsonException($"invalid schedule: {e.Message}", e);
+            throw new JsonException($"invalid schedule: {exception.Message}", exception);
         }
     }
 

@@ -16,18 +16,19 @@ public sealed record SnapshotRetention(
     public static readonly SnapshotRetention None = new(0, 0, 0);
 
     /// <summary>Returns the timestamps of the snapshots to keep.</summary>
-    /// <param name="taken">The timestamps of all snapshots, in any order.</param>
-    /// <param name="newest">The number of most recent snapshots to keep regardless of their dates.</param>
-    public IReadOnlySet<DateTime> Kept(IEnumerable<DateTime> taken, int newest)
+    /// <param name="timestamps">The timestamps of all snapshots, in any order.</param>
+    /// <param name="recentCount">The number of most recent snapshots to keep regardless of their dates.</param>
+    public IReadOnlySet<DateTime> SelectRetained(IEnumerable<DateTime> timestamps, int recentCount)
     {
-        var all = taken.OrderDescending().ToArray();
-        return all.Take(newest)
-            .Concat(Newest(all, time => time.Date, Daily))
-            .Concat(Newest(all, time => (ISOWeek.GetYear(time), ISOWeek.GetWeekOfYear(time)), Weekly))
-            .Concat(Newest(all, time => (time.Year, time.Month), Monthly))
+        var newestFirst = timestamps.OrderDescending().ToArray();
+        return newestFirst
+            .Take(recentCount)
+            .Concat(TakeNewestPerPeriod(newestFirst, time => time.Date, Daily))
+            .Concat(TakeNewestPerPeriod(newestFirst, time => (ISOWeek.GetYear(time), ISOWeek.GetWeekOfYear(time)), Weekly))
+            .Concat(TakeNewestPerPeriod(newestFirst, time => (time.Year, time.Month), Monthly))
             .ToHashSet();
     }
 
-    private static IEnumerable<DateTime> Newest<T>(IEnumerable<DateTime> all, Func<DateTime, T> period, int count) =>
-        all.GroupBy(period).Take(count).Select(some => some.First());
+    private static IEnumerable<DateTime> TakeNewestPerPeriod<T>(IEnumerable<DateTime> newestFirst, Func<DateTime, T> period, int count) =>
+        newestFirst.GroupBy(period).Take(count).Select(group => group.First());
 }

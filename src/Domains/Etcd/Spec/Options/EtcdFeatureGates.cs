@@ -10,7 +10,7 @@ internal static class EtcdFeatureGates
 {
     public const string Flag = "feature-gates";
 
-    private static readonly ImmutableArray<FeatureGate> Known =
+    private static readonly ImmutableArray<FeatureGate> Gates =
     [
         new("AllAlpha", 6),
         new("AllBeta", 6),
@@ -28,25 +28,25 @@ internal static class EtcdFeatureGates
     /// <summary>
     /// Returns an error message with a suggested fix if the release rejects the flag's value. Returns null if the value is valid.
     /// </summary>
-    public static string? Refusal(string value, EtcdVersion version)
+    public static string? FindError(string value, EtcdVersion version)
     {
-        foreach (var (name, state) in Split(value))
+        foreach (var (name, state) in ParseGates(value))
         {
             if (state is null || !EtcdFlagValueValidator.IsBoolean(state))
             {
                 return $"Use {name}=true or {name}=false, and separate multiple feature gates with commas";
             }
 
-            var gate = Known.FirstOrDefault(gate => gate.Name == name);
+            var gate = Gates.FirstOrDefault(gate => gate.Name == name);
             if (gate is null)
             {
                 return $"Feature gate {name} does not exist in etcd {version.MinorRelease}. Valid feature gates: "
-                    + $"{string.Join(", ", NamesIn(version))}";
+                    + $"{string.Join(", ", ListNames(version))}";
             }
 
-            if (gate.First > version.Minor)
+            if (gate.FirstMinor > version.Minor)
             {
-                return $"Feature gate {name} requires etcd 3.{gate.First} or later. Remove the feature gate or upgrade etcd";
+                return $"Feature gate {name} requires etcd 3.{gate.FirstMinor} or later. Remove the feature gate or upgrade etcd";
             }
         }
 
@@ -58,25 +58,32 @@ internal static class EtcdFeatureGates
     /// </summary>
     /// <param name="value">The value of the Boolean flag. Null counts as true.</param>
     public static string? FindReplacement(string flag, string? value, EtcdVersion version) =>
-        Known.FirstOrDefault(gate => gate.Switch is { } former && (flag == former || flag == EtcdFlags.OtherName(former))) is { } gate
-        && gate.First <= version.Minor
-            ? $"{Flag}: {gate.Name}={(value is null || EtcdFlagValueValidator.IsOn(value) ? "true" : "false")}"
+        Gates.FirstOrDefault(gate =>
+            gate.Switch is { } legacyFlag && (flag == legacyFlag || flag == EtcdFlags.GetAlternateName(legacyFlag))
+        )
+            is { } gate
+        && gate.FirstMinor <= version.Minor
+            ? $"{Flag}: {gate.Name}={(value is null || EtcdFlagValueValidator.IsTrue(value) ? "true" : "false")}"
             : null;
 
     /// <summary>
     /// Suggests the Boolean flags to use instead of <c>feature-gates</c> in an etcd release that does not support feature gates. Returns
     /// null if any of the specified gates has no equivalent flag in that release.
     /// </summary>
-    public static string? AsFlags(string flag, string? value, EtcdVersion version)
+    public static string? SuggestFlags(string flag, string? value, EtcdVersion version)
     {
         if (flag != Flag || value is null)
         {
             return null;
         }
 
-        var switches = Split(value).Select(given => (Known.FirstOrDefault(gate => gate.Name == given.Name)?.Switch, given.State)).ToArray();
-        return switches.Length > 0 && switches.All(one => one.Switch is { } name && EtcdFlags.Has(version, name) && one.State is not null)
-            ? $"Use {string.Join(", ", switches.Select(one => $"{one.Switch}: {one.State}"))} instead"
+        var switches = ParseGates(value)
+            .Select(setting => (Gates.FirstOrDefault(gate => gate.Name == setting.Name)?.Switch, setting.State))
+            .ToArray();
+        return
+            switches.Length > 0
+            && switches.All(pair => pair.Switch is { } name && EtcdFlags.Supports(version, name) && pair.State is not null)
+            ? $"Use {string.Join(", ", switches.Select(pair => $"{pair.Switch}: {pair.State}"))} instead"
             : null;
     }
 
@@ -84,29 +91,29 @@ internal static class EtcdFeatureGates
     /// Returns true if the <c>feature-gates</c> value enables the gate, false if the value disables the gate, and null if the value omits
     /// the gate.
     /// </summary>
-    public static bool? IsOn(string value, string gate) =>
-        Split(value)
-            .Where(given => given.Name == gate)
-            .Select(given => (bool?)EtcdFlagValueValidator.IsOn(given.State ?? ""))
+    public static bool? IsEnabled(string value, string gate) =>
+        ParseGates(value)
+            .Where(setting => setting.Name == gate)
+            .Select(setting => (bool?)EtcdFlagValueValidator.IsTrue(setting.State ?? ""))
             .LastOrDefault();
 
     /// <summary>Returns the gate that is equivalent to a Boolean flag, or null if no such gate exists.</summary>
-    public static string? FindByFlag(string flag) => Known.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();
+    public static string? FindByFlag(string flag) => Gates.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();
 
-    private static IEnumerable<string> NamesIn(EtcdVersion version) =>
-        Known.Where(gate => gate.First <= version.Minor).Select(gate => gate.Name);
+    private static IEnumerable<string> ListNames(EtcdVersion version) =>
+        Gates.Where(gate => gate.FirstMinor <= version.Minor).Select(gate => gate.Name);
 
     /// <summary>
     /// Splits a <c>feature-gates</c> value into gate names and states in the same way as etcd (pkg/featuregate/feature_gate.go).
     /// </summary>
-    private static IEnumerable<(string Name, string? State)> Split(string value) =>
+    private static IEnumerable<(string Name, string? State)> ParseGates(string value) =>
         value
             .Split(',')
             .Where(part => part.Length > 0)
             .Select(part => part.Split('=', 2, StringSplitOptions.TrimEntries))
             .Select(pair => (pair[0], pair.Length > 1 ? pair[1] : null));
 
-    /// <param name="First">The minor version of etcd 3 that introduced the gate.</param>
+    /// <param name="FirstMinor">The minor version of etcd 3 that introduced the gate.</param>
     /// <param name="Switch">The equivalent Boolean flag in releases that predate the gate. Null if no such flag existed.</param>
-    private sealed record FeatureGate(string Name, int First, string? Switch = null);
+    private sealed record FeatureGate(string Name, int FirstMinor, string? Switch = null);
 }

@@ -11,25 +11,25 @@ internal static class EtcdFlagConflicts
     /// <summary>The gate that enables all alpha features, including both lease checkpoint gates.</summary>
     private const string AllAlpha = "AllAlpha";
 
-    private const string FormerApi = "enable-v2";
+    private const string EnableV2 = "enable-v2";
     private const string Deprecation = "v2-deprecation";
     private const string MinTls = "tls-min-version";
     private const string MaxTls = "tls-max-version";
 
     /// <summary>Returns the flags that conflict with another flag in the given release.</summary>
-    public static IEnumerable<FlagConflict> Conflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
+    public static IEnumerable<FlagConflict> FindConflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
         flags
             .Keys.Select(flag => FindDuplicateSetting(flags, flag, version))
-            .Concat([WithoutCheckpoint(flags, version), WithoutStore(flags, version)])
+            .Concat([FindCheckpointConflict(flags, version), FindV2Conflict(flags, version)])
             .OfType<FlagConflict>()
-            .Concat(BesideNewestTls(flags, version));
+            .Concat(FindTls13Conflicts(flags, version));
 
     /// <summary>
     /// Returns the flags that conflict with <c>tls-min-version: TLS1.3</c>. The cipher suites of TLS 1.3 are not configurable.
     /// </summary>
-    private static IEnumerable<FlagConflict> BesideNewestTls(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
+    private static IEnumerable<FlagConflict> FindTls13Conflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
     {
-        if (!EtcdFlags.Has(version, MinTls) || flags.GetValueOrDefault(MinTls) != "TLS1.3")
+        if (!EtcdFlags.Supports(version, MinTls) || flags.GetValueOrDefault(MinTls) != "TLS1.3")
         {
             yield break;
         }
@@ -48,58 +48,58 @@ internal static class EtcdFlagConflicts
     /// <summary>Detects a setting that is specified twice. etcd 3.6 accepts some settings under both an old and a new name.</summary>
     private static FlagConflict? FindDuplicateSetting(IReadOnlyDictionary<string, string> flags, string flag, EtcdVersion version)
     {
-        var other = EtcdFlags.OtherName(flag);
-        if (!EtcdFlags.Has(version, flag) || flag.Length < other.Length)
+        var alternateName = EtcdFlags.GetAlternateName(flag);
+        if (!EtcdFlags.Supports(version, flag) || flag.Length < alternateName.Length)
         {
             return null;
         }
 
-        if (flags.ContainsKey(other) && EtcdFlags.Has(version, other))
+        if (flags.ContainsKey(alternateName) && EtcdFlags.Supports(version, alternateName))
         {
-            return new(flag, $"duplicates the {other} flag", "Remove this flag");
+            return new(flag, $"duplicates the {alternateName} flag", "Remove this flag");
         }
 
         return
             EtcdFeatureGates.FindByFlag(flag) is { } gate
-            && EtcdFlags.Has(version, EtcdFeatureGates.Flag)
+            && EtcdFlags.Supports(version, EtcdFeatureGates.Flag)
             && flags.TryGetValue(EtcdFeatureGates.Flag, out var gates)
-            && EtcdFeatureGates.IsOn(gates, gate) is not null
+            && EtcdFeatureGates.IsEnabled(gates, gate) is not null
             ? new(flag, $"duplicates the {gate} feature gate", "Remove this flag")
             : null;
     }
 
-    private static FlagConflict? WithoutCheckpoint(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
+    private static FlagConflict? FindCheckpointConflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
     {
-        if (!IsOn(flags, PersistSwitch, Persist, version) || IsOn(flags, CheckpointSwitch, Checkpoint, version))
+        if (!IsEnabled(flags, PersistSwitch, Persist, version) || IsEnabled(flags, CheckpointSwitch, Checkpoint, version))
         {
             return null;
         }
 
-        return EtcdFlags.Has(version, EtcdFeatureGates.Flag) && flags.ContainsKey(EtcdFeatureGates.Flag)
+        return EtcdFlags.Supports(version, EtcdFeatureGates.Flag) && flags.ContainsKey(EtcdFeatureGates.Flag)
             ? new(EtcdFeatureGates.Flag, $"enables {Persist} without {Checkpoint}", $"Add {Checkpoint}=true")
             : new(PersistSwitch, $"requires {CheckpointSwitch}", $"Add {CheckpointSwitch}: true");
     }
 
-    private static bool IsOn(IReadOnlyDictionary<string, string> flags, string name, string gate, EtcdVersion version) =>
-        IsOn(flags, name, version)
+    private static bool IsEnabled(IReadOnlyDictionary<string, string> flags, string name, string gate, EtcdVersion version) =>
+        IsEnabled(flags, name, version)
         || (
             flags.TryGetValue(EtcdFeatureGates.Flag, out var gates)
-            && (EtcdFeatureGates.IsOn(gates, gate) ?? EtcdFeatureGates.IsOn(gates, AllAlpha)) == true
+            && (EtcdFeatureGates.IsEnabled(gates, gate) ?? EtcdFeatureGates.IsEnabled(gates, AllAlpha)) == true
         );
 
-    private static bool IsOn(IReadOnlyDictionary<string, string> flags, string name, EtcdVersion version) =>
-        EtcdFlags.Has(version, name) && flags.TryGetValue(name, out var value) && EtcdFlagValueValidator.IsOn(value);
+    private static bool IsEnabled(IReadOnlyDictionary<string, string> flags, string name, EtcdVersion version) =>
+        EtcdFlags.Supports(version, name) && flags.TryGetValue(name, out var value) && EtcdFlagValueValidator.IsTrue(value);
 
     /// <summary>
     /// Detects a conflict between <c>enable-v2</c> and <c>v2-deprecation</c>. etcd 3.5 serves the v2 API only if <c>v2-deprecation</c> is
     /// <c>not-yet</c>.
     /// </summary>
-    private static FlagConflict? WithoutStore(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
-        IsOn(flags, FormerApi, version)
-        && EtcdFlags.Has(version, Deprecation)
+    private static FlagConflict? FindV2Conflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
+        IsEnabled(flags, EnableV2, version)
+        && EtcdFlags.Supports(version, Deprecation)
         && flags.TryGetValue(Deprecation, out var stage)
         && stage != "not-yet"
-            ? new(FormerApi, $"cannot be combined with {Deprecation}: {stage}", "Remove this flag")
+            ? new(EnableV2, $"cannot be combined with {Deprecation}: {stage}", "Remove this flag")
             : null;
 }
 

@@ -29,47 +29,49 @@ internal static partial class EtcdFlagValueValidator
     /// Checks a flag's value for an etcd release. If the release rejects the value, returns a description of the valid values. Returns null
     /// if the value is valid or the flag is unknown.
     /// </summary>
-    public static string? Refusal(string name, string value, EtcdVersion version) =>
+    public static string? FindError(string name, string value, EtcdVersion version) =>
         name switch
         {
-            EtcdFeatureGates.Flag => EtcdFeatureGates.Refusal(value, version),
-            V2Deprecation => OneOf(StagesOf(version), value),
-            "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsNothing(value) =>
+            EtcdFeatureGates.Flag => EtcdFeatureGates.FindError(value, version),
+            V2Deprecation => CheckChoice(ListDeprecationStages(version), value),
+            "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsZeroDuration(value) =>
                 "Specify a duration greater than 0, such as 1m",
             LogLevel when AllowedValues[name].Contains(value, StringComparer.OrdinalIgnoreCase) => null,
-            _ when AllowedValues.GetValueOrDefault(name) is { IsDefault: false } words => value.Length == 0 ? null : OneOf(words, value),
-            _ => RefusalByType(EtcdFlags.TypeOf(name), value),
+            _ when AllowedValues.GetValueOrDefault(name) is { IsDefault: false } choices => value.Length == 0
+                ? null
+                : CheckChoice(choices, value),
+            _ => FindTypeError(EtcdFlags.FindType(name), value),
         };
 
     /// <summary>Returns a warning if etcd accepts the value but the value is risky. Returns null if the value has no known risk.</summary>
-    public static string? Caveat(string name, string value) =>
+    public static string? FindWarning(string name, string value) =>
         name switch
         {
-            "enable-v2" when IsOn(value) => "data written through the v2 API prevents etcd 3.6 from starting "
+            "enable-v2" when IsTrue(value) => "data written through the v2 API prevents etcd 3.6 from starting "
                 + "(https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/). Remove this flag after all clients have moved to the v3 API",
-            EtcdCipherSuites.Flag => EtcdCipherSuites.Caveat(value),
+            EtcdCipherSuites.Flag => EtcdCipherSuites.FindWarning(value),
             _ => null,
         };
 
     /// <summary>Returns whether Go's strconv.ParseBool accepts the value.</summary>
-    public static bool IsBoolean(string value) => Boolean().IsMatch(value);
+    public static bool IsBoolean(string value) => BooleanRegex().IsMatch(value);
 
     /// <summary>Returns whether Go's strconv.ParseBool parses the value as true.</summary>
-    public static bool IsOn(string value) => value is "1" or "t" or "T" or "true" or "TRUE" or "True";
+    public static bool IsTrue(string value) => value is "1" or "t" or "T" or "true" or "TRUE" or "True";
 
-    private static string? RefusalByType(string? type, string value) =>
+    private static string? FindTypeError(string? type, string value) =>
         type switch
         {
             "boolean" when !IsBoolean(value) => "Specify true or false",
             "count" when !uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _) => "Specify a non-negative integer",
             "integer" when !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _) =>
                 "Specify an integer",
-            "duration" when !Duration().IsMatch(value) => "Specify a duration such as 500ms or 5m",
+            "duration" when !DurationRegex().IsMatch(value) => "Specify a duration such as 500ms or 5m",
             _ => null,
         };
 
     /// <summary>Returns the values of <c>v2-deprecation</c> that the release accepts (server/etcdmain/config.go).</summary>
-    private static ImmutableArray<string> StagesOf(EtcdVersion version)
+    private static ImmutableArray<string> ListDeprecationStages(EtcdVersion version)
     {
         ImmutableArray<string> stages = ["write-only", "write-only-drop-data", "gone"];
         if (version.Minor < 6)
@@ -88,16 +90,16 @@ internal static partial class EtcdFlagValueValidator
             var minor => minor > 6,
         };
 
-    private static string? OneOf(ImmutableArray<string> words, string value) =>
-        words.Contains(value) ? null : $"Valid values: {string.Join(", ", words)}";
+    private static string? CheckChoice(ImmutableArray<string> choices, string value) =>
+        choices.Contains(value) ? null : $"Valid values: {string.Join(", ", choices)}";
 
-    private static bool IsNothing(string value) => Duration().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');
+    private static bool IsZeroDuration(string value) => DurationRegex().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');
 
     /// <summary>Matches the values that Go's strconv.ParseBool accepts.</summary>
     [GeneratedRegex(@"\A(?:1|0|t|f|T|F|true|false|TRUE|FALSE|True|False)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Boolean();
+    private static partial Regex BooleanRegex();
 
     /// <summary>Matches a duration in the format of Go's time.ParseDuration.</summary>
     [GeneratedRegex(@"\A-?(?:0|(?:[0-9]+(?:\.[0-9]*)?(?:ns|us|µs|ms|s|m|h))+)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Duration();
+    private static partial Regex DurationRegex();
 }

@@ -67,30 +67,37 @@ public sealed record EtcdOptions
     [JsonIgnore]
     public ImmutableArray<string> Flags =>
         [
-            .. Flag("quota-backend-bytes", QuotaBackendBytes),
+            .. FormatFlag("quota-backend-bytes", QuotaBackendBytes),
             .. AutoCompaction is { } compaction
                 ? new[] { $"--auto-compaction-mode={compaction.Mode}", $"--auto-compaction-retention={compaction.Retention}" }
                 : [],
-            .. Numbers.Where(option => !option.HasOwnDefault).SelectMany(option => Flag(option.Flag, option.Of(this))),
+            .. Numbers.Where(option => !option.HasOwnDefault).SelectMany(option => FormatFlag(option.Flag, option.GetValue(this))),
             .. ExtraFlags.Select(flag => $"--{flag.Key}={flag.Value}"),
         ];
 
     // Immutable dictionaries compare by reference, but specs with the same content must be equal.
     public bool Equals(EtcdOptions? other) =>
         ReferenceEquals(this, other)
-        || (other is not null && Numbers.All(option => option.Of(this) == option.Of(other)) && Flags.SequenceEqual(other.Flags));
+        || (
+            other is not null && Numbers.All(option => option.GetValue(this) == option.GetValue(other)) && Flags.SequenceEqual(other.Flags)
+        );
 
     public override int GetHashCode() =>
         HashCode.Combine(SnapshotCount, QuotaBackendBytes, AutoCompaction, HeartbeatInterval, ElectionTimeout, ExtraFlags.Count);
 
-    private static string[] Flag(string name, long? value) =>
+    private static string[] FormatFlag(string name, long? value) =>
         value is { } number ? [string.Create(CultureInfo.InvariantCulture, $"--{name}={number}")] : [];
 }
 
 /// <param name="Name">The name of the field in <c>spec.options</c>.</param>
 /// <param name="Flag">The name of the etcd flag without leading dashes.</param>
-/// <param name="Of">Returns the option's value, or null if the manifest does not set it.</param>
-internal sealed record EtcdNumericOption(string Name, string Flag, Func<EtcdOptions, long?> Of, Func<EtcdOptions, long?, EtcdOptions> With)
+/// <param name="GetValue">Returns the option's value, or null if the manifest does not set it.</param>
+internal sealed record EtcdNumericOption(
+    string Name,
+    string Flag,
+    Func<EtcdOptions, long?> GetValue,
+    Func<EtcdOptions, long?, EtcdOptions> WithValue
+)
 {
     /// <summary>Whether the operator has its own default for the option. If so, the rendered pod always has the flag.</summary>
     public bool HasOwnDefault { get; init; }

@@ -25,26 +25,26 @@ internal static partial class EtcdOptionsReader
         }
 
         var quota = options.GetQuantity("quotaBackendBytes");
-        var read = new EtcdOptions
+        var parsed = new EtcdOptions
         {
             QuotaBackendBytes = quota is { } bytes && bytes.Units <= long.MaxValue ? (long)bytes.Units : null,
             AutoCompaction = ReadCompaction(options),
         };
-        read = EtcdOptions.Numbers.Aggregate(read, (all, option) => option.With(all, options[option.Name].WholeNumber));
-        read = read with { ExtraFlags = ReadFlags(options, version) };
-        var heartbeat = read.HeartbeatInterval ?? DefaultHeartbeat;
-        var election = read.ElectionTimeout ?? DefaultElection;
+        parsed = EtcdOptions.Numbers.Aggregate(parsed, (result, option) => option.WithValue(result, options[option.Name].WholeNumber));
+        parsed = parsed with { ExtraFlags = ReadFlags(options, version) };
+        var heartbeat = parsed.HeartbeatInterval ?? DefaultHeartbeat;
+        var election = parsed.ElectionTimeout ?? DefaultElection;
         if (election < EtcdOptions.HeartbeatsPerElection * heartbeat)
         {
-            options.Error(
-                read.ElectionTimeout is null ? "heartbeatInterval" : "electionTimeout",
+            options.AddError(
+                parsed.ElectionTimeout is null ? "heartbeatInterval" : "electionTimeout",
                 $"the election timeout ({election} ms) must be at least {EtcdOptions.HeartbeatsPerElection} times the "
                     + $"heartbeat interval ({heartbeat} ms), or etcd fails to start. Increase electionTimeout",
-                EtcdRules.OptionValue
+                EtcdValidationRules.OptionValue
             );
         }
 
-        return read;
+        return parsed;
     }
 
     private static EtcdAutoCompaction? ReadCompaction(SpecSection options)
@@ -56,48 +56,53 @@ internal static partial class EtcdOptionsReader
 
         var mode = compaction["mode"].Text;
         var retention = compaction["retention"].Text;
-        var fits = mode switch
+        var isValid = mode switch
         {
-            "revision" => retention is not null && Revisions().IsMatch(retention),
-            "periodic" => retention is not null && Duration().IsMatch(retention),
+            "revision" => retention is not null && RevisionsRegex().IsMatch(retention),
+            "periodic" => retention is not null && DurationRegex().IsMatch(retention),
             _ => false,
         };
-        if (fits)
+        if (isValid)
         {
             return new(mode!, retention!);
         }
 
-        compaction.Error(
+        compaction.AddError(
             mode is "revision" or "periodic" ? "retention" : "mode",
             $"invalid compaction setting: {options.GetAdvice("autoCompaction")}",
-            EtcdRules.OptionValue
+            EtcdValidationRules.OptionValue
         );
         return null;
     }
 
     private static ImmutableSortedDictionary<string, string> ReadFlags(SpecSection options, EtcdVersion? version)
     {
-        var read = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        var extraFlags = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         if (options.GetEntries("extraFlags") is not { } flags)
         {
-            return read.ToImmutable();
+            return extraFlags.ToImmutable();
         }
 
         foreach (var entry in flags.Mapping.Entries)
         {
             var name = entry.Key.Text;
-            if (!FlagName().IsMatch(name))
+            if (!FlagNameRegex().IsMatch(name))
             {
-                flags.Findings.Error(
+                flags.Findings.AddError(
                     entry.Key.Location,
-                    flags.PathOf(name),
-                    $"invalid flag name {DisplayText.Quoted(name)}: {options.GetAdvice("extraFlags")}",
-                    EtcdRules.OptionValue
+                    flags.GetPath(name),
+                    $"invalid flag name {DisplayText.Quote(name)}: {options.GetAdvice("extraFlags")}",
+                    EtcdValidationRules.OptionValue
                 );
             }
-            else if (EtcdOwnedFlags.Instead(name) is { } instead)
+            else if (EtcdOwnedFlags.FindAdvice(name) is { } advice)
             {
-                flags.Findings.Error(entry.Key.Location, flags.PathOf(name), $"cannot set this flag: {instead}", EtcdRules.OwnedFlag);
+                flags.Findings.AddError(
+                    entry.Key.Location,
+                    flags.GetPath(name),
+                    $"cannot set this flag: {advice}",
+                    EtcdValidationRules.OwnedFlag
+                );
             }
             else if (
                 entry.Value is not YamlScalar { Type: not ScalarType.Null } value
@@ -105,50 +110,50 @@ internal static partial class EtcdOptionsReader
                 || value.Text.Any(char.IsControl)
             )
             {
-                flags.Findings.Error(
+                flags.Findings.AddError(
                     entry.Value.Location,
-                    flags.PathOf(name),
+                    flags.GetPath(name),
                     $"invalid flag value. Specify a single line of at most {MaxValueLength} characters",
-                    EtcdRules.OptionValue
+                    EtcdValidationRules.OptionValue
                 );
             }
             else
             {
                 CheckFlag(flags, name, value, version);
-                read[name] = value.Text;
+                extraFlags[name] = value.Text;
             }
         }
 
-        foreach (var conflict in version is { } release ? EtcdFlagConflicts.Conflicts(read, release) : [])
+        foreach (var conflict in version is { } release ? EtcdFlagConflicts.FindConflicts(extraFlags, release) : [])
         {
-            flags.Error(
+            flags.AddError(
                 conflict.Flag,
                 $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}",
-                EtcdRules.EtcdFlag
+                EtcdValidationRules.EtcdFlag
             );
         }
 
-        return read.ToImmutable();
+        return extraFlags.ToImmutable();
     }
 
     /// <summary>
     /// Returns a hint for an unknown field in <c>spec.options</c>. The field may be an etcd flag, because other operators accept flags as
     /// fields.
     /// </summary>
-    public static string? FlagHere(string field)
+    public static string? FindFlagHint(string field)
     {
-        if (FlagOf(field) is var flag && (!FlagName().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal)))
+        if (ToFlagName(field) is var flag && (!FlagNameRegex().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal)))
         {
             return EtcdForeignFieldNames.FindFieldHint(field);
         }
 
-        return EtcdOwnedFlags.Instead(flag) is { } instead ? instead : $"use extraFlags: {{{flag}: …}} to set an etcd flag";
+        return EtcdOwnedFlags.FindAdvice(flag) is { } advice ? advice : $"use extraFlags: {{{flag}: …}} to set an etcd flag";
     }
 
     /// <summary>
     /// Converts a command-line argument (<c>--snapshot-count</c>) or environment variable (<c>ETCD_SNAPSHOT_COUNT</c>) to a flag name.
     /// </summary>
-    private static string FlagOf(string field)
+    private static string ToFlagName(string field)
     {
         const string Prefix = "ETCD_";
         return field.StartsWith(Prefix, StringComparison.Ordinal)
@@ -158,36 +163,40 @@ internal static partial class EtcdOptionsReader
 
     private static void CheckFlag(Fields flags, string name, YamlScalar value, EtcdVersion? version)
     {
-        if (version is not { } release || EtcdReleases.Find(release) is not { } known)
+        if (version is not { } release || EtcdReleases.Find(release) is not { } knownRelease)
         {
             // The missing or unknown version has already been reported as an error.
             return;
         }
 
-        if (EtcdFlags.Refusal(name, release, value.Text) is { } refusal)
+        if (EtcdFlags.FindError(name, release, value.Text) is { } error)
         {
             // Report a warning instead of an error if the etcd patch version is newer than any that the operator knows, because that
             // version may have added the flag.
-            var severity = release > known.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
-            flags.Findings.Add(severity, flags.LocationOf(name), flags.PathOf(name), refusal, EtcdRules.EtcdFlag);
+            var severity = release > knownRelease.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
+            flags.Findings.Add(severity, flags.GetLocation(name), flags.GetPath(name), error, EtcdValidationRules.EtcdFlag);
         }
-        else if (EtcdFlagValueValidator.Refusal(name, value.Text, release) is { } allowed)
+        else if (EtcdFlagValueValidator.FindError(name, value.Text, release) is { } advice)
         {
-            flags.Error(name, $"etcd would fail to start with the value {DisplayText.Quoted(value.Text)}. {allowed}", EtcdRules.EtcdFlag);
+            flags.AddError(
+                name,
+                $"etcd would fail to start with the value {DisplayText.Quote(value.Text)}. {advice}",
+                EtcdValidationRules.EtcdFlag
+            );
         }
-        else if (EtcdFlagValueValidator.Caveat(name, value.Text) is { } caveat)
+        else if (EtcdFlagValueValidator.FindWarning(name, value.Text) is { } warning)
         {
-            flags.Warn(name, caveat, EtcdRules.EtcdFlag);
+            flags.Warn(name, warning, EtcdValidationRules.EtcdFlag);
         }
     }
 
     [GeneratedRegex(@"\A[a-z][a-z0-9]*(?:-[a-z0-9]+)*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex FlagName();
+    private static partial Regex FlagNameRegex();
 
     [GeneratedRegex(@"\A(?:0|[1-9][0-9]{0,17})\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Revisions();
+    private static partial Regex RevisionsRegex();
 
     /// <summary>Matches a retention period. etcd interprets a number without a unit as hours.</summary>
     [GeneratedRegex(@"\A(?:0|[1-9][0-9]{0,8})(?:ms|s|m|h)?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Duration();
+    private static partial Regex DurationRegex();
 }

@@ -8,7 +8,7 @@ internal static class EtcdOwnedFlags
     /// <summary>
     /// The reserved flags, each with a hint for the error message. An entry that ends with a dash matches all flags with that prefix.
     /// </summary>
-    private static readonly ImmutableArray<(string Flag, string Instead)> Owned =
+    private static readonly ImmutableArray<(string Flag, string Instead)> ReservedFlags =
     [
         ("quota-backend-bytes", "use options.quotaBackendBytes instead"),
         ("auto-compaction-", "use options.autoCompaction instead"),
@@ -45,11 +45,12 @@ internal static class EtcdOwnedFlags
     ];
 
     /// <summary>Returns the suggested fix for a manifest that sets a reserved flag. Returns null if the flag is not reserved.</summary>
-    public static string? Instead(string flag) =>
-        Owned.Where(owned => IsOwned(flag, owned.Flag)).Select(owned => owned.Instead).FirstOrDefault();
+    public static string? FindAdvice(string flag) =>
+        ReservedFlags.Where(entry => MatchesPattern(flag, entry.Flag)).Select(entry => entry.Instead).FirstOrDefault();
 
-    private static bool IsOwned(string flag, string owned) =>
-        owned[^1] == '-'
-            ? flag.StartsWith(owned, StringComparison.Ordinal)
-            : flag == owned || (owned is "initial-cluster" or "discovery" or "proxy" && flag.StartsWith(owned, StringComparison.Ordinal));
+    private static bool MatchesPattern(string flag, string pattern) =>
+        pattern[^1] == '-'
+            ? flag.StartsWith(pattern, StringComparison.Ordinal)
+            : flag == pattern
+                || (pattern is "initial-cluster" or "discovery" or "proxy" && flag.StartsWith(pattern, StringComparison.Ordinal));
 }

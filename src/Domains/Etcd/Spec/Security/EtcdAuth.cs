@@ -48,7 +48,11 @@ public sealed record EtcdRole(
     public static EtcdRole Create(string name, IEnumerable<EtcdPermission> permissions) =>
         new(
             name,
-            [.. permissions.OrderBy(one => one.Keys.Key, StringComparer.Ordinal).ThenBy(one => one.Keys.End, StringComparer.Ordinal)]
+            [
+                .. permissions
+                    .OrderBy(grant => grant.Keys.Key, StringComparer.Ordinal)
+                    .ThenBy(grant => grant.Keys.End, StringComparer.Ordinal),
+            ]
         );
 }
 

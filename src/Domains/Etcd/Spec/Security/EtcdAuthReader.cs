@@ -16,22 +16,22 @@ internal static class EtcdAuthReader
 
         if (tls is not { Clients: TlsMode.Required })
         {
-            spec.Error(
+            spec.AddError(
                 "auth",
                 "authentication requires TLS, because etcd identifies users by their client certificates. Set tls: {} and omit "
                     + "tls.client.mode",
-                EtcdRules.Auth
+                EtcdValidationRules.Auth
             );
         }
 
         if (tls is { Certificates: not null })
         {
-            spec.Error(
+            spec.AddError(
                 "auth",
                 "cannot be combined with tls.certificates, because the operator must issue a certificate for each user. "
                     + "Remove tls.certificates. To sign "
                     + "the certificates with your own CA, set tls.issuer",
-                EtcdRules.Auth
+                EtcdValidationRules.Auth
             );
         }
 
@@ -41,16 +41,16 @@ internal static class EtcdAuthReader
         }
 
         var roles = auth.GetSections("roles").Select(ReadRole).OfType<EtcdRole>().ToArray();
-        var known = roles.Select(role => role.Name).Append(EtcdAuth.Root).ToHashSet(StringComparer.Ordinal);
-        var users = auth.GetSections("users").Select(user => ReadUser(user, known, metadata)).OfType<EtcdUser>().ToArray();
-        Unique(auth, "roles", roles.Select(role => role.Name));
-        Unique(auth, "users", users.Select(user => user.Name));
-        if (users.Count(user => user.Password is not null) > EtcdPassword.MostUsers)
+        var roleNames = roles.Select(role => role.Name).Append(EtcdAuth.Root).ToHashSet(StringComparer.Ordinal);
+        var users = auth.GetSections("users").Select(user => ReadUser(user, roleNames, metadata)).OfType<EtcdUser>().ToArray();
+        CheckUniqueNames(auth, "roles", roles.Select(role => role.Name));
+        CheckUniqueNames(auth, "users", users.Select(user => user.Name));
+        if (users.Count(user => user.Password is not null) > EtcdPassword.MaxUsers)
         {
-            auth.Error(
+            auth.AddError(
                 "users",
-                $"at most {EtcdPassword.MostUsers} users can have a password. Use client certificates for applications that support them",
-                EtcdRules.Auth
+                $"at most {EtcdPassword.MaxUsers} users can have a password. Use client certificates for applications that support them",
+                EtcdValidationRules.Auth
             );
         }
 
@@ -65,21 +65,21 @@ internal static class EtcdAuthReader
             return;
         }
 
-        if (release.FirstWithAuth is not { } first)
+        if (release.FirstWithAuth is not { } minVersion)
         {
-            spec.Error(
+            spec.AddError(
                 "auth",
                 $"authentication is not supported with etcd {release.Major}.{release.Minor}, because that version cannot "
                     + $"report whether authentication is enabled. Use a newer version, such as {EtcdReleases.Recommended}",
-                EtcdRules.Auth
+                EtcdValidationRules.Auth
             );
         }
-        else if (version < first)
+        else if (version < minVersion)
         {
-            spec.Error(
+            spec.AddError(
                 "auth",
-                $"etcd {version} lets users bypass their permissions (CVE-2026-33413, CVE-2026-44283). Use version {first} or later",
-                EtcdRules.Auth
+                $"etcd {version} lets users bypass their permissions (CVE-2026-33413, CVE-2026-44283). Use version {minVersion} or later",
+                EtcdValidationRules.Auth
             );
         }
         else if (version < release.FirstWithAuthOfWatches)
@@ -88,23 +88,23 @@ internal static class EtcdAuthReader
                 "auth",
                 $"in etcd {version}, a user who can read one key can also watch all keys that sort after that key "
                     + $"(CVE-2026-73499). Use version {release.FirstWithAuthOfWatches} or later",
-                EtcdRules.Auth
+                EtcdValidationRules.Auth
             );
         }
     }
 
-    private static EtcdUser? ReadUser(SpecSection user, HashSet<string> known, Metadata? metadata)
+    private static EtcdUser? ReadUser(SpecSection user, HashSet<string> roleNames, Metadata? metadata)
     {
         var advice = user.GetAdvice("roles");
         if (!user.Has("roles"))
         {
-            user.Warn("roles", $"the user has no roles and therefore no permissions: {advice}", EtcdRules.Auth);
+            user.Warn("roles", $"the user has no roles and therefore no permissions: {advice}", EtcdValidationRules.Auth);
         }
 
         var roles = user["roles"].Texts.ToList();
-        foreach (var role in roles.Where(role => !known.Contains(role)))
+        foreach (var role in roles.Where(role => !roleNames.Contains(role)))
         {
-            user.Error("roles", $"role {DisplayText.Quoted(role)} is not defined in this manifest: {advice}", EtcdRules.Auth);
+            user.AddError("roles", $"role {DisplayText.Quote(role)} is not defined in this manifest: {advice}", EtcdValidationRules.Auth);
         }
 
         var password = ReadPassword(user, metadata);
@@ -122,20 +122,20 @@ internal static class EtcdAuthReader
 
         if (user["name"].Text == EtcdAuth.Client)
         {
-            user.Error(
+            user.AddError(
                 "password",
                 $"the user \"{EtcdAuth.Client}\" cannot have a password, because applications authenticate as this user with the "
                     + "cluster's shared client certificate. Add a user with a different name",
-                EtcdRules.Auth
+                EtcdValidationRules.Auth
             );
         }
 
         if (metadata is { Key.Name: var cluster } && IsReserved(secret, cluster))
         {
-            password.Error(
+            password.AddError(
                 "secret",
                 $"the Secret name {secret} is reserved, because the operator stores a certificate in that Secret. Use a different name",
-                EtcdRules.Auth
+                EtcdValidationRules.Auth
             );
         }
 
@@ -143,17 +143,17 @@ internal static class EtcdAuthReader
     }
 
     private static bool IsReserved(string secret, string cluster) =>
-        secret == cluster + EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsOfCertificate(secret, cluster);
+        secret == cluster + EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSecret(secret, cluster);
 
     private static EtcdRole? ReadRole(SpecSection role)
     {
         var permissions = role.GetSections("permissions").Select(ReadPermission).OfType<EtcdPermission>().Distinct().ToArray();
-        if (permissions.GroupBy(one => one.Keys).FirstOrDefault(same => same.Skip(1).Any()) is { } twice)
+        if (permissions.GroupBy(permission => permission.Keys).FirstOrDefault(matches => matches.Skip(1).Any()) is { } duplicate)
         {
-            role.Error(
+            role.AddError(
                 "permissions",
-                $"{DisplayText.Quoted(twice.Key.Display)} is listed more than once with different permission types. Keep only one entry",
-                EtcdRules.Auth
+                $"{DisplayText.Quote(duplicate.Key.Display)} is listed more than once with different permission types. Keep only one entry",
+                EtcdValidationRules.Auth
             );
         }
 
@@ -171,18 +171,18 @@ internal static class EtcdAuthReader
 
         KeyRange? keys = (permission["key"].Text, permission["rangeEnd"].Text, permission["prefix"].Text) switch
         {
-            (null, null, { } below) => KeyRange.Below(below),
-            ({ Length: > 0 } one, null, null) => KeyRange.FromKey(one),
-            ({ Length: > 0 } first, { } last, null) when string.CompareOrdinal(first, last) < 0 => KeyRange.Between(first, last),
+            (null, null, { } prefix) => KeyRange.FromPrefix(prefix),
+            ({ Length: > 0 } key, null, null) => KeyRange.FromKey(key),
+            ({ Length: > 0 } first, { } last, null) when string.CompareOrdinal(first, last) < 0 => KeyRange.FromBounds(first, last),
             _ => null,
         };
         if (keys is null)
         {
-            permission.Findings.Error(
+            permission.Findings.AddError(
                 permission.Location,
-                permission.PathOf("key"),
+                permission.GetPath("key"),
                 $"missing or invalid key range: {permission.GetAdvice("key")}. If you set rangeEnd, it must sort after key",
-                EtcdRules.Auth
+                EtcdValidationRules.Auth
             );
             return null;
         }
@@ -190,11 +190,11 @@ internal static class EtcdAuthReader
         return new(type ?? PermissionType.ReadWrite, keys.Value);
     }
 
-    private static void Unique(Fields auth, string list, IEnumerable<string> names)
+    private static void CheckUniqueNames(Fields auth, string list, IEnumerable<string> names)
     {
-        if (names.GroupBy(name => name).FirstOrDefault(same => same.Skip(1).Any()) is { } twice)
+        if (names.GroupBy(name => name).FirstOrDefault(matches => matches.Skip(1).Any()) is { } duplicate)
         {
-            auth.Error(list, $"duplicate name {DisplayText.Quoted(twice.Key)}. Names must be unique", EtcdRules.Auth);
+            auth.AddError(list, $"duplicate name {DisplayText.Quote(duplicate.Key)}. Names must be unique", EtcdValidationRules.Auth);
         }
     }
 }

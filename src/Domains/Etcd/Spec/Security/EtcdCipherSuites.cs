@@ -7,7 +7,7 @@ internal static class EtcdCipherSuites
 {
     public const string Flag = "cipher-suites";
 
-    private static readonly ImmutableHashSet<string> Known =
+    private static readonly ImmutableHashSet<string> KnownSuites =
     [
         "TLS_AES_128_GCM_SHA256",
         "TLS_AES_256_GCM_SHA384",
@@ -42,9 +42,9 @@ internal static class EtcdCipherSuites
     /// Returns a warning if the value contains an unknown cipher suite, or null otherwise. An unknown name is not an error, because the
     /// valid names depend on the Go version that etcd was built with.
     /// </summary>
-    public static string? Caveat(string value) =>
-        value.Length > 0 && value.Split(',').FirstOrDefault(name => !Known.Contains(name)) is { } unknown
-            ? $"unknown cipher suite '{unknown}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
+    public static string? FindWarning(string value) =>
+        value.Length > 0 && value.Split(',').FirstOrDefault(name => !KnownSuites.Contains(name)) is { } unknownSuite
+            ? $"unknown cipher suite '{unknownSuite}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
                 + "Go's crypto/tls package, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, separated by commas without spaces"
             : null;
 }

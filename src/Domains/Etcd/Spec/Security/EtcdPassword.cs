@@ -17,14 +17,14 @@ public sealed record EtcdPassword(
     /// The maximum number of users with a password. The operator reads each Secret in every observation, and etcd needs about 0.1 seconds
     /// to verify each password.
     /// </summary>
-    internal const int MostUsers = 32;
+    internal const int MaxUsers = 32;
 
-    private const int LongestKey = 253;
+    private const int MaxKeyLength = 253;
 
     /// <summary>Represents a password in etcd that does not match the manifest's Secret, or that has not been compared with it.</summary>
-    public static readonly EtcdPassword Other = new("", "");
+    public static readonly EtcdPassword Unverified = new("", "");
 
     /// <summary>Returns whether Kubernetes allows the text as a key in a Secret.</summary>
-    internal static bool IsKey(string text) =>
-        text.Length is > 0 and <= LongestKey && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
+    internal static bool IsValidKey(string text) =>
+        text.Length is > 0 and <= MaxKeyLength && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
 }

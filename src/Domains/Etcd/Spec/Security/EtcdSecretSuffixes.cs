@@ -17,11 +17,11 @@ internal static class EtcdSecretSuffixes
     public const string User = "-user.";
 
     /// <summary>Returns whether the operator stores one of the cluster's certificates in the Secret with this name.</summary>
-    public static bool IsOfCertificate(string secret, string cluster) =>
-        secret.StartsWith(cluster, StringComparison.Ordinal) && IsOfCertificate(secret[cluster.Length..]);
+    public static bool IsCertificateSecret(string secret, string cluster) =>
+        secret.StartsWith(cluster, StringComparison.Ordinal) && IsCertificateSuffix(secret[cluster.Length..]);
 
     /// <summary>Returns whether the suffix belongs to a certificate Secret that the operator writes.</summary>
-    public static bool IsOfCertificate(string suffix) =>
+    public static bool IsCertificateSuffix(string suffix) =>
         suffix is Client or Operator
         || suffix.StartsWith(User, StringComparison.Ordinal)
         || (suffix.StartsWith(Member, StringComparison.Ordinal) && IsIndex(suffix[Member.Length..]));

@@ -33,7 +33,7 @@ public sealed record EtcdTls
     /// time. Null if the operator manages all certificates.
     /// </summary>
     [JsonIgnore]
-    public string? Outside => Issuer ?? Certificates?.MemberSecret;
+    public string? ExternalSecret => Issuer ?? Certificates?.MemberSecret;
 
     /// <summary>The lifetime of a certificate. The operator renews a certificate after two thirds of its lifetime.</summary>
     [AlwaysStored]
@@ -49,7 +49,7 @@ public sealed record EtcdTls
     public string? SubjectAltNames
     {
         get;
-        init => field = Joined(value?.Split(',') ?? []);
+        init => field = NormalizeNames(value?.Split(',') ?? []);
     }
 
     /// <summary>An arbitrary value that triggers a CA rotation whenever it changes. Null if no rotation was requested.</summary>
@@ -64,7 +64,7 @@ public sealed record EtcdTls
 
     /// <summary>How long certificates from the previous CA remain trusted after a CA rotation, with the default applied.</summary>
     [JsonIgnore]
-    public TimeSpan TimeToChangeOver => Overlap ?? Duration;
+    public TimeSpan EffectiveOverlap => Overlap ?? Duration;
 
     /// <summary>
     /// The DNS domain of the Kubernetes cluster. If the value cannot be used in a certificate, <c>cluster.local</c> is used instead.
@@ -73,13 +73,13 @@ public sealed record EtcdTls
     public string ClusterDomain
     {
         get;
-        init => field = MetadataStyle.Object.IsName(value) && !HostName.HasLongLabel(value) ? value : DefaultClusterDomain;
+        init => field = MetadataStyle.Object.IsValidName(value) && !HostName.HasLongLabel(value) ? value : DefaultClusterDomain;
     } = DefaultClusterDomain;
 
-    private static string? Joined(IEnumerable<string> names)
+    private static string? NormalizeNames(IEnumerable<string> names)
     {
-        var usable = names.Select(HostName.Normalize).OfType<string>().Where(name => !HostName.HasLongLabel(name));
-        return string.Join(',', usable.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)) is { Length: > 0 } text
+        var validNames = names.Select(HostName.Normalize).OfType<string>().Where(name => !HostName.HasLongLabel(name));
+        return string.Join(',', validNames.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)) is { Length: > 0 } text
             ? text
             : null;
     }

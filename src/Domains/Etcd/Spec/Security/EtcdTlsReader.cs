@@ -20,41 +20,41 @@ internal static class EtcdTlsReader
             return null;
         }
 
-        var read = new EtcdTls
+        var settings = new EtcdTls
         {
             Peers = tls.GetSection("peer")?.GetChoice<TlsMode>("mode") ?? TlsMode.Required,
             Clients = tls.GetSection("client")?.GetChoice<TlsMode>("mode") ?? TlsMode.Required,
             Issuer = tls.GetSection("issuer")?["secret"].Text,
             Certificates = ReadCertificates(tls, metadata),
             Duration = tls.GetDuration("duration") ?? EtcdTls.DefaultDuration,
-            SubjectAltNames = ReadNames(tls),
+            SubjectAltNames = ReadSubjectAltNames(tls),
             Rotate = tls["rotate"].Text,
             Overlap = tls.GetDuration("overlap"),
             ClusterDomain = ReadDomain(tls, metadata) ?? EtcdTls.DefaultClusterDomain,
         };
-        if (read is { Issuer: not null, Rotate: not null })
+        if (settings is { Issuer: not null, Rotate: not null })
         {
-            tls.Error(
+            tls.AddError(
                 "rotate",
                 "tls.rotate works only with a CA that the operator generates. To rotate your own CA, update the Secret named in tls.issuer",
-                EtcdRules.Tls
+                EtcdValidationRules.Tls
             );
         }
 
-        if (read.Certificates is not null)
+        if (settings.Certificates is not null)
         {
             foreach (var field in IssuanceFields.Where(tls.Has))
             {
-                tls.Error(
+                tls.AddError(
                     field,
                     "cannot be combined with tls.certificates, because this field applies only to certificates that the "
                         + "operator issues. Remove one of the two fields",
-                    EtcdRules.Tls
+                    EtcdValidationRules.Tls
                 );
             }
         }
 
-        return read;
+        return settings;
     }
 
     private static ExternalCertificates? ReadCertificates(SpecSection tls, Metadata? metadata)
@@ -64,8 +64,8 @@ internal static class EtcdTlsReader
             return null;
         }
 
-        var member = ReadGiven(certificates, "memberSecret", metadata);
-        var client = ReadGiven(certificates, "clientSecret", metadata);
+        var member = ReadSecretName(certificates, "memberSecret", metadata);
+        var client = ReadSecretName(certificates, "clientSecret", metadata);
         return member is null || client is null ? null : new(member, client);
     }
 
@@ -73,22 +73,22 @@ internal static class EtcdTlsReader
     /// Reads the name of a user-provided Secret. Rejects the names of Secrets that the operator writes, because the operator would
     /// otherwise use one Secret as both the source and the target of a copy.
     /// </summary>
-    private static string? ReadGiven(SpecSection certificates, string name, Metadata? metadata)
+    private static string? ReadSecretName(SpecSection certificates, string name, Metadata? metadata)
     {
         var secret = certificates[name].Text;
-        if (secret is not null && metadata is not null && EtcdSecretSuffixes.IsOfCertificate(secret, metadata.Key.Name))
+        if (secret is not null && metadata is not null && EtcdSecretSuffixes.IsCertificateSecret(secret, metadata.Key.Name))
         {
-            certificates.Error(
+            certificates.AddError(
                 name,
                 $"the Secret name {secret} is reserved, because the operator copies your certificates to that Secret. Use a different name",
-                EtcdRules.Tls
+                EtcdValidationRules.Tls
             );
         }
 
         return secret;
     }
 
-    private static string? ReadNames(SpecSection tls)
+    private static string? ReadSubjectAltNames(SpecSection tls)
     {
         var names = tls["subjectAltNames"].Texts.ToList();
         foreach (var name in names)
@@ -101,33 +101,37 @@ internal static class EtcdTlsReader
 
     private static void CheckName(SpecSection tls, string name)
     {
-        var normal = HostName.Normalize(name);
-        if (normal is null)
+        var normalized = HostName.Normalize(name);
+        if (normalized is null)
         {
             var advice = tls.GetAdvice("subjectAltNames");
-            tls.Error("subjectAltNames", $"{DisplayText.Quoted(name)} is neither a DNS name nor an IP address: {advice}", EtcdRules.Tls);
-        }
-        else if (HostName.HasLongLabel(normal))
-        {
-            tls.Warn(
+            tls.AddError(
                 "subjectAltNames",
-                $"{DisplayText.Quoted(name)} is omitted from certificates, because {LabelLimit}. Use a shorter name",
-                EtcdRules.Tls
+                $"{DisplayText.Quote(name)} is neither a DNS name nor an IP address: {advice}",
+                EtcdValidationRules.Tls
             );
         }
-        else if (!name.Contains(':', StringComparison.Ordinal) && !normal.Equals(name, StringComparison.OrdinalIgnoreCase))
+        else if (HostName.HasLongLabel(normalized))
         {
             tls.Warn(
                 "subjectAltNames",
-                $"{DisplayText.Quoted(name)} is interpreted as the IP address {normal}. If you meant this address, write it as {normal}",
-                EtcdRules.Tls
+                $"{DisplayText.Quote(name)} is omitted from certificates, because {LabelLimit}. Use a shorter name",
+                EtcdValidationRules.Tls
+            );
+        }
+        else if (!name.Contains(':', StringComparison.Ordinal) && !normalized.Equals(name, StringComparison.OrdinalIgnoreCase))
+        {
+            tls.Warn(
+                "subjectAltNames",
+                $"{DisplayText.Quote(name)} is interpreted as the IP address {normalized}. If you meant this address, write it as {normalized}",
+                EtcdValidationRules.Tls
             );
         }
     }
 
     private static string? ReadDomain(SpecSection tls, Metadata? metadata)
     {
-        if (tls["clusterDomain"].Text is not { } domain || !MetadataStyle.Object.IsName(domain))
+        if (tls["clusterDomain"].Text is not { } domain || !MetadataStyle.Object.IsValidName(domain))
         {
             return null;
         }
@@ -138,15 +142,15 @@ internal static class EtcdTlsReader
                 "clusterDomain",
                 $"certificates use {EtcdTls.DefaultClusterDomain} instead of this domain, because {LabelLimit}. To fix this, "
                     + $"{tls.GetAdvice("clusterDomain")}",
-                EtcdRules.Tls
+                EtcdValidationRules.Tls
             );
         }
-        else if (metadata is not null && HostName.Longest - LongestHost(metadata.Key) is var most && domain.Length > most)
+        else if (metadata is not null && HostName.MaxLength - GetMaxHostLength(metadata.Key) is var maxLength && domain.Length > maxLength)
         {
             tls.Warn(
                 "clusterDomain",
-                $"the domain is too long, so the members' fully qualified names may not fit in certificates. Use at most {most} characters",
-                EtcdRules.Tls
+                $"the domain is too long, so the members' fully qualified names may not fit in certificates. Use at most {maxLength} characters",
+                EtcdValidationRules.Tls
             );
         }
 
@@ -156,6 +160,6 @@ internal static class EtcdTlsReader
     /// <summary>
     /// Returns the maximum length of a member's host name without the cluster domain: <c>NAME-INDEX-0.NAME-peers.NAMESPACE.svc.</c>
     /// </summary>
-    private static int LongestHost(ClusterKey cluster) =>
+    private static int GetMaxHostLength(ClusterKey cluster) =>
         (2 * cluster.Name.Length) + cluster.Namespace.Length + "-1000000-0.-peers..svc.".Length;
 }

@@ -34,7 +34,7 @@ public readonly partial record struct KeyRange(
                 return "";
             }
 
-            return Key.Length > 0 && End == Written(AfterPrefix(Bytes(Key))) ? Text(Key) : null;
+            return Key.Length > 0 && End == Escape(GetPrefixEnd(ToBytes(Key))) ? ToText(Key) : null;
         }
     }
 
@@ -53,32 +53,32 @@ public readonly partial record struct KeyRange(
         }
     }
 
-    public static KeyRange FromKey(string key) => new(Written(Encoding.UTF8.GetBytes(key)), "");
+    public static KeyRange FromKey(string key) => new(Escape(Encoding.UTF8.GetBytes(key)), "");
 
-    public static KeyRange Between(string first, string end) =>
-        new(Written(Encoding.UTF8.GetBytes(first)), Written(Encoding.UTF8.GetBytes(end)));
+    public static KeyRange FromBounds(string first, string end) =>
+        new(Escape(Encoding.UTF8.GetBytes(first)), Escape(Encoding.UTF8.GetBytes(end)));
 
-    public static KeyRange Below(string prefix) =>
-        prefix.Length == 0 ? All : new(Written(Encoding.UTF8.GetBytes(prefix)), Written(AfterPrefix(Encoding.UTF8.GetBytes(prefix))));
+    public static KeyRange FromPrefix(string prefix) =>
+        prefix.Length == 0 ? All : new(Escape(Encoding.UTF8.GetBytes(prefix)), Escape(GetPrefixEnd(Encoding.UTF8.GetBytes(prefix))));
 
-    public static KeyRange Below(ReadOnlySpan<byte> prefix) => new(Written(prefix), Written(AfterPrefix(prefix.ToArray())));
+    public static KeyRange FromPrefix(ReadOnlySpan<byte> prefix) => new(Escape(prefix), Escape(GetPrefixEnd(prefix.ToArray())));
 
-    public static KeyRange FromBytes(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) => new(Written(key), Written(end));
+    public static KeyRange FromBytes(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) => new(Escape(key), Escape(end));
 
     /// <summary>Decodes the escaped format of <see cref="Key"/> and <see cref="End"/> into bytes.</summary>
-    public static byte[] Bytes(string written)
+    public static byte[] ToBytes(string escaped)
     {
-        var bytes = new List<byte>(written.Length);
-        for (var at = 0; at < written.Length; at++)
+        var bytes = new List<byte>(escaped.Length);
+        for (var i = 0; i < escaped.Length; i++)
         {
-            if (written[at] == '\\')
+            if (escaped[i] == '\\')
             {
-                bytes.Add(byte.Parse(written.AsSpan(at + 2, 2), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
-                at += 3;
+                bytes.Add(byte.Parse(escaped.AsSpan(i + 2, 2), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+                i += 3;
             }
             else
             {
-                bytes.Add((byte)written[at]);
+                bytes.Add((byte)escaped[i]);
             }
         }
 
@@ -86,31 +86,31 @@ public readonly partial record struct KeyRange(
     }
 
     /// <summary>Returns whether the text is in the escaped format of <see cref="Key"/> and <see cref="End"/>.</summary>
-    public static bool IsWritten(string? text) => text is not null && Form().IsMatch(text);
+    public static bool IsEscaped(string? text) => text is not null && EscapedKeyRegex().IsMatch(text);
 
     /// <summary>Decodes an escaped key into the text that appears in a manifest.</summary>
-    public static string Text(string written) => Encoding.UTF8.GetString(Bytes(written));
+    public static string ToText(string escaped) => Encoding.UTF8.GetString(ToBytes(escaped));
 
     /// <summary>
     /// Returns the exclusive end of the key range for a prefix. The end is computed by incrementing the last byte of the prefix.
     /// </summary>
-    private static byte[] AfterPrefix(byte[] prefix)
+    private static byte[] GetPrefixEnd(byte[] prefix)
     {
-        var last = Array.FindLastIndex(prefix, one => one < byte.MaxValue);
+        var last = Array.FindLastIndex(prefix, octet => octet < byte.MaxValue);
         return last < 0 ? [0] : [.. prefix[..last], (byte)(prefix[last] + 1)];
     }
 
     [GeneratedRegex(@"\A(?:[\x20-\x5b\x5d-\x7e]|\\x[0-9a-f]{2})*\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex Form();
+    private static partial Regex EscapedKeyRegex();
 
-    private static string Written(ReadOnlySpan<byte> bytes)
+    private static string Escape(ReadOnlySpan<byte> bytes)
     {
         var text = new StringBuilder(bytes.Length);
-        foreach (var one in bytes)
+        foreach (var octet in bytes)
         {
-            _ = one is > 0x1f and < 0x7f and not (byte)'\\'
-                ? text.Append((char)one)
-                : text.Append(CultureInfo.InvariantCulture, $"\\x{one:x2}");
+            _ = octet is > 0x1f and < 0x7f and not (byte)'\\'
+                ? text.Append((char)octet)
+                : text.Append(CultureInfo.InvariantCulture, $"\\x{octet:x2}");
         }
 
         return text.ToString();

@@ -10,53 +10,53 @@ public abstract record CertificateHolder
 {
     private CertificateHolder() { }
 
-    internal abstract string Secret(EtcdNames names);
+    internal abstract string GetSecretName(EtcdNames names);
 
     internal abstract string Describe(EtcdNames names);
 
     /// <summary>Returns the subject and names that the holder's certificate must have.</summary>
-    internal abstract LeafRequest Wanted(EtcdTarget desired);
+    internal abstract LeafRequest CreateRequest(EtcdTarget desired);
 
     /// <summary>Returns the holder's current certificate, or null if the holder has no certificate.</summary>
-    internal abstract CertificateLive? Has(CertificatesLive certificates);
+    internal abstract CertificateLive? FindCertificate(CertificatesLive certificates);
 
     /// <summary>Returns a copy of the certificate state in which this holder has the given certificate.</summary>
-    /// <param name="issued">The new certificate, or null to remove the certificate.</param>
-    internal abstract CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued);
+    /// <param name="certificate">The new certificate, or null to remove the certificate.</param>
+    internal abstract CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? certificate);
 
     /// <summary>An etcd member. The member uses the same certificate as a server and as a client of its peers.</summary>
     public sealed record Member(int Index) : CertificateHolder
     {
-        internal override string Secret(EtcdNames names) => names.MemberCertificate(Index);
+        internal override string GetSecretName(EtcdNames names) => names.GetMemberSecretName(Index);
 
-        internal override string Describe(EtcdNames names) => names.Member(Index);
+        internal override string Describe(EtcdNames names) => names.GetMemberName(Index);
 
-        internal override LeafRequest Wanted(EtcdTarget desired) => EtcdRendering.MemberCertificate(desired, Index);
+        internal override LeafRequest CreateRequest(EtcdTarget desired) => EtcdRendering.CreateMemberRequest(desired, Index);
 
-        internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Members.GetValueOrDefault(Index);
+        internal override CertificateLive? FindCertificate(CertificatesLive certificates) => certificates.Members.GetValueOrDefault(Index);
 
-        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? certificate) =>
             certificates with
             {
-                Members = issued is null ? certificates.Members.Remove(Index) : certificates.Members.SetItem(Index, issued),
+                Members = certificate is null ? certificates.Members.Remove(Index) : certificates.Members.SetItem(Index, certificate),
             };
     }
 
     /// <summary>The applications that have no dedicated etcd user.</summary>
     public sealed record Clients : CertificateHolder
     {
-        internal override string Secret(EtcdNames names) => names.ClientCertificate;
+        internal override string GetSecretName(EtcdNames names) => names.ClientCertificate;
 
         internal override string Describe(EtcdNames names) => "clients";
 
-        internal override LeafRequest Wanted(EtcdTarget desired) => EtcdRendering.UserCertificate(EtcdAuth.Client);
+        internal override LeafRequest CreateRequest(EtcdTarget desired) => EtcdRendering.CreateUserRequest(EtcdAuth.Client);
 
-        internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Clients;
+        internal override CertificateLive? FindCertificate(CertificatesLive certificates) => certificates.Clients;
 
-        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? certificate) =>
             certificates with
             {
-                Clients = issued,
+                Clients = certificate,
             };
     }
 
@@ -64,37 +64,37 @@ public abstract record CertificateHolder
     /// <param name="IsAnonymous">True if the certificate must not identify the user, because the user logs in with a password.</param>
     public sealed record User(string Name, bool IsAnonymous = false) : CertificateHolder
     {
-        internal override string Secret(EtcdNames names) => names.UserCertificate(Name);
+        internal override string GetSecretName(EtcdNames names) => names.GetUserSecretName(Name);
 
         internal override string Describe(EtcdNames names) => $"user {Name}";
 
-        internal override LeafRequest Wanted(EtcdTarget desired) =>
-            IsAnonymous ? EtcdRendering.AnonymousCertificate(Name) : EtcdRendering.UserCertificate(Name);
+        internal override LeafRequest CreateRequest(EtcdTarget desired) =>
+            IsAnonymous ? EtcdRendering.CreateAnonymousRequest(Name) : EtcdRendering.CreateUserRequest(Name);
 
-        internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Users.GetValueOrDefault(Name);
+        internal override CertificateLive? FindCertificate(CertificatesLive certificates) => certificates.Users.GetValueOrDefault(Name);
 
-        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? certificate) =>
             certificates with
             {
-                Users = issued is null ? certificates.Users.Remove(Name) : certificates.Users.SetItem(Name, issued),
+                Users = certificate is null ? certificates.Users.Remove(Name) : certificates.Users.SetItem(Name, certificate),
             };
     }
 
     /// <summary>This operator.</summary>
     public sealed record Operator : CertificateHolder
     {
-        internal override string Secret(EtcdNames names) => names.OperatorCertificate;
+        internal override string GetSecretName(EtcdNames names) => names.OperatorCertificate;
 
         internal override string Describe(EtcdNames names) => "the operator";
 
-        internal override LeafRequest Wanted(EtcdTarget desired) => EtcdRendering.UserCertificate(EtcdAuth.Root);
+        internal override LeafRequest CreateRequest(EtcdTarget desired) => EtcdRendering.CreateUserRequest(EtcdAuth.Root);
 
-        internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Operator;
+        internal override CertificateLive? FindCertificate(CertificatesLive certificates) => certificates.Operator;
 
-        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? certificate) =>
             certificates with
             {
-                Operator = issued,
+                Operator = certificate,
             };
     }
 }

@@ -21,8 +21,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = Names(before).Authority,
-                Sentence = $"create a CA in Secret {Names(before).Authority}",
+                Subject = GetNames(before).Authority,
+                Sentence = $"create a CA in Secret {GetNames(before).Authority}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "not needed, because the Secret is deleted with the cluster",
@@ -35,19 +35,19 @@ public abstract partial record EtcdStep
             var objects = execution.Objects;
             var name = execution.Names.Authority;
             var desired = execution.Accepted;
-            if (!Anew && await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(name), cancellationToken) is not null)
+            if (!Anew && await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(name), cancellationToken) is not null)
             {
                 return new StepOutcome.NotYet($"Secret {name} already exists");
             }
 
-            var made = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
+            var authority = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
             await objects.ApplyAsync(
                 objects.Kinds.Secrets,
-                EtcdRendering.AuthoritySecret(
+                EtcdRendering.RenderAuthoritySecret(
                     desired,
-                    made,
-                    $"{made.Certificate}\n{desired.Transport.Trust}",
-                    former: null,
+                    authority,
+                    $"{authority.Certificate}\n{desired.Transport.Trust}",
+                    previous: null,
                     desired.Spec.Tls?.Rotate
                 ),
                 cancellationToken
@@ -56,6 +56,6 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.WithNewAuthority(live, model.Accepted(live).Spec.Tls, former: null);
+            EtcdModel.WithNewAuthority(live, model.GetAccepted(live).Spec.Tls, formerKeyId: null);
     }
 }

@@ -12,12 +12,12 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Holder.Secret(Names(before)),
+                Subject = Holder.GetSecretName(GetNames(before)),
                 Sentence =
-                    $"delete the certificate for {Holder.Describe(Names(before))}, "
+                    $"delete the certificate for {Holder.Describe(GetNames(before))}, "
                     + (Holder is CertificateHolder.Member ? "which has been removed" : "which is not declared in Git"),
                 ClientImpact =
-                    Holder is CertificateHolder.User ? $"pods that mount Secret {Holder.Secret(Names(before))} cannot start" : "",
+                    Holder is CertificateHolder.User ? $"pods that mount Secret {Holder.GetSecretName(GetNames(before))} cannot start" : "",
                 Risk = RiskClass.None,
                 Undo = "issue a new certificate",
                 IsMinor = Holder is CertificateHolder.Member,
@@ -29,7 +29,7 @@ public abstract partial record EtcdStep
             var objects = execution.Objects;
             await objects.DeleteAsync(
                 objects.Kinds.Secrets,
-                execution.Key(Holder.Secret(execution.Names)),
+                execution.GetKey(Holder.GetSecretName(execution.Names)),
                 execution.Owner,
                 uid: null,
                 cancellationToken

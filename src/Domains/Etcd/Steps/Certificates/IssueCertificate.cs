@@ -32,8 +32,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Holder.Secret(Names(before)),
-                Sentence = Sentence(Names(before)),
+                Subject = Holder.GetSecretName(GetNames(before)),
+                Sentence = DescribeAction(GetNames(before)),
                 ClientImpact = ChangesServerAuthority(before) ? "clients that have not reloaded ca.crt cannot open new connections" : "",
                 Risk = ChangesServerAuthority(before) ? RiskClass.Outage : RiskClass.None,
                 Undo = "issue a new certificate",
@@ -45,18 +45,18 @@ public abstract partial record EtcdStep
             this is { Holder: CertificateHolder.Member, ByFormer: false }
             && before.Members.Any(member => member.StatefulSet is { Clients: not TlsMode.Disabled })
             && before.Certificates is { Authority: { Replaced.IsEmpty: false } authority } certificates
-            && certificates.Members.Values.Any(served => served.Issuer != (certificates.GivenToMembers?.Issuer ?? authority.KeyId));
+            && certificates.Members.Values.Any(leaf => leaf.Issuer != (certificates.ProvidedForMembers?.Issuer ?? authority.KeyId));
 
-        private string Sentence(EtcdNames names)
+        private string DescribeAction(EtcdNames names)
         {
             if (TrustAlone)
             {
-                return $"update the trusted CAs for {Holder.Describe(names)} in Secret {Holder.Secret(names)}";
+                return $"update the trusted CAs for {Holder.Describe(names)} in Secret {Holder.GetSecretName(names)}";
             }
 
             return From is not null
                 ? $"copy the certificate for {Holder.Describe(names)} from Secret {From}"
-                : $"issue a certificate for {Holder.Describe(names)} in Secret {Holder.Secret(names)}";
+                : $"issue a certificate for {Holder.Describe(names)} in Secret {Holder.GetSecretName(names)}";
         }
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
@@ -66,8 +66,8 @@ public abstract partial record EtcdStep
             var desired = execution.Accepted;
             var source = GetSourceSecret(execution);
             if (
-                await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(source), cancellationToken) is not { } stored
-                || (ByFormer ? execution.FormerIn(stored) : CertificateSecret.PairIn(stored)) is not { } pair
+                await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(source), cancellationToken) is not { } secret
+                || (ByFormer ? execution.FindPreviousCa(secret) : CertificateSecret.ReadKeyPair(secret)) is not { } pair
             )
             {
                 return new StepOutcome.NotYet($"Secret {source} does not contain a certificate and its private key");
@@ -76,22 +76,24 @@ public abstract partial record EtcdStep
             // Validate the certificate again, because the Secret may have changed after the operator last read it.
             if (
                 From is not null
-                && ExternalCertificateValidator.Check(stored, Holder is CertificateHolder.Member, execution.Now).Fault is { } fault
+                && ExternalCertificateValidator.Check(secret, Holder is CertificateHolder.Member, execution.Now).Error is { } error
             )
             {
-                return new StepOutcome.NotYet(fault);
+                return new StepOutcome.NotYet(error);
             }
 
-            var life = (desired.Spec.Tls ?? new()).Duration;
-            var issued =
-                TrustAlone || From is not null ? pair : CertificateAuthority.Issue(pair, Holder.Wanted(desired), life, execution.Now);
+            var lifetime = (desired.Spec.Tls ?? new()).Duration;
+            var certificate =
+                TrustAlone || From is not null
+                    ? pair
+                    : CertificateAuthority.Issue(pair, Holder.CreateRequest(desired), lifetime, execution.Now);
             await objects.ApplyAsync(
                 objects.Kinds.Secrets,
-                EtcdRendering.CertificateSecretOf(
+                EtcdRendering.RenderCertificateSecret(
                     desired,
-                    Holder.Secret(names),
+                    Holder.GetSecretName(names),
                     (Holder as CertificateHolder.Member)?.Index,
-                    issued,
+                    certificate,
                     desired.Transport.Trust!,
                     TrustHistory.FromAuthority(execution.Live.Certificates!.Authority!, execution.Now)
                 ),
@@ -107,7 +109,7 @@ public abstract partial record EtcdStep
         {
             if (TrustAlone)
             {
-                return Holder.Secret(execution.Names);
+                return Holder.GetSecretName(execution.Names);
             }
 
             return ByFormer ? execution.Names.Authority : From ?? execution.Authority;
@@ -117,24 +119,26 @@ public abstract partial record EtcdStep
         {
             var certificates = live.Certificates ?? new();
             var authority = certificates.Authority!;
-            var issued = (Copied(certificates, Names(live)) ?? Signed(certificates, authority, model.Accepted(live))) with
+            var certificate = (
+                FindReusedCertificate(certificates, GetNames(live)) ?? SimulateSigning(certificates, authority, model.GetAccepted(live))
+            ) with
             {
                 Trusted = authority.Trusted,
-                IsTakenUp = Holder is CertificateHolder.Operator,
+                IsLoaded = Holder is CertificateHolder.Operator,
                 Rotation = Holder is CertificateHolder.Operator ? authority.Rotation : null,
             };
-            return live with { Certificates = Holder.WithCertificate(certificates, issued) };
+            return live with { Certificates = Holder.WithCertificate(certificates, certificate) };
         }
 
         /// <summary>
         /// Returns the existing certificate that the step reuses. Returns null if a new certificate is issued or the external certificate
         /// is unknown.
         /// </summary>
-        private CertificateLive? Copied(CertificatesLive certificates, EtcdNames names)
+        private CertificateLive? FindReusedCertificate(CertificatesLive certificates, EtcdNames names)
         {
             if (TrustAlone)
             {
-                return Holder.Has(certificates);
+                return Holder.FindCertificate(certificates);
             }
 
             if (From is null)
@@ -142,19 +146,19 @@ public abstract partial record EtcdStep
                 return null;
             }
 
-            if (names.IndexOfCertificate(From) is { } member)
+            if (names.ParseSecretIndex(From) is { } member)
             {
                 return certificates.Members.GetValueOrDefault(member);
             }
 
-            return Holder is CertificateHolder.Member ? certificates.GivenToMembers : certificates.GivenToOperator;
+            return Holder is CertificateHolder.Member ? certificates.ProvidedForMembers : certificates.ProvidedForOperator;
         }
 
-        private CertificateLive Signed(CertificatesLive certificates, AuthorityLive authority, EtcdTarget accepted) =>
+        private CertificateLive SimulateSigning(CertificatesLive certificates, AuthorityLive authority, EtcdTarget accepted) =>
             new(
-                $"{Holder.Has(certificates)?.Serial}+",
+                $"{Holder.FindCertificate(certificates)?.Serial}+",
                 ByFormer ? authority.Former ?? authority.KeyId : authority.KeyId,
-                From is null ? Holder.Wanted(accepted).AllNames : "",
+                From is null ? Holder.CreateRequest(accepted).AllNames : "",
                 authority.Trusted
             )
             {

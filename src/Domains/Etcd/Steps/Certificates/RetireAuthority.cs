@@ -19,7 +19,7 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Names(before).Authority,
+                Subject = GetNames(before).Authority,
                 Sentence = "stop trusting the previous CA",
                 ClientImpact = "clients that still use a certificate from the previous CA are rejected",
                 Risk = RiskClass.None,
@@ -35,10 +35,11 @@ public abstract partial record EtcdStep
             var desired = execution.Accepted;
             var secrets = objects.Kinds.Secrets;
             var authority = execution.Live.Certificates!.Authority!;
-            var left = authority.Without(Authorities.Keys);
+            var remaining = authority.Without(Authorities.Keys);
             if (
-                await OwnedObjects.FindAsync(secrets, execution.Key(names.OperatorCertificate), cancellationToken) is not { } own
-                || CertificateSecret.PairIn(own) is not { } pair
+                await OwnedObjects.FindAsync(secrets, execution.GetKey(names.OperatorCertificate), cancellationToken)
+                    is not { } operatorSecret
+                || CertificateSecret.ReadKeyPair(operatorSecret) is not { } pair
             )
             {
                 return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} does not contain a certificate and its private key");
@@ -46,26 +47,32 @@ public abstract partial record EtcdStep
 
             // Delete the previous CA's private key first. Once the CA is marked as retired, no later step would delete that key.
             if (
-                desired.Spec.Tls?.Outside is null
-                && await OwnedObjects.FindAsync(secrets, execution.Key(names.Authority), cancellationToken) is { } stored
-                && CertificateSecret.PairIn(stored) is { } signer
+                desired.Spec.Tls?.ExternalSecret is null
+                && await OwnedObjects.FindAsync(secrets, execution.GetKey(names.Authority), cancellationToken) is { } caSecret
+                && CertificateSecret.ReadKeyPair(caSecret) is { } signer
             )
             {
-                var former = left.Former is null ? null : CertificateSecret.FormerIn(stored);
+                var previousCa = remaining.Former is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
                 await objects.ApplyAsync(
                     secrets,
-                    EtcdRendering.AuthoritySecret(desired, signer, left.Bundle, former, stored.GetAnnotation(EtcdNames.RotationAnnotation)),
+                    EtcdRendering.RenderAuthoritySecret(
+                        desired,
+                        signer,
+                        remaining.Bundle,
+                        previousCa,
+                        caSecret.GetAnnotation(EtcdNames.RotationAnnotation)
+                    ),
                     cancellationToken
                 );
             }
 
-            var retired = TrustHistory.FromAuthority(left, execution.Now) with
+            var history = TrustHistory.FromAuthority(remaining, execution.Now) with
             {
                 Retired = [.. authority.Retired.Keys, .. Authorities.Keys],
             };
             await objects.ApplyAsync(
                 secrets,
-                EtcdRendering.CertificateSecretOf(desired, names.OperatorCertificate, member: null, pair, left.Bundle, retired),
+                EtcdRendering.RenderCertificateSecret(desired, names.OperatorCertificate, member: null, pair, remaining.Bundle, history),
                 cancellationToken
             );
             return Done;
@@ -80,7 +87,7 @@ public abstract partial record EtcdStep
                 Certificates = certificates with
                 {
                     Authority = authority,
-                    Operator = certificates.Operator is { } own ? own with { Trusted = authority.Trusted } : null,
+                    Operator = certificates.Operator is { } certificate ? certificate with { Trusted = authority.Trusted } : null,
                 },
             };
         }

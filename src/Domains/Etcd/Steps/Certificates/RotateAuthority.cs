@@ -19,8 +19,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = Names(before).Authority,
-                Sentence = $"create a new CA in Secret {Names(before).Authority} and keep trusting the previous CA",
+                Subject = GetNames(before).Authority,
+                Sentence = $"create a new CA in Secret {GetNames(before).Authority} and keep trusting the previous CA",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
                 Undo = "rotate the CA again",
@@ -34,22 +34,22 @@ public abstract partial record EtcdStep
             var names = execution.Names;
             var desired = execution.Accepted;
             if (
-                await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(names.Authority), cancellationToken) is not { } stored
-                || LoadedAuthority.Open(stored, execution.Now).KeyId != KeyId
-                || CertificateSecret.PairIn(stored) is not { } former
+                await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(names.Authority), cancellationToken) is not { } secret
+                || LoadedAuthority.Load(secret, execution.Now).KeyId != KeyId
+                || CertificateSecret.ReadKeyPair(secret) is not { } previousCa
             )
             {
                 return new StepOutcome.NotYet($"the CA in Secret {names.Authority} changed after this step was planned");
             }
 
-            var made = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
+            var newCa = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
             await objects.ApplyAsync(
                 objects.Kinds.Secrets,
-                EtcdRendering.AuthoritySecret(
+                EtcdRendering.RenderAuthoritySecret(
                     desired,
-                    made,
-                    $"{made.Certificate}\n{desired.Transport.Trust}",
-                    former,
+                    newCa,
+                    $"{newCa.Certificate}\n{desired.Transport.Trust}",
+                    previousCa,
                     desired.Spec.Tls?.Rotate
                 ),
                 cancellationToken
@@ -58,6 +58,6 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.WithNewAuthority(live, model.Accepted(live).Spec.Tls, KeyId);
+            EtcdModel.WithNewAuthority(live, model.GetAccepted(live).Spec.Tls, KeyId);
     }
 }

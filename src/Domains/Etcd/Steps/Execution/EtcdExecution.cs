@@ -36,7 +36,7 @@ internal sealed record EtcdExecution(
             $"{Live.Cluster}: cannot start a member without the operator's record (ConfigMap), which holds the cluster token"
         );
 
-    public MemberLive? Member(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
+    public MemberLive? FindMember(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
 
     /// <summary>The name of the Secret with the CA that signs the cluster's certificates.</summary>
     public string Authority => Accepted.Spec.Tls?.Issuer ?? Names.Authority;
@@ -45,35 +45,37 @@ internal sealed record EtcdExecution(
     /// Returns the key pair of the previous CA from the operator-managed Secret. If the cluster has switched to external certificates or an
     /// external CA, the Secret's main key pair counts as the previous CA.
     /// </summary>
-    public KeyPair? FormerIn(V1Secret authority) =>
-        Accepted.Spec.Tls is { Outside: null } ? CertificateSecret.FormerIn(authority) : CertificateSecret.PairIn(authority);
+    public KeyPair? FindPreviousCa(V1Secret authority) =>
+        Accepted.Spec.Tls is { ExternalSecret: null }
+            ? CertificateSecret.ReadPreviousCa(authority)
+            : CertificateSecret.ReadKeyPair(authority);
 
-    public ObjectKey Key(string name) => new(Live.Cluster.Namespace, name);
+    public ObjectKey GetKey(string name) => new(Live.Cluster.Namespace, name);
 
-    public IEtcdEndpoint Endpoint(int index) => Endpoints.At(Names.ClientUrl(index));
+    public IEtcdEndpoint GetEndpoint(int index) => Endpoints.GetEndpoint(Names.GetClientUrl(index));
 
     /// <summary>
     /// Returns a voter that served a linearizable read in the last observation, preferring the leader. Returns null if no voter did.
     /// </summary>
-    public IEtcdEndpoint? Voter(int? except = null) => Voters(except).FirstOrDefault();
+    public IEtcdEndpoint? FindVoter(int? except = null) => ListVoters(except).FirstOrDefault();
 
     /// <summary>Returns the voters that served a linearizable read in the last observation, starting with the leader.</summary>
     /// <remarks>Voters of an imported cluster are listed last, because they are about to be removed.</remarks>
-    public IEnumerable<IEtcdEndpoint> Voters(int? except = null) =>
+    public IEnumerable<IEtcdEndpoint> ListVoters(int? except = null) =>
         Live
             .Members.Where(member => member.Index != except && member.Endpoint is EndpointLive.Reachable { Status.LinearizableRead: true })
             .OrderByDescending(member =>
                 member.Endpoint is EndpointLive.Reachable { Status: var status } && status.LeaderId == status.MemberId
             )
             .ThenBy(member => member.Index)
-            .Select(member => Endpoint(member.Index))
-            .Concat(Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.At(member.Url)));
+            .Select(member => GetEndpoint(member.Index))
+            .Concat(Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.GetEndpoint(member.Url)));
 
     /// <summary>
     /// Returns true if the cluster record has not changed after the operator last read it. To check this, the method rewrites the record
     /// with the resource version from that read.
     /// </summary>
-    public async Task<bool> IsRecordCurrentAsync(CancellationToken cancellationToken)
+    public async Task<bool> TryConfirmRecordAsync(CancellationToken cancellationToken)
     {
         EnsureFresh();
         return Live.Record is { } record
@@ -81,11 +83,11 @@ internal sealed record EtcdExecution(
     }
 
     /// <summary>Queries a member's current status, ignoring the last observation. Returns null if the member does not respond.</summary>
-    public async Task<EndpointStatus?> StatusNowAsync(int index, CancellationToken cancellationToken)
+    public async Task<EndpointStatus?> QueryStatusAsync(int index, CancellationToken cancellationToken)
     {
         try
         {
-            return await Endpoint(index).StatusAsync(cancellationToken);
+            return await GetEndpoint(index).GetStatusAsync(cancellationToken);
         }
         catch (EtcdCallException)
         {
@@ -99,45 +101,45 @@ internal sealed record EtcdExecution(
     /// ready pod that does not respond indicates a network problem between the operator and the member.
     /// </summary>
     public async Task<bool> IsAliveAsync(int index, CancellationToken cancellationToken) =>
-        await StatusNowAsync(index, cancellationToken) is not null
-        || await OwnedObjects.FindAsync(Objects.Kinds.Pods, Key(Names.Pod(index)), cancellationToken) is { } pod
+        await QueryStatusAsync(index, cancellationToken) is not null
+        || await OwnedObjects.FindAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), cancellationToken) is { } pod
             && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };
 
-    public MemberTarget Target(int index) => new(Accepted, Live, index, EtcdHashes.Rendered);
+    public MemberTarget GetTarget(int index) => new(Accepted, Live, index, EtcdHashes.Rendered);
 
     /// <summary>Starts a member for the first time: applies its boot ConfigMap, then its StatefulSet.</summary>
-    public async Task StartAsync(int index, V1ConfigMap boot, int? replaces, CancellationToken cancellationToken)
+    public async Task StartMemberAsync(int index, V1ConfigMap boot, int? replacedIndex, CancellationToken cancellationToken)
     {
         EnsureFresh();
         await Objects.ApplyAsync(Objects.Kinds.ConfigMaps, boot, cancellationToken);
-        await ApplyFirstStatefulSetAsync(index, replaces, cancellationToken);
+        await ApplyFirstStatefulSetAsync(index, replacedIndex, cancellationToken);
     }
 
     /// <summary>
     /// Applies the StatefulSet of a new member without the voter label, so that the member receives no client traffic yet.
     /// </summary>
-    public Task ApplyFirstStatefulSetAsync(int index, int? replaces, CancellationToken cancellationToken)
+    public Task ApplyFirstStatefulSetAsync(int index, int? replacedIndex, CancellationToken cancellationToken)
     {
-        var staying = Live
-            .Voters.Where(voter => replaces is not null && voter.Index != replaces)
-            .Select(voter => Names.Member(voter.Index));
-        var set = EtcdRendering.StatefulSet(Target(index).OnCreation, index, voter: false);
-        return Objects.ApplyAsync(Objects.Kinds.StatefulSets, PlacementHint.Add(set, [.. staying]), cancellationToken);
+        var remainingVoters = Live
+            .Voters.Where(voter => replacedIndex is not null && voter.Index != replacedIndex)
+            .Select(voter => Names.GetMemberName(voter.Index));
+        var statefulSet = EtcdRendering.RenderStatefulSet(GetTarget(index).OnCreation, index, voter: false);
+        return Objects.ApplyAsync(Objects.Kinds.StatefulSets, PlacementHint.Add(statefulSet, [.. remainingVoters]), cancellationToken);
     }
 
     /// <summary>Seals a member's boot ConfigMap, so that the member can start only from its existing data.</summary>
-    public Task SealAsync(int index, string incarnation, CancellationToken cancellationToken) =>
-        Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.SealedBoot(Accepted, index, incarnation), cancellationToken);
+    public Task SealBootAsync(int index, string incarnation, CancellationToken cancellationToken) =>
+        Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.RenderSealedBoot(Accepted, index, incarnation), cancellationToken);
 
     /// <summary>Removes a member by calling MemberRemove. Succeeds if the member has already been removed.</summary>
-    public async Task RemoveAsync(IEtcdEndpoint voter, ulong memberId, CancellationToken cancellationToken)
+    public async Task RemoveMemberAsync(IEtcdEndpoint voter, ulong memberId, CancellationToken cancellationToken)
     {
         EnsureFresh();
         try
         {
             await voter.RemoveAsync(memberId, cancellationToken);
         }
-        catch (EtcdCallException e) when (e.Failure == EtcdFailure.NotFound)
+        catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.NotFound)
         {
             // The member was already removed, possibly by this operator before a restart.
         }
@@ -152,8 +154,8 @@ internal sealed record EtcdExecution(
     {
         var label = new Dictionary<string, string?> { [ObjectLabels.Role] = role };
         var template = new { spec = new { template = new { metadata = new { labels = label } } } };
-        await Objects.PatchAsync(Objects.Kinds.StatefulSets, Key(Names.Member(index)), Owner, template, cancellationToken);
+        await Objects.PatchAsync(Objects.Kinds.StatefulSets, GetKey(Names.GetMemberName(index)), Owner, template, cancellationToken);
         var pod = new { metadata = new { labels = label } };
-        await Objects.PatchAsync(Objects.Kinds.Pods, Key(Names.Pod(index)), Owner, pod, cancellationToken);
+        await Objects.PatchAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), Owner, pod, cancellationToken);
     }
 }

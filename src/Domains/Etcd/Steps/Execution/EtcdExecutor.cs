@@ -19,7 +19,7 @@ public sealed class EtcdExecutor(
     private readonly OwnedObjects _objects = new(client, view, options.Leadership, time);
     private readonly EtcdRecordStore _records = new(client, options.Writer);
     private readonly OperatorImageResolver _image = new(client, options.Image);
-    private readonly PodDnsDelay _names = new(time);
+    private readonly PodDnsDelay _dnsDelay = new(time);
 
     /// <param name="observedAt">
     /// Monotonic time (<see cref="TimeProvider.GetTimestamp"/>) just before <paramref name="live"/> was observed.
@@ -32,9 +32,9 @@ public sealed class EtcdExecutor(
         CancellationToken cancellationToken
     )
     {
-        var inForce = desired.InForce(live);
+        var target = desired.GetEffectiveTarget(live);
         var members = endpoints.ForCluster(live.Cluster);
-        var execution = new EtcdExecution(inForce, live, _objects, _records, members, _image, _names, EnsureFresh, time.GetUtcNow());
+        var execution = new EtcdExecution(target, live, _objects, _records, members, _image, _dnsDelay, EnsureFresh, time.GetUtcNow());
         try
         {
             options.Leadership.EnsureLeader();
@@ -45,10 +45,12 @@ public sealed class EtcdExecutor(
             // The planner must learn about a failed defragmentation, or it would retry the step indefinitely.
             throw;
         }
-        catch (Exception e)
-            when (TransientWriteError.IsNotYet(e) || e is StaleObservationException or EtcdCallException { Failure: not EtcdFailure.Fault })
+        catch (Exception exception)
+            when (TransientWriteError.IsRetryable(exception)
+                || exception is StaleObservationException or EtcdCallException { Failure: not EtcdFailure.Fault }
+            )
         {
-            return new StepOutcome.NotYet(e.Message);
+            return new StepOutcome.NotYet(exception.Message);
         }
 
         void EnsureFresh()

@@ -10,7 +10,7 @@ public sealed record EtcdExecutorOptions
     public string? Image { get; init; }
 
     /// <summary>The name that identifies this operator instance when it writes a cluster record.</summary>
-    public string Writer { get; init; } = RecordWriters.NewName();
+    public string Writer { get; init; } = RecordWriters.GenerateName();
 
     /// <summary>
     /// The operator changes etcd only if its last observation of the cluster is at most this old. The age is checked right before the

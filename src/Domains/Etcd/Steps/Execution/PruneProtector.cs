@@ -30,10 +30,10 @@ internal sealed partial class PruneProtector(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(5);
 
     /// <summary>The last snapshot of each cache in which all objects were protected. An unchanged cache is not searched again.</summary>
-    private readonly Dictionary<string, object> _protected = [];
+    private readonly Dictionary<string, object> _protectedSnapshots = [];
 
     /// <summary>The time of each recent patch, keyed by the object's UID.</summary>
-    private readonly Dictionary<string, long> _patched = [];
+    private readonly Dictionary<string, long> _patchTimes = [];
 
     public async Task RunAsync(ILeadership leadership, CancellationToken cancellationToken)
     {
@@ -50,9 +50,9 @@ internal sealed partial class PruneProtector(
     /// <summary>Patches every object that lacks the annotations, starting with the objects that cannot be recreated.</summary>
     public async Task ProtectAllAsync(CancellationToken cancellationToken)
     {
-        foreach (var uid in _patched.Where(entry => time.GetElapsedTime(entry.Value) >= RetryDelay).Select(entry => entry.Key).ToList())
+        foreach (var uid in _patchTimes.Where(entry => time.GetElapsedTime(entry.Value) >= RetryDelay).Select(entry => entry.Key).ToList())
         {
-            _patched.Remove(uid);
+            _patchTimes.Remove(uid);
         }
 
         var kinds = objects.Kinds;
@@ -75,23 +75,23 @@ internal sealed partial class PruneProtector(
     private async Task ProtectAsync<T>(WritableKind<T> kind, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var cached = kind.Copy.Objects;
-        if (ReferenceEquals(_protected.GetValueOrDefault(kind.Kind), cached))
+        var snapshot = kind.Cache.Objects;
+        if (ReferenceEquals(_protectedSnapshots.GetValueOrDefault(kind.Kind), snapshot))
         {
             return;
         }
 
-        var exposed = cached.Values.Where(item => IsExposed(item)).ToList();
-        if (exposed.Count == 0)
+        var unprotectedItems = snapshot.Values.Where(item => IsUnprotected(item)).ToList();
+        if (unprotectedItems.Count == 0)
         {
-            _protected[kind.Kind] = cached;
+            _protectedSnapshots[kind.Kind] = snapshot;
         }
 
-        foreach (var item in exposed)
+        foreach (var item in unprotectedItems)
         {
             var name = item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance) ?? "";
             var request = new StepRequest(new("etcd", item.Metadata.NamespaceProperty, name), Disruptive: false, Urgent: false);
-            if (admission.Admit(request) is null && _patched.TryAdd(item.Metadata.Uid, time.GetTimestamp()))
+            if (admission.Admit(request) is null && _patchTimes.TryAdd(item.Metadata.Uid, time.GetTimestamp()))
             {
                 await PatchAsync(kind, item, cancellationToken);
             }
@@ -102,11 +102,11 @@ internal sealed partial class PruneProtector(
     /// The record ConfigMap is never exposed, because it has no label by which Argo CD could track it. It must not be patched either,
     /// because a change from outside the reconcile loop would look like a second operator.
     /// </summary>
-    private bool IsExposed(IKubernetesObject<V1ObjectMeta> item) =>
+    private bool IsUnprotected(IKubernetesObject<V1ObjectMeta> item) =>
         item.Metadata.DeletionTimestamp is null
         && item.GetLabel(ObjectLabels.Application) is EtcdLabels.Application or EtcdLabels.ToolApplication
         && PruneProtection.FindMissing(item.Metadata.Annotations).Count > 0
-        && Ownership.IsOurs(item.Metadata, owner);
+        && Ownership.IsOwned(item.Metadata, owner);
 
     private async Task PatchAsync<T>(WritableKind<T> kind, T item, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>

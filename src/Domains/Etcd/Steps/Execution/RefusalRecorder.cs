@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>Records that Kubernetes or etcd rejected a step, so that the planner sees the rejection in the next observation.</summary>
 /// <param name="refusals">The cluster's recorded rejections. Null if the cluster is no longer observed.</param>
-internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, RememberedRefusals? refusals)
+internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, RefusalCache? refusals)
 {
     public async Task<StepOutcome> ExecuteAsync(EtcdStep step, Func<Task<StepOutcome>> execute)
     {
@@ -19,58 +19,59 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Rememb
             RecordOutcome(step, outcome);
             return outcome;
         }
-        catch (KubernetesCallException refused) when (RefusedWrite.By(refused, desired.Cluster.Namespace) is { } why)
+        catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, desired.Cluster.Namespace) is { } blocker)
         {
-            if (RecordRefusal(step, refused.Message, why) is { } outcome)
+            if (RecordRefusal(step, exception.Message, blocker) is { } outcome)
             {
                 return outcome;
             }
 
             throw;
         }
-        catch (EtcdCallException failed) when (step is EtcdStep.Defragment { Index: var index })
+        catch (EtcdCallException exception) when (step is EtcdStep.Defragment { Index: var index })
         {
             var claim = live.Members.FirstOrDefault(member => member.Index == index)?.Claim;
-            refusals?.NoteDefragmentation(index, claim, failed.Detail);
-            return new StepOutcome.NotYet(failed.Message);
+            refusals?.RecordDefragmentationError(index, claim, exception.Detail);
+            return new StepOutcome.NotYet(exception.Message);
         }
     }
 
     private void RecordOutcome(EtcdStep step, StepOutcome outcome)
     {
-        if (step is EtcdStep.TakeSnapshot asked && outcome == OperatorImageResolver.Unknown)
+        if (step is EtcdStep.TakeSnapshot snapshot && outcome == OperatorImageResolver.Unknown)
         {
-            refusals?.NoteSnapshot(asked.File, OperatorImageResolver.UnknownReason);
+            refusals?.RecordSnapshotError(snapshot.File, OperatorImageResolver.UnknownReason);
         }
 
         if (step is EtcdStep.ApplyShared && outcome is StepOutcome.Done)
         {
-            refusals?.ForgetClientService();
+            refusals?.ClearServiceRefusal();
         }
     }
 
     /// <summary>
     /// Records the rejection and returns the step's outcome. Returns null if the rejection blocks further changes to the cluster.
     /// </summary>
-    private StepOutcome.NotYet? RecordRefusal(EtcdStep step, string message, Blocker why)
+    private StepOutcome.NotYet? RecordRefusal(EtcdStep step, string message, Blocker blocker)
     {
         switch (step)
         {
             case EtcdStep.GrowClaim grow:
                 // The planner proceeds with other steps until the expansion is retried.
-                refusals?.NoteGrowth(grow.ClaimUid, new(message, grow.To));
+                refusals?.RecordExpansionError(grow.ClaimUid, new(message, grow.To));
                 return new(message);
-            case EtcdStep.TakeSnapshot snapshot when snapshot.File == live.AskedSnapshot || snapshot.File == live.Record?.Rescue?.Snapshot:
+            case EtcdStep.TakeSnapshot snapshot
+                when snapshot.File == live.RequestedSnapshot || snapshot.File == live.Record?.Rescue?.Snapshot:
                 // The snapshot counts as failed. The operator tries again when the next snapshot is due.
-                refusals?.NoteSnapshot(snapshot.File, message);
+                refusals?.RecordSnapshotError(snapshot.File, message);
                 return new(message);
             case EtcdStep.ApplyShared shared:
-                var hashes = EtcdRendering.SharedHashes(desired.InForce(live), shared.MinAvailable);
-                refusals?.NoteClientService(hashes.ClientServiceHash!, why);
+                var hashes = EtcdRendering.HashSharedObjects(desired.GetEffectiveTarget(live), shared.MinAvailable);
+                refusals?.RecordServiceRefusal(hashes.ClientServiceHash!, blocker);
                 return null;
             case EtcdStep.RestoreMember restore:
                 // The operator's next attempt to recreate the StatefulSet uses the latest manifest in Git.
-                refusals?.NoteSet(restore.Index);
+                refusals?.RecordSetRefusal(restore.Index);
                 return null;
             default:
                 return null;

@@ -21,8 +21,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"defragment {Names(before).Member(Index)} to reclaim unused disk space",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"defragment {GetNames(before).GetMemberName(Index)} to reclaim unused disk space",
                 ClientImpact = "the member is unavailable for a few seconds per gigabyte of data",
                 Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
                 Undo = "not needed, because defragmentation frees only unused space",
@@ -38,13 +38,16 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
-            var record = execution.Live is { Record: { } found, MaintenanceDue: not null }
-                ? found with
+            var record = execution.Live is { Record: { } liveRecord, MaintenanceDue: not null }
+                ? liveRecord with
                 {
-                    Defragmented = (found.Defragmented ?? new([])).With(Index),
+                    Defragmented = (liveRecord.Defragmented ?? new([])).With(Index),
                 }
                 : execution.Live.Record;
-            if (record is null || await WriteAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion) is not { } noted)
+            if (
+                record is null
+                || await WriteRecordAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion) is not { } markedRecord
+            )
             {
                 return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
             }
@@ -52,19 +55,19 @@ public abstract partial record EtcdStep
             if (await FindChangeAsync(execution, cancellationToken) is { } change)
             {
                 // Restore the record, so that the maintenance run does not skip this member.
-                await WriteAsync(execution.Live.Record!, noted.Metadata.ResourceVersion);
+                await WriteRecordAsync(execution.Live.Record!, markedRecord.Metadata.ResourceVersion);
                 return new StepOutcome.NotYet(change);
             }
 
-            await execution.Endpoint(Index).DefragmentAsync(cancellationToken);
-            if (await WriteAsync(record with { Defragmenting = null }, noted.Metadata.ResourceVersion) is { } over)
+            await execution.GetEndpoint(Index).DefragmentAsync(cancellationToken);
+            if (await WriteRecordAsync(record with { Defragmenting = null }, markedRecord.Metadata.ResourceVersion) is { } clearedRecord)
             {
-                await execution.Objects.AwaitAsync(over, cancellationToken);
+                await execution.Objects.WaitForCacheAsync(clearedRecord, cancellationToken);
             }
 
             return Done;
 
-            Task<V1ConfigMap?> WriteAsync(EtcdRecord next, string? version) =>
+            Task<V1ConfigMap?> WriteRecordAsync(EtcdRecord next, string? version) =>
                 execution.Records.TryWriteAsync(execution.Live.Cluster, execution.Owner, next, version, contender: null, cancellationToken);
         }
 
@@ -78,10 +81,10 @@ public abstract partial record EtcdStep
                 execution
                     .Live.Voters.Where(MemberHealth.IsHealthyVoter)
                     .Select(async voter =>
-                        await execution.StatusNowAsync(voter.Index, cancellationToken) switch
+                        await execution.QueryStatusAsync(voter.Index, cancellationToken) switch
                         {
-                            null => $"{execution.Names.Member(voter.Index)} is not responding",
-                            var now when now.LeaderId != MemberHealth.Status(voter)?.LeaderId => "the etcd leader has changed",
+                            null => $"{execution.Names.GetMemberName(voter.Index)} is not responding",
+                            var status when status.LeaderId != MemberHealth.GetStatus(voter)?.LeaderId => "the etcd leader has changed",
                             _ => null,
                         }
                     )
@@ -90,11 +93,11 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(
+            EtcdModel.ChangeMember(
                 live,
                 Index,
                 member =>
-                    MemberHealth.Status(member) is { } status
+                    MemberHealth.GetStatus(member) is { } status
                         ? member with
                         {
                             Endpoint = new EndpointLive.Reachable(status with { DbSizeBytes = live.GetBytesInUse(status) }),

@@ -17,8 +17,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Index is { } index ? Names(before).Member(index) : before.Cluster.Name,
-                Sentence = $"disarm the {Alarm.Name} alarm {Whose(before)}",
+                Subject = Index is { } index ? GetNames(before).GetMemberName(index) : before.Cluster.Name,
+                Sentence = $"disarm the {Alarm.Name} alarm {DescribeTarget(before)}",
                 ClientImpact = "etcd accepts writes again",
                 Risk = RiskClass.None,
                 Undo = "not needed, because etcd raises the alarm again if the cause persists",
@@ -26,7 +26,7 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        private string Whose(EtcdLive before)
+        private string DescribeTarget(EtcdLive before)
         {
             if (Alarm == MemberAlarm.CorruptSomewhere)
             {
@@ -34,7 +34,7 @@ public abstract partial record EtcdStep
             }
 
             return Index is { } index
-                ? $"on {Names(before).Member(index)}"
+                ? $"on {GetNames(before).GetMemberName(index)}"
                 : string.Create(CultureInfo.InvariantCulture, $"on former member {Alarm.MemberId:x}");
         }
 
@@ -47,7 +47,7 @@ public abstract partial record EtcdStep
                 Members =
                 [
                     .. live.Members.Select(member =>
-                        MemberHealth.Status(member) is not { } status
+                        MemberHealth.GetStatus(member) is not { } status
                             ? member
                             : member with
                             {

@@ -20,9 +20,9 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = Names(before).Member(Index),
+                Subject = GetNames(before).GetMemberName(Index),
                 Sentence =
-                    $"add member {Names(before).Member(Index)} as a learner{(IsReplacement(before) ? " to replace a lost member" : "")}",
+                    $"add member {GetNames(before).GetMemberName(Index)} as a learner{(IsReplacement(before) ? " to replace a lost member" : "")}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.None,
                 Undo = "remove the learner",
@@ -35,18 +35,19 @@ public abstract partial record EtcdStep
         /// expects.
         /// </summary>
         private static bool IsReplacement(EtcdLive before) =>
-            before is { Record.Voters: var had, Membership: { } members } && members.Entries.Count(entry => !entry.IsLearner) < had;
+            before is { Record.Voters: var voterCount, Membership: { } members }
+            && members.Entries.Count(entry => !entry.IsLearner) < voterCount;
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            if (execution.Voter() is not { } voter)
+            if (execution.FindVoter() is not { } voter)
             {
                 return NoVoter;
             }
 
-            var peerUrl = execution.Names.PeerUrl(Index, execution.Accepted.Transport.IsEncrypted(Index));
-            var list = await voter.MembershipAsync(cancellationToken);
-            if (list.Entries.Any(entry => execution.Names.IndexOfPeerUrl(entry.PeerUrl) == Index))
+            var peerUrl = execution.Names.GetPeerUrl(Index, execution.Accepted.Transport.IsEncrypted(Index));
+            var membership = await voter.GetMembershipAsync(cancellationToken);
+            if (membership.Entries.Any(entry => execution.Names.ParsePeerIndex(entry.PeerUrl) == Index))
             {
                 return Done;
             }
@@ -54,17 +55,17 @@ public abstract partial record EtcdStep
             // Each voter checks cluster health using its own peer connections. After a peer's address changes, one voter may consider that
             // peer unhealthy long after the other voters have reconnected. Any voter can accept the request, so try them all.
             EtcdCallException? refusal = null;
-            foreach (var asked in execution.Voters())
+            foreach (var endpoint in execution.ListVoters())
             {
                 execution.EnsureFresh();
                 try
                 {
-                    await asked.AddLearnerAsync(peerUrl, cancellationToken);
+                    await endpoint.AddLearnerAsync(peerUrl, cancellationToken);
                     return Done;
                 }
-                catch (EtcdCallException e) when (e.Failure == EtcdFailure.UnhealthyCluster)
+                catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.UnhealthyCluster)
                 {
-                    refusal = e;
+                    refusal = exception;
                 }
             }
 
@@ -72,6 +73,9 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.List(live, new MemberEntry(EtcdModel.NewMemberId(Index), "", model.PeerUrl(live, Index), IsLearner: true));
+            EtcdModel.WithMemberEntry(
+                live,
+                new MemberEntry(EtcdModel.CreateMemberId(Index), "", model.GetPeerUrl(live, Index), IsLearner: true)
+            );
     }
 }

@@ -10,17 +10,17 @@ public abstract partial record EtcdStep
     /// Cancels a downgrade that is in progress. Members that already run the older release keep running it. As long as such a member
     /// exists, etcd keeps the data of all members compatible with the older release.
     /// </summary>
-    /// <param name="Why">
+    /// <param name="Reason">
     /// The reason for the cancellation, such as "so that a new member can join". The text is appended to the step's description.
     /// </param>
-    public sealed record CancelDowngrade(EtcdVersion To, string Why) : EtcdStep
+    public sealed record CancelDowngrade(EtcdVersion To, string Reason) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
             new()
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"cancel the downgrade to etcd {To.MinorRelease}, {Why}",
+                Sentence = $"cancel the downgrade to etcd {To.MinorRelease}, {Reason}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.None,
                 Undo = "enable the downgrade again",
@@ -33,8 +33,8 @@ public abstract partial record EtcdStep
             // Choose a voter that reports the downgrade, even if that voter is not the leader. An etcd 3.5 member executes this request but
             // never responds (https://github.com/etcd-io/etcd/issues/15878).
             if (
-                execution.Live.Members.FirstOrDefault(m =>
-                    MemberHealth.IsHealthyVoter(m) && MemberHealth.Status(m)!.DowngradeTarget is not null
+                execution.Live.Members.FirstOrDefault(member =>
+                    MemberHealth.IsHealthyVoter(member) && MemberHealth.GetStatus(member)!.DowngradeTarget is not null
                 )
                 is not { Index: var index }
             )
@@ -43,10 +43,10 @@ public abstract partial record EtcdStep
             }
 
             execution.EnsureFresh();
-            await execution.Endpoint(index).CancelDowngradeAsync(cancellationToken);
+            await execution.GetEndpoint(index).CancelDowngradeAsync(cancellationToken);
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.GoBackTo(live, null);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithDowngradeTarget(live, null);
     }
 }

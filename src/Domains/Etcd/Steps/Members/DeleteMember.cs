@@ -15,8 +15,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Names(before).Member(Index),
-                Sentence = $"delete the StatefulSet and boot ConfigMap for {Names(before).Member(Index)}",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"delete the StatefulSet and boot ConfigMap for {GetNames(before).GetMemberName(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -32,19 +32,25 @@ public abstract partial record EtcdStep
             {
                 await objects.DeleteAsync(
                     objects.Kinds.StatefulSets,
-                    execution.Key(names.Member(Index)),
+                    execution.GetKey(names.GetMemberName(Index)),
                     execution.Owner,
                     uid,
                     cancellationToken
                 );
             }
 
-            await objects.DeleteAsync(objects.Kinds.ConfigMaps, execution.Key(names.Boot(Index)), execution.Owner, null, cancellationToken);
+            await objects.DeleteAsync(
+                objects.Kinds.ConfigMaps,
+                execution.GetKey(names.GetBootName(Index)),
+                execution.Owner,
+                null,
+                cancellationToken
+            );
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(
+            EtcdModel.ChangeMember(
                 live,
                 Index,
                 member =>

@@ -30,6 +30,6 @@ public abstract partial record EtcdStep
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
             CallVoterAsync(execution, voter => voter.EnableDowngradeAsync(To, cancellationToken));
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.GoBackTo(live, To);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithDowngradeTarget(live, To);
     }
 }

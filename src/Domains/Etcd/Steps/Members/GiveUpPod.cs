@@ -16,8 +16,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Names(before).Member(Index),
-                Sentence = $"force-delete pod {Names(before).Pod(Index)}, whose node is permanently lost (approved)",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"force-delete pod {GetNames(before).GetPodName(Index)}, whose node is permanently lost (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = null,
@@ -30,16 +30,16 @@ public abstract partial record EtcdStep
             execution.EnsureFresh();
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Pods,
-                execution.Key(execution.Names.Pod(Index)),
+                execution.GetKey(execution.Names.GetPodName(Index)),
                 execution.Owner,
                 PodUid,
                 cancellationToken,
-                byForce: true
+                force: true
             );
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(live, Index, member => member with { Pod = null });
+            EtcdModel.ChangeMember(live, Index, member => member with { Pod = null });
     }
 }

@@ -16,15 +16,18 @@ public abstract partial record EtcdStep
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
         public override StepDescription Describe(EtcdLive before) =>
-            DescribeLeadershipMove(Names(before).Member(FromIndex), $"from {Names(before).Member(FromIndex)} back to {To.Name}");
+            DescribeLeadershipMove(
+                GetNames(before).GetMemberName(FromIndex),
+                $"from {GetNames(before).GetMemberName(FromIndex)} back to {To.Name}"
+            );
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
-            await execution.Endpoint(FromIndex).MoveLeaderAsync(To.Id, cancellationToken);
+            await execution.GetEndpoint(FromIndex).MoveLeaderAsync(To.Id, cancellationToken);
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.HandOver(live, To.Id);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.TransferLeadership(live, To.Id);
     }
 }

@@ -17,8 +17,8 @@ public abstract partial record EtcdStep
 
         public override StepDescription Describe(EtcdLive before) =>
             DescribeLeadershipMove(
-                Names(before).Member(FromIndex),
-                $"from {Names(before).Member(FromIndex)} to {Names(before).Member(ToIndex)}"
+                GetNames(before).GetMemberName(FromIndex),
+                $"from {GetNames(before).GetMemberName(FromIndex)} to {GetNames(before).GetMemberName(ToIndex)}"
             ) with
             {
                 // The manifest's maintenance schedule counts as a maintenance window, as it does for the defragmentation itself.
@@ -28,11 +28,11 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
-            await execution.Endpoint(FromIndex).MoveLeaderAsync(ToId, cancellationToken);
+            await execution.GetEndpoint(FromIndex).MoveLeaderAsync(ToId, cancellationToken);
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.HandOver(live, ToId);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.TransferLeadership(live, ToId);
     }
 
     private static StepDescription DescribeLeadershipMove(string subject, string direction) =>

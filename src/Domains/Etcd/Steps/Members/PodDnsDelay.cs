@@ -14,21 +14,21 @@ internal sealed class PodDnsDelay(TimeProvider time)
     public static readonly TimeSpan TimeToPublish = TimeSpan.FromSeconds(2);
 
     // A cluster has one joining member at a time.
-    private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _addressed = new();
+    private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _firstSeen = new();
 
     /// <summary>
     /// Records when the pod was first seen with an IP address, and returns whether <see cref="TimeToPublish"/> has passed since then.
     /// </summary>
-    public bool HasHadTime(ClusterKey cluster, string podUid)
+    public bool PollDelayElapsed(ClusterKey cluster, string podUid)
     {
-        if (!_addressed.TryGetValue(cluster, out var seen) || seen.PodUid != podUid)
+        if (!_firstSeen.TryGetValue(cluster, out var entry) || entry.PodUid != podUid)
         {
-            seen = (podUid, time.GetTimestamp());
-            _addressed[cluster] = seen;
+            entry = (podUid, time.GetTimestamp());
+            _firstSeen[cluster] = entry;
         }
 
-        return time.GetElapsedTime(seen.Since) >= TimeToPublish;
+        return time.GetElapsedTime(entry.Since) >= TimeToPublish;
     }
 
-    public void Forget(ClusterKey cluster) => _addressed.TryRemove(cluster, out _);
+    public void Forget(ClusterKey cluster) => _firstSeen.TryRemove(cluster, out _);
 }

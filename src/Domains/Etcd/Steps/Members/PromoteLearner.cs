@@ -16,8 +16,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"promote {Names(before).Member(Index)} to a voting member",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"promote {GetNames(before).GetMemberName(Index)} to a voting member",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.Availability,
                 Undo = "remove the member",
@@ -27,15 +27,15 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            if (execution.Voter() is not { } voter)
+            if (execution.FindVoter() is not { } voter)
             {
                 return NoVoter;
             }
 
             // etcd also promotes a learner that has died since it caught up. A cluster with one voter would then lose quorum.
-            if (await execution.StatusNowAsync(Index, cancellationToken) is null)
+            if (await execution.QueryStatusAsync(Index, cancellationToken) is null)
             {
-                return new StepOutcome.NotYet($"{execution.Names.Member(Index)} is not responding");
+                return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} is not responding");
             }
 
             execution.EnsureFresh();
@@ -46,8 +46,8 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is not { Entry: { } entry } learner
                 ? live
-                : EtcdModel.Change(
-                    EtcdModel.List(live, entry with { IsLearner = false }),
+                : EtcdModel.ChangeMember(
+                    EtcdModel.WithMemberEntry(live, entry with { IsLearner = false }),
                     learner.Index,
                     member =>
                         member.Endpoint is EndpointLive.Reachable { Status: var status }

@@ -33,18 +33,18 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             // Prefer a voter that remains in the cluster.
-            if (execution.Voter() is not { } voter)
+            if (execution.FindVoter() is not { } voter)
             {
                 return NoVoter;
             }
 
-            var list = await voter.MembershipAsync(cancellationToken);
-            if (list.Entries.All(entry => entry.Id != Member.Id))
+            var membership = await voter.GetMembershipAsync(cancellationToken);
+            if (membership.Entries.All(entry => entry.Id != Member.Id))
             {
                 return Done;
             }
 
-            await execution.RemoveAsync(voter, Member.Id, cancellationToken);
+            await execution.RemoveMemberAsync(voter, Member.Id, cancellationToken);
             return Done;
         }
 

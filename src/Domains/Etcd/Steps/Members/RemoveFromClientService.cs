@@ -12,8 +12,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"stop routing new client connections to {Names(before).Member(Index)}",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"stop routing new client connections to {GetNames(before).GetMemberName(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -27,6 +27,6 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.Label(live, Index, voter: false);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithVoterLabel(live, Index, voter: false);
     }
 }

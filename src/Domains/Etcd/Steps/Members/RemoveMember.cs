@@ -16,8 +16,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Names(before).Member(Index),
-                Sentence = $"remove member {Names(before).Member(Index)}",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"remove member {GetNames(before).GetMemberName(Index)}",
                 ClientImpact = ClientImpact.NoneBecause(
                     "the member no longer receives new connections, and open connections move to other members"
                 ),
@@ -31,46 +31,46 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             // Send the request to another voter, because a member stops responding as soon as it is removed.
-            if (execution.Voter(except: Index) is not { } voter)
+            if (execution.FindVoter(except: Index) is not { } voter)
             {
                 return NoVoter;
             }
 
-            var list = await voter.MembershipAsync(cancellationToken);
-            if (list.Entries.FirstOrDefault(entry => entry.Id == MemberId) is not { } victim)
+            var membership = await voter.GetMembershipAsync(cancellationToken);
+            if (membership.Entries.FirstOrDefault(entry => entry.Id == MemberId) is not { } target)
             {
                 return Done;
             }
 
-            if (execution.Names.IndexOfPeerUrl(victim.PeerUrl) != Index)
+            if (execution.Names.ParsePeerIndex(target.PeerUrl) != Index)
             {
                 return new StepOutcome.NotYet(
-                    $"cannot remove member {MemberId:x} because its peer URL {victim.PeerUrl} does not belong to "
-                        + execution.Names.Member(Index)
+                    $"cannot remove member {MemberId:x} because its peer URL {target.PeerUrl} does not belong to "
+                        + execution.Names.GetMemberName(Index)
                 );
             }
 
             // The member was declared lost in an observation that may be several seconds old. If the voter is alive again, it still has its
             // data and must be kept.
             if (
-                !victim.IsLearner
+                !target.IsLearner
                 && execution.Live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped }
                 && await execution.IsAliveAsync(Index, cancellationToken)
             )
             {
-                return new StepOutcome.NotYet($"{execution.Names.Member(Index)} is responding again");
+                return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} is responding again");
             }
 
-            await execution.RemoveAsync(voter, MemberId, cancellationToken);
+            await execution.RemoveMemberAsync(voter, MemberId, cancellationToken);
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is not { } gone
+            live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is not { } removedMember
                 ? live
-                : EtcdModel.Change(
+                : EtcdModel.ChangeMember(
                     live,
-                    gone.Index,
+                    removedMember.Index,
                     member => member with { Entry = null, Endpoint = new EndpointLive.Unreachable(false) }
                 ) with
                 {

@@ -31,25 +31,25 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            if (execution.Voter() is not { } voter)
+            if (execution.FindVoter() is not { } voter)
             {
                 return NoVoter;
             }
 
-            var list = await voter.MembershipAsync(cancellationToken);
-            switch (list.Entries.FirstOrDefault(entry => entry.Id == MemberId))
+            var membership = await voter.GetMembershipAsync(cancellationToken);
+            switch (membership.Entries.FirstOrDefault(entry => entry.Id == MemberId))
             {
                 case null:
                     return Done;
                 case { Started: true }:
                     return new StepOutcome.NotYet($"the member at {PeerUrl} has now started");
                 default:
-                    if (execution.Names.IndexOfPeerUrl(PeerUrl) is not null && !await execution.IsRecordCurrentAsync(cancellationToken))
+                    if (execution.Names.ParsePeerIndex(PeerUrl) is not null && !await execution.TryConfirmRecordAsync(cancellationToken))
                     {
                         return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
                     }
 
-                    await execution.RemoveAsync(voter, MemberId, cancellationToken);
+                    await execution.RemoveMemberAsync(voter, MemberId, cancellationToken);
                     return Done;
             }
         }

@@ -20,8 +20,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"recreate the Kubernetes objects for {Names(before).Member(Index)}, keeping its data",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"recreate the Kubernetes objects for {GetNames(before).GetMemberName(Index)}, keeping its data",
                 ClientImpact = "the member is unavailable until it starts",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -31,14 +31,14 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.SealAsync(Index, Incarnation ?? execution.Incarnation, cancellationToken);
+            await execution.SealBootAsync(Index, Incarnation ?? execution.Incarnation, cancellationToken);
 
             // Leave an existing StatefulSet unchanged. The desired state may have changed, and this step must not perform an update.
-            if (execution.Member(Index)?.StatefulSet is null)
+            if (execution.FindMember(Index)?.StatefulSet is null)
             {
                 await execution.Objects.ApplyAsync(
                     execution.Objects.Kinds.StatefulSets,
-                    EtcdRendering.StatefulSet(execution.Target(Index).OnCreation, Index, VoterRole),
+                    EtcdRendering.RenderStatefulSet(execution.GetTarget(Index).OnCreation, Index, VoterRole),
                     cancellationToken
                 );
             }
@@ -47,14 +47,14 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(
+            EtcdModel.ChangeMember(
                 live,
                 Index,
                 member =>
                     member with
                     {
-                        Boot = model.Sealed(live, Index) with { Token = Incarnation },
-                        StatefulSet = member.StatefulSet ?? model.Set(live, Index, VoterRole),
+                        Boot = model.CreateSealedBoot(live, Index) with { Token = Incarnation },
+                        StatefulSet = member.StatefulSet ?? model.CreateStatefulSet(live, Index, VoterRole),
                         IsSetRefused = false,
                     }
             );

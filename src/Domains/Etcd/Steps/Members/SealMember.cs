@@ -15,8 +15,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"seal {Names(before).Member(Index)} so that it can start only from its existing data",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"seal {GetNames(before).GetMemberName(Index)} so that it can start only from its existing data",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -26,11 +26,11 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.SealAsync(Index, execution.Incarnation, cancellationToken);
+            await execution.SealBootAsync(Index, execution.Incarnation, cancellationToken);
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(live, Index, member => member with { Boot = model.Sealed(live, Index) });
+            EtcdModel.ChangeMember(live, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) });
     }
 }

@@ -23,14 +23,14 @@ public abstract partial record EtcdStep
         public int? Replaces { get; init; }
 
         /// <summary>Whether the members use peer TLS and therefore need to resolve the new member's DNS name.</summary>
-        internal bool NeedsName => InitialCluster.Any(entry => EtcdNames.IsEncrypted(entry.PeerUrl));
+        internal bool NeedsDnsName => InitialCluster.Any(entry => EtcdNames.IsEncrypted(entry.PeerUrl));
 
         public override StepDescription Describe(EtcdLive before) =>
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = Names(before).Member(Index),
-                Sentence = $"start {Names(before).Member(Index)}",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"start {GetNames(before).GetMemberName(Index)}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -40,10 +40,10 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var boot = EtcdRendering.JoiningBoot(execution.Accepted, Index, InitialCluster, execution.Incarnation);
-            if (!NeedsName || execution.Member(Index) is not { Boot: null } member)
+            var boot = EtcdRendering.RenderJoiningBoot(execution.Accepted, Index, InitialCluster, execution.Incarnation);
+            if (!NeedsDnsName || execution.FindMember(Index) is not { Boot: null } member)
             {
-                await execution.StartAsync(Index, boot, Replaces, cancellationToken);
+                await execution.StartMemberAsync(Index, boot, Replaces, cancellationToken);
                 return Done;
             }
 
@@ -70,29 +70,29 @@ public abstract partial record EtcdStep
         /// <summary>Returns the reason why the pod's DNS name may not be published yet, or null if enough time has passed.</summary>
         private async Task<string?> FindWaitReasonAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
         {
-            const string Unnamed = "waiting for the pod's DNS record, which peers need to verify the new member";
-            if ((member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal) is { } trouble)
+            const string WaitingForDns = "waiting for the pod's DNS record, which peers need to verify the new member";
+            if ((member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal) is { } error)
             {
-                return trouble;
+                return error;
             }
 
             if (member.Pod is null)
             {
-                return Unnamed;
+                return WaitingForDns;
             }
 
-            var key = execution.Key(execution.Names.Pod(Index));
+            var key = execution.GetKey(execution.Names.GetPodName(Index));
             var pod = await OwnedObjects.FindAsync(execution.Objects.Kinds.Pods, key, cancellationToken);
             var hasAddress = pod is { Status.PodIP.Length: > 0, Metadata.DeletionTimestamp: null };
-            if (!hasAddress && member.Pod.WaitingReason is { } waiting)
+            if (!hasAddress && member.Pod.WaitingReason is { } reason)
             {
-                return $"the pod has no IP address yet: {waiting}";
+                return $"the pod has no IP address yet: {reason}";
             }
 
-            return hasAddress && execution.PodDnsDelay.HasHadTime(execution.Live.Cluster, pod!.Metadata.Uid) ? null : Unnamed;
+            return hasAddress && execution.PodDnsDelay.PollDelayElapsed(execution.Live.Cluster, pod!.Metadata.Uid) ? null : WaitingForDns;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            model.Start(live, Index, string.Join(',', InitialCluster.Select(entry => entry.PeerUrl)));
+            model.StartMember(live, Index, string.Join(',', InitialCluster.Select(entry => entry.PeerUrl)));
     }
 }

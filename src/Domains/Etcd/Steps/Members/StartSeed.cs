@@ -22,9 +22,10 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = Names(before).Member(Index),
+                Subject = GetNames(before).GetMemberName(Index),
                 Sentence =
-                    $"start {Names(before).Member(Index)} as the seed of a new cluster" + (IsRestored ? ", using the restored data" : ""),
+                    $"start {GetNames(before).GetMemberName(Index)} as the seed of a new cluster"
+                    + (IsRestored ? ", using the restored data" : ""),
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -34,20 +35,20 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.StartAsync(
+            await execution.StartMemberAsync(
                 Index,
                 IsRestored
-                    ? EtcdRendering.SealedBoot(execution.Accepted, Index, execution.Incarnation)
-                    : EtcdRendering.NewClusterBoot(execution.Accepted, Index, execution.Incarnation),
-                replaces: null,
+                    ? EtcdRendering.RenderSealedBoot(execution.Accepted, Index, execution.Incarnation)
+                    : EtcdRendering.RenderNewClusterBoot(execution.Accepted, Index, execution.Incarnation),
+                replacedIndex: null,
                 cancellationToken
             );
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            model.Start(live, Index, model.PeerUrl(live, Index)) is var started && !IsRestored
-                ? started
-                : EtcdModel.Change(started, Index, member => member with { Boot = model.Sealed(live, Index) });
+            model.StartMember(live, Index, model.GetPeerUrl(live, Index)) is var after && !IsRestored
+                ? after
+                : EtcdModel.ChangeMember(after, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) });
     }
 }

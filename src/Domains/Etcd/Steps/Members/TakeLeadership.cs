@@ -17,15 +17,18 @@ public abstract partial record EtcdStep
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
         public override StepDescription Describe(EtcdLive before) =>
-            DescribeLeadershipMove(Names(before).Member(ToIndex), $"from {From.Name} to {Names(before).Member(ToIndex)}");
+            DescribeLeadershipMove(
+                GetNames(before).GetMemberName(ToIndex),
+                $"from {From.Name} to {GetNames(before).GetMemberName(ToIndex)}"
+            );
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
-            await execution.Endpoints.At(Url).MoveLeaderAsync(ToId, cancellationToken);
+            await execution.Endpoints.GetEndpoint(Url).MoveLeaderAsync(ToId, cancellationToken);
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.HandOver(live, ToId);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.TransferLeadership(live, ToId);
     }
 }

@@ -36,8 +36,9 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"{Sentence(Names(before).Member(Index), From ?? PodVersion(before))}{Turn(before)}",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence =
+                    $"{DescribeAction(GetNames(before).GetMemberName(Index), From ?? FindPodVersion(before))}{DescribeRollback(before)}",
                 ClientImpact = before.Voters.Count() switch
                 {
                     1 => "reads and writes fail until the cluster's only member has restarted",
@@ -57,58 +58,58 @@ public abstract partial record EtcdStep
         {
             var objects = execution.Objects;
             var names = execution.Names;
-            if (execution.Member(Index) is not { StatefulSet: { } set } member)
+            if (execution.FindMember(Index) is not { StatefulSet: { } statefulSet } member)
             {
-                return new StepOutcome.NotYet($"{names.Member(Index)} has no StatefulSet");
+                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} has no StatefulSet");
             }
 
             // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened after the
             // last observation, and even a member that was down may be the leader now.
-            var voters = execution.Live.Membership?.Entries.Count(entry => !entry.IsLearner) ?? 0;
-            var now = MemberHealth.IsHealthyVoter(member)
-                ? await execution.Endpoint(Index).StatusAsync(cancellationToken)
-                : await execution.StatusNowAsync(Index, cancellationToken);
-            if (voters != 1 && now is not null && now.LeaderId == now.MemberId)
+            var voterCount = execution.Live.Membership?.Entries.Count(entry => !entry.IsLearner) ?? 0;
+            var status = MemberHealth.IsHealthyVoter(member)
+                ? await execution.GetEndpoint(Index).GetStatusAsync(cancellationToken)
+                : await execution.QueryStatusAsync(Index, cancellationToken);
+            if (voterCount != 1 && status is not null && status.LeaderId == status.MemberId)
             {
-                return new StepOutcome.NotYet($"{names.Member(Index)} is now the leader");
+                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is now the leader");
             }
 
-            if (now is not null && MemberHealth.RunsNowhere(member))
+            if (status is not null && MemberHealth.HasNoProcess(member))
             {
-                return new StepOutcome.NotYet($"{names.Member(Index)} is running again");
+                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is running again");
             }
 
-            if (now is not null && IsTooNew(now, wasSilent: MemberHealth.IsUnresponsive(member)))
+            if (status is not null && IsDataTooNew(status, wasUnresponsive: MemberHealth.IsUnresponsive(member)))
             {
                 return new StepOutcome.NotYet(
-                    $"{names.Member(Index)} runs etcd {now.Version}, and its data may not be compatible with {To.MinorRelease}"
+                    $"{names.GetMemberName(Index)} runs etcd {status.Version}, and its data may not be compatible with {To.MinorRelease}"
                 );
             }
 
             execution.EnsureFresh();
-            var desired = TargetOf(execution.Target(Index));
+            var desired = SelectTarget(execution.GetTarget(Index));
             if (!IsRepair && desired != execution.Accepted && member.Entry is { } entry)
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
                 // next.
-                if ((execution.Voter(except: Index) ?? execution.Voter()) is not { } voter)
+                if ((execution.FindVoter(except: Index) ?? execution.FindVoter()) is not { } voter)
                 {
                     return NoVoter;
                 }
 
-                await voter.UpdateAsync(entry.Id, names.PeerUrl(Index, desired.Transport.IsEncrypted(Index)), cancellationToken);
+                await voter.UpdatePeerUrlAsync(entry.Id, names.GetPeerUrl(Index, desired.Transport.IsEncrypted(Index)), cancellationToken);
                 await objects.ApplyAsync(
                     objects.Kinds.ConfigMaps,
-                    EtcdRendering.SealedBoot(desired, Index, execution.Incarnation),
+                    EtcdRendering.RenderSealedBoot(desired, Index, execution.Incarnation),
                     cancellationToken
                 );
             }
 
-            var possible = desired.WithVolumesOf(set);
-            var rendered = EtcdRendering.StatefulSet(possible, Index, set.VoterRole);
+            var applicable = desired.WithStorageFrom(statefulSet);
+            var rendered = EtcdRendering.RenderStatefulSet(applicable, Index, statefulSet.VoterRole);
             if (execution.Accepted.KeepsChanges)
             {
-                rendered = await KeepChangesAsync(rendered, possible, set, execution, cancellationToken);
+                rendered = await KeepManualEditsAsync(rendered, applicable, statefulSet, execution, cancellationToken);
             }
 
             await objects.ApplyAsync(objects.Kinds.StatefulSets, rendered, cancellationToken);
@@ -119,22 +120,22 @@ public abstract partial record EtcdStep
 
             if (!pod.IsRestartDue && pod.Uid != Pod && pod.SpecHash == rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation))
             {
-                return possible == desired
+                return applicable == desired
                     ? Done
-                    : new StepOutcome.NotYet($"{names.Member(Index)} is up to date except for its volume settings");
+                    : new StepOutcome.NotYet($"{names.GetMemberName(Index)} is up to date except for its volume settings");
             }
 
             if (await HoldsDataOfDeletedClaimAsync(member, execution, cancellationToken))
             {
-                return new StepOutcome.NotYet($"PVC {names.Claim(Index)} has been deleted");
+                return new StepOutcome.NotYet($"PVC {names.GetClaimName(Index)} has been deleted");
             }
 
             // The writes above wait for the watch, which can take seconds. The quorum check must still be recent when the member stops.
             execution.EnsureFresh();
-            var key = execution.Key(names.Pod(Index));
-            var spared = MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && voters > 2;
+            var key = execution.GetKey(names.GetPodName(Index));
+            var shouldEvict = MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && voterCount > 2;
             await (
-                spared
+                shouldEvict
                     ? objects.EvictAsync(key, execution.Owner, pod.Uid, cancellationToken)
                     : objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, pod.Uid, cancellationToken)
             );
@@ -151,46 +152,46 @@ public abstract partial record EtcdStep
             CancellationToken cancellationToken
         )
         {
-            if (member.Claim is not { } observed)
+            if (member.Claim is not { } observedClaim)
             {
                 return false;
             }
 
-            var key = execution.Key(execution.Names.Claim(Index));
+            var key = execution.GetKey(execution.Names.GetClaimName(Index));
             var claim = await OwnedObjects.FindAsync(execution.Objects.Kinds.Claims, key, cancellationToken);
             return claim is not { Metadata.DeletionTimestamp: null }
-                && VolumeHealth.HoldsData(member with { Claim = claim is null ? null : observed with { Terminating = true } });
+                && VolumeHealth.HoldsData(member with { Claim = claim is null ? null : observedClaim with { Terminating = true } });
         }
 
         /// <summary>
         /// Returns the rendered StatefulSet with manual changes preserved. This method is used in <c>report</c> mode, where a restart only
         /// updates the trusted CAs.
         /// </summary>
-        private async Task<V1StatefulSet> KeepChangesAsync(
+        private async Task<V1StatefulSet> KeepManualEditsAsync(
             V1StatefulSet rendered,
             EtcdTarget desired,
-            StatefulSetLive set,
+            StatefulSetLive statefulSet,
             EtcdExecution execution,
             CancellationToken cancellationToken
         )
         {
-            var key = execution.Key(execution.Names.Member(Index));
+            var key = execution.GetKey(execution.Names.GetMemberName(Index));
             return await OwnedObjects.FindAsync(execution.Objects.Kinds.StatefulSets, key, cancellationToken) is { } live
-                ? ManualEditMerger.Keep(rendered, MemberDefaults.RenderAsApplied(desired, Index, set.VoterRole, live), live)
+                ? ManualEditMerger.MergeEdits(rendered, MemberDefaults.RenderAsApplied(desired, Index, statefulSet.VoterRole, live), live)
                 : rendered;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(
-                IsRepair ? live : model.Move(live, Index),
+            EtcdModel.ChangeMember(
+                IsRepair ? live : model.UpdatePeerUrl(live, Index),
                 Index,
                 member =>
                     member with
                     {
-                        StatefulSet = model.Set(
-                            member.StatefulSet is { } set
-                                ? TargetOf(model.Target(live, Index)).WithVolumesOf(set)
-                                : TargetOf(model.Target(live, Index)),
+                        StatefulSet = model.CreateStatefulSet(
+                            member.StatefulSet is { } statefulSet
+                                ? SelectTarget(model.GetTarget(live, Index)).WithStorageFrom(statefulSet)
+                                : SelectTarget(model.GetTarget(live, Index)),
                             Index,
                             member.StatefulSet is { VoterRole: true }
                         ),
@@ -203,26 +204,28 @@ public abstract partial record EtcdStep
                 Settled = false,
             };
 
-        private EtcdTarget TargetOf(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.Moved(Index);
+        private EtcdTarget SelectTarget(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.WithSwitchedPeerUrl(Index);
 
         /// <summary>
         /// Returns whether the member's data may be too new for the target version. The planner has already checked this, but the storage
         /// version may have changed in the meantime. The member may also have been unresponsive during the planner's check.
         /// </summary>
-        private bool IsTooNew(EndpointStatus now, bool wasSilent) =>
-            now.StorageVersion?.IsOfNewerMinorThan(To) == true
-            || (wasSilent && EtcdVersion.TryParse(now.Version, out var runs) && runs.IsOfNewerMinorThan(To));
+        private bool IsDataTooNew(EndpointStatus status, bool wasUnresponsive) =>
+            status.StorageVersion?.HasNewerMinorThan(To) == true
+            || (wasUnresponsive && EtcdVersion.TryParse(status.Version, out var version) && version.HasNewerMinorThan(To));
 
         /// <summary>Returns the version of the member's pod, which is known even if the member does not respond.</summary>
-        private EtcdVersion? PodVersion(EtcdLive before) =>
-            before.Members.FirstOrDefault(member => member.Index == Index)?.Pod?.Image is { } image ? EtcdImage.VersionOf(image) : null;
+        private EtcdVersion? FindPodVersion(EtcdLive before) =>
+            before.Members.FirstOrDefault(member => member.Index == Index)?.Pod?.Image is { } image
+                ? EtcdImage.ParseImageVersion(image)
+                : null;
 
-        private string Sentence(string name, EtcdVersion? running) =>
+        private string DescribeAction(string name, EtcdVersion? runningVersion) =>
             this switch
             {
                 { Pod: not null } => $"restart {name} to re-establish peer connections (data is kept)",
                 { IsRepair: true } => $"restart {name} with only the pending settings that may cure the outage (version and data are kept)",
-                _ when running == To => $"restart {name} with the desired configuration (data is kept)",
+                _ when runningVersion == To => $"restart {name} with the desired configuration (data is kept)",
                 { NoReturn: true } => $"restart {name} with {To}, which permanently raises the cluster version to {To.MinorRelease}",
                 _ => $"restart {name} with {To}",
             };
@@ -231,25 +234,25 @@ public abstract partial record EtcdStep
         /// Returns a clause that explains how the restart affects rollback. The clause is appended to the step's description. Returns an
         /// empty string if rollback is unaffected.
         /// </summary>
-        private string Turn(EtcdLive before)
+        private string DescribeRollback(EtcdLive before)
         {
             if (EndsDowngrade(before))
             {
                 return $", which completes the downgrade (after this step, returning to {From?.MinorRelease} requires an upgrade)";
             }
 
-            return !NoReturn && From is { } from && To.IsOfNewerMinorThan(from) && IsLastOfItsMinor(before)
+            return !NoReturn && From is { } from && To.HasNewerMinorThan(from) && IsLastOfItsMinor(before)
                 ? $", which raises the cluster version to {To.MinorRelease} (after this step, rolling back requires a downgrade)"
                 : "";
         }
 
         private bool EndsDowngrade(EtcdLive before) =>
-            From?.IsOfNewerMinorThan(To) == true
+            From?.HasNewerMinorThan(To) == true
             && IsLastOfItsMinor(before)
-            && before.Members.Any(member => member.Index == Index && MemberHealth.Status(member)?.DowngradeTarget is not null);
+            && before.Members.Any(member => member.Index == Index && MemberHealth.GetStatus(member)?.DowngradeTarget is not null);
 
         /// <summary>Returns whether all other voters already run the target minor version.</summary>
         private bool IsLastOfItsMinor(EtcdLive before) =>
-            before.Voters.All(voter => voter.Index == Index || MemberHealth.VersionOf(voter)?.FirstOfMinor == To.FirstOfMinor);
+            before.Voters.All(voter => voter.Index == Index || MemberHealth.GetVersion(voter)?.FirstOfMinor == To.FirstOfMinor);
     }
 }

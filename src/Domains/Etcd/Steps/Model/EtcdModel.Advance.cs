@@ -18,14 +18,14 @@ public sealed partial record EtcdModel
             return live with { MissingConnections = null };
         }
 
-        if (live.RetainedVolumes.Any(kept => kept.Claim.Terminating))
+        if (live.RetainedVolumes.Any(volume => volume.Claim.Terminating))
         {
-            return live with { RetainedVolumes = live.RetainedVolumes.RemoveAll(kept => kept.Claim.Terminating) };
+            return live with { RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Claim.Terminating) };
         }
 
         if (
             live is { Auth: null, Membership: not null }
-            && (Accepted(live).Spec.Auth is not null || live.Record is { HasAuth: true })
+            && (GetAccepted(live).Spec.Auth is not null || live.Record is { HasAuth: true })
             && AuthStatusSupport.IsSafe(live)
         )
         {
@@ -33,20 +33,20 @@ public sealed partial record EtcdModel
             return live with { Auth = AuthLive.Untouched };
         }
 
-        if (live.Certificates is { Authority: null } certificates && Accepted(live).Spec.Tls?.Outside is not null)
+        if (live.Certificates is { Authority: null } certificates && GetAccepted(live).Spec.Tls?.ExternalSecret is not null)
         {
             // Assume that the user has created the external Secret.
-            return live with { Certificates = certificates with { Authority = NewAuthority() } };
+            return live with { Certificates = certificates with { Authority = CreateFirstCa() } };
         }
 
-        var after = Elect(live.Members.Select(m => m.Index).ToArray().Aggregate(live, AdvanceMember));
-        after = after with { Certificates = TakenUp(after.Certificates) };
-        var moved =
+        var after = ElectLeader(live.Members.Select(member => member.Index).ToArray().Aggregate(live, AdvanceMember));
+        after = after with { Certificates = MarkLoaded(after.Certificates) };
+        var hasChanged =
             !after.Members.SequenceEqual(live.Members)
             || !after.ForeignVoters.SequenceEqual(live.ForeignVoters)
             || !ReferenceEquals(after.Certificates, live.Certificates);
         after = AdvanceSnapshot(after);
-        if (moved)
+        if (hasChanged)
         {
             return after with { Settled = false };
         }
@@ -71,88 +71,88 @@ public sealed partial record EtcdModel
     /// Advances the snapshot or restore pod by one step. Returns the input state if no snapshot or restore is in progress.
     /// </summary>
     internal static EtcdLive AdvanceSnapshot(EtcdLive live) =>
-        live.Restore is { State: SnapshotState.UnderWay } restoring
+        live.Restore is { State: SnapshotState.UnderWay } restore
             ? live with
             {
-                Restore = restoring with { State = SnapshotState.Verified },
+                Restore = restore with { State = SnapshotState.Verified },
             }
             : live.Snapshot switch
             {
                 { Terminating: true } => live with { Snapshot = null },
                 null when live.SnapshotClaim is { Terminating: true } => live with { SnapshotClaim = null },
-                { State: SnapshotState.UnderWay } taking => live with { Snapshot = taking with { State = SnapshotState.Verified } },
+                { State: SnapshotState.UnderWay } snapshot => live with { Snapshot = snapshot with { State = SnapshotState.Verified } },
                 _ => live,
             };
 
     /// <summary>Advances one member by one step. Returns the input state if the member is idle.</summary>
     internal EtcdLive AdvanceMember(EtcdLive live, int index) =>
-        live.Members.First(m => m.Index == index) switch
+        live.Members.First(member => member.Index == index) switch
         {
-            { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true } => Change(
+            { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true } => ChangeMember(
                 live,
                 index,
-                m => m with { Pod = null, Endpoint = new EndpointLive.Unreachable(false) }
+                current => current with { Pod = null, Endpoint = new EndpointLive.Unreachable(false) }
             ),
-            { StatefulSet.Terminating: true } => Change(live, index, m => m with { StatefulSet = null }),
-            { Claim.Terminating: true, Pod: null } => Change(live, index, m => m with { Claim = null }),
-            { StatefulSet: not null, Pod: null } => Change(live, index, m => CreatePod(live, m)),
-            var member when IsStarting(live, member) && MayRun(live, member) => Run(live, member),
+            { StatefulSet.Terminating: true } => ChangeMember(live, index, current => current with { StatefulSet = null }),
+            { Claim.Terminating: true, Pod: null } => ChangeMember(live, index, current => current with { Claim = null }),
+            { StatefulSet: not null, Pod: null } => ChangeMember(live, index, current => CreatePod(live, current)),
+            var member when IsStarting(live, member) && MayRun(live, member) => SimulateStartup(live, member),
             // A new member responds shortly before its name appears in the etcd member list.
-            { Entry: { Started: false } nameless, Endpoint: EndpointLive.Reachable } => List(
+            { Entry: { Started: false } entry, Endpoint: EndpointLive.Reachable } => WithMemberEntry(
                 live,
-                nameless with
+                entry with
                 {
-                    Name = Names(live).Member(index),
+                    Name = GetNames(live).GetMemberName(index),
                 }
             ),
             // A promoted member sees its own promotion slightly later than the other members do.
-            { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: { IsLearner: true } behind } } => Change(
+            { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: { IsLearner: true } staleStatus } } => ChangeMember(
                 live,
                 index,
-                m => m with { Endpoint = new EndpointLive.Reachable(behind with { IsLearner = false }) }
+                current => current with { Endpoint = new EndpointLive.Reachable(staleStatus with { IsLearner = false }) }
             ),
             { Entry.IsLearner: true, Endpoint: EndpointLive.Reachable { Status: var status } }
-                when status.LeaderId != 0 && status.RaftIndex < CommittedLog(live) => Change(
+                when status.LeaderId != 0 && status.RaftIndex < GetCommitIndex(live) => ChangeMember(
                 live,
                 index,
-                m =>
-                    m with
+                current =>
+                    current with
                     {
                         Endpoint = new EndpointLive.Reachable(
                             status with
                             {
-                                RaftIndex = HalfWay(status.RaftIndex, CommittedLog(live)),
-                                AppliedIndex = HalfWay(status.RaftIndex, CommittedLog(live)),
+                                RaftIndex = AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)),
+                                AppliedIndex = AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)),
                             }
                         ),
                     }
             ),
-            { Endpoint: EndpointLive.Reachable { Status: { StorageVersion: { } data } status } }
-                when ClusterRelease(live) is { } release && release != data => Change(
+            { Endpoint: EndpointLive.Reachable { Status: { StorageVersion: { } storageVersion } status } }
+                when FindClusterVersion(live) is { } release && release != storageVersion => ChangeMember(
                 live,
                 index,
-                m => m with { Endpoint = new EndpointLive.Reachable(status with { StorageVersion = release }) }
+                current => current with { Endpoint = new EndpointLive.Reachable(status with { StorageVersion = release }) }
             ),
-            { Claim: { GrowthFault: null } claim } when claim.Capacity < claim.Size => Change(
+            { Claim: { ExpansionError: null } claim } when claim.Capacity < claim.Size => ChangeMember(
                 live,
                 index,
-                m => m with { Claim = claim with { Capacity = claim.Size } }
+                current => current with { Claim = claim with { Capacity = claim.Size } }
             ),
             _ => live,
         };
 
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
     {
-        var persistent = Accepted(live).Spec.Storage is EtcdStorage.Persistent;
+        var isPersistent = GetAccepted(live).Spec.Storage is EtcdStorage.Persistent;
         // On an empty volume, a member with a sealed boot ConfigMap exits immediately. A member that has never run starts normally.
         var dataLost = member.Boot is { Sealed: true } && member.Claim is null;
         return member with
         {
-            Claim = persistent
+            Claim = isPersistent
                 ? member.Claim ?? new ClaimLive($"claim-{member.Index}", Terminating: false) { Size = member.StatefulSet!.ClaimSize }
                 : null,
             Pod = new PodLive(
-                PodUid(live, member.Index),
+                CreatePodUid(live, member.Index),
                 PodPhase.Running,
                 false,
                 0,
@@ -172,20 +172,20 @@ public sealed partial record EtcdModel
     }
 
     /// <summary>Returns the UID for a new pod. The UID must differ from the UID of the member's previous pod.</summary>
-    private static string PodUid(EtcdLive live, int index)
+    private static string CreatePodUid(EtcdLive live, int index)
     {
         var uid = string.Create(CultureInfo.InvariantCulture, $"pod-{index}");
-        return live.Record?.Intent is EtcdIntent.Update { Pod: { } gone } && gone == uid ? $"{uid}-again" : uid;
+        return live.Record?.Intent is EtcdIntent.Update { Pod: { } oldUid } && oldUid == uid ? $"{uid}-again" : uid;
     }
 
     /// <summary>
     /// Returns the etcd version of an image. The version comes from the manifest if the manifest uses this image, and otherwise from the
     /// image tag.
     /// </summary>
-    private EtcdVersion VersionIn(EtcdLive live, string? image)
+    private EtcdVersion GetImageVersion(EtcdLive live, string? image)
     {
-        var spec = Accepted(live).Spec;
-        return image is not null && image != spec.Image && EtcdImage.VersionOf(image) is { } other ? other : spec.Version;
+        var spec = GetAccepted(live).Spec;
+        return image is not null && image != spec.Image && EtcdImage.ParseImageVersion(image) is { } version ? version : spec.Version;
     }
 
     /// <summary>Returns whether an unresponsive member is expected to respond soon.</summary>
@@ -197,36 +197,36 @@ public sealed partial record EtcdModel
 
     private static bool MayRun(EtcdLive live, MemberLive member) => member.Entry is not null || live.Record is { ClusterId: null };
 
-    private EtcdLive Run(EtcdLive live, MemberLive member)
+    private EtcdLive SimulateStartup(EtcdLive live, MemberLive member)
     {
-        var name = Names(live).Member(member.Index);
-        var entry = member.Entry ?? new MemberEntry(NewMemberId(member.Index), name, PeerUrl(live, member.Index), IsLearner: false);
-        var log = entry.Started || !entry.IsLearner ? CommittedLog(live) : 0;
-        var listed = entry.Started && member.Entry is not null ? live : List(live, entry with { Name = name });
-        return Change(
-            listed,
+        var name = GetNames(live).GetMemberName(member.Index);
+        var entry = member.Entry ?? new MemberEntry(CreateMemberId(member.Index), name, GetPeerUrl(live, member.Index), IsLearner: false);
+        var logIndex = entry.Started || !entry.IsLearner ? GetCommitIndex(live) : 0;
+        var withEntry = entry.Started && member.Entry is not null ? live : WithMemberEntry(live, entry with { Name = name });
+        return ChangeMember(
+            withEntry,
             member.Index,
-            m =>
-                m with
+            current =>
+                current with
                 {
-                    Pod = m.Pod! with { Ready = !entry.IsLearner, Fault = null, WaitingReason = null },
+                    Pod = current.Pod! with { Ready = !entry.IsLearner, Problem = null, WaitingReason = null },
                     Endpoint = new EndpointLive.Reachable(
-                        OnData(
+                        WithStorageVersion(
                             live,
                             new EndpointStatus(
-                                listed.Membership?.ClusterId ?? listed.Record?.ClusterId ?? NewClusterId,
+                                withEntry.Membership?.ClusterId ?? withEntry.Record?.ClusterId ?? NewClusterId,
                                 entry.Id,
                                 0,
-                                TermOf(live),
-                                log,
-                                log,
+                                GetRaftTerm(live),
+                                logIndex,
+                                logIndex,
                                 entry.IsLearner,
                                 LinearizableRead: false,
-                                VersionIn(live, m.Pod!.Image).ToString(),
+                                GetImageVersion(live, current.Pod!.Image).ToString(),
                                 0,
                                 []
                             ),
-                            VersionIn(live, m.Pod.Image)
+                            GetImageVersion(live, current.Pod.Image)
                         )
                     ),
                 }

@@ -12,17 +12,17 @@ public sealed partial record EtcdModel
     private const string FirstKey = "A0";
 
     /// <summary>Returns a new CA whose trust bundle contains no other CA.</summary>
-    internal static AuthorityLive NewAuthority() => new(FirstKey, new([FirstKey]), CertificateOf(FirstKey));
+    internal static AuthorityLive CreateFirstCa() => new(FirstKey, new([FirstKey]), CreatePlaceholderPem(FirstKey));
 
     /// <summary>Returns the state after the operator has created a new CA and stored it in the operator-managed Secret.</summary>
-    /// <param name="former">The key ID of the previous CA, or null if no previous CA can sign.</param>
-    internal static EtcdLive WithNewAuthority(EtcdLive live, EtcdTls? tls, string? former)
+    /// <param name="formerKeyId">The key ID of the previous CA, or null if no previous CA can sign.</param>
+    internal static EtcdLive WithNewAuthority(EtcdLive live, EtcdTls? tls, string? formerKeyId)
     {
         var certificates = live.Certificates ?? new();
-        var made = Made(certificates) with { Rotation = tls?.Rotate };
+        var newCa = CreateUniqueCa(certificates) with { Rotation = tls?.Rotate };
         return live with
         {
-            Certificates = certificates with { Authority = Signing(certificates.Authority, made, tls, former), Stored = made },
+            Certificates = certificates with { Authority = WithSigner(certificates.Authority, newCa, tls, formerKeyId), Stored = newCa },
         };
     }
 
@@ -30,7 +30,7 @@ public sealed partial record EtcdModel
     /// Returns the certificate state after the TLS settings change. If the new settings select a different CA, no member trusts that CA
     /// yet, and all previous CAs remain trusted.
     /// </summary>
-    internal static CertificatesLive? Under(CertificatesLive? certificates, EtcdTls? before, EtcdTls? after)
+    internal static CertificatesLive? ApplyTlsChange(CertificatesLive? certificates, EtcdTls? before, EtcdTls? after)
     {
         if (certificates is not { Authority: { } authority })
         {
@@ -39,32 +39,32 @@ public sealed partial record EtcdModel
 
         if (after is null)
         {
-            var former = certificates.Stored?.KeyId;
+            var formerKeyId = certificates.Stored?.KeyId;
             return certificates with
             {
-                Authority = authority with { KeyId = "", Fault = AuthorityLive.NotNamed, Former = former, Leaving = TrustSet.Empty },
+                Authority = authority with { KeyId = "", Error = AuthorityLive.NotNamed, Former = formerKeyId, Leaving = TrustSet.Empty },
             };
         }
 
-        if (before is not null && before.Outside == after.Outside)
+        if (before is not null && before.ExternalSecret == after.ExternalSecret)
         {
-            return certificates with { Authority = authority with { Leaving = Leaving(authority, after) } };
+            return certificates with { Authority = authority with { Leaving = FindRetiringCas(authority, after) } };
         }
 
-        var changed = certificates with { GivenToMembers = null, GivenToOperator = null };
-        if (after.Outside is not null)
+        var cleared = certificates with { ProvidedForMembers = null, ProvidedForOperator = null };
+        if (after.ExternalSecret is not null)
         {
-            return changed with { Authority = Signing(authority, Made(certificates), after, certificates.Stored?.KeyId) };
+            return cleared with { Authority = WithSigner(authority, CreateUniqueCa(certificates), after, certificates.Stored?.KeyId) };
         }
 
-        return changed with
+        return cleared with
         {
-            Authority = certificates.Stored is { } stored
-                ? Signing(authority, stored, after, former: null)
+            Authority = certificates.Stored is { } storedCa
+                ? WithSigner(authority, storedCa, after, formerKeyId: null)
                 : authority with
                 {
                     KeyId = "",
-                    Fault = null,
+                    Error = null,
                     IsAbsent = true,
                     Former = null,
                     Rotation = null,
@@ -72,37 +72,37 @@ public sealed partial record EtcdModel
         };
     }
 
-    private static AuthorityLive Signing(AuthorityLive? before, StoredAuthority signer, EtcdTls? tls, string? former)
+    private static AuthorityLive WithSigner(AuthorityLive? before, StoredAuthority signer, EtcdTls? tls, string? formerKeyId)
     {
-        var others = before?.Without([signer.KeyId]);
-        var keys = others?.Trusted.Keys ?? [];
-        var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. keys]), signer.Certificate + others?.Bundle)
+        var otherCas = before?.Without([signer.KeyId]);
+        var keys = otherCas?.Trusted.Keys ?? [];
+        var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. keys]), signer.Certificate + otherCas?.Bundle)
         {
             Rotation = signer.Rotation,
             Replaced = keys.ToImmutableSortedDictionary(key => key, key => before!.Replaced.GetValueOrDefault(key)),
-            Former = former == signer.KeyId ? null : former,
+            Former = formerKeyId == signer.KeyId ? null : formerKeyId,
             MustLeaveFormer = tls?.Certificates is not null,
             Leaving = before?.Leaving ?? TrustSet.Empty,
         };
-        return authority with { Leaving = Leaving(authority, tls) };
+        return authority with { Leaving = FindRetiringCas(authority, tls) };
     }
 
     /// <summary>
     /// Returns the previous CAs that no longer have to be trusted alongside the current CA. Old and new CAs are both trusted for an overlap
     /// period. The model has no clock, so that period ends during a simulation only if it is zero or has already elapsed.
     /// </summary>
-    private static TrustSet Leaving(AuthorityLive authority, EtcdTls? tls) =>
+    private static TrustSet FindRetiringCas(AuthorityLive authority, EtcdTls? tls) =>
         new([
             .. authority
-                .Replaced.Where(former =>
-                    tls is { TimeToChangeOver.Ticks: 0 } || former.Value + tls?.TimeToChangeOver <= authority.ObservedAt
+                .Replaced.Where(entry =>
+                    tls is { EffectiveOverlap.Ticks: 0 } || entry.Value + tls?.EffectiveOverlap <= authority.ObservedAt
                 )
-                .Select(former => former.Key)
+                .Select(entry => entry.Key)
                 .Union(authority.Leaving.Keys),
         ]);
 
     /// <summary>Returns a CA whose key ID differs from all existing key IDs.</summary>
-    private static StoredAuthority Made(CertificatesLive certificates)
+    private static StoredAuthority CreateUniqueCa(CertificatesLive certificates)
     {
         var key = FirstKey;
         while (certificates.Authority?.Trusted.Contains(key) == true || certificates.Stored?.KeyId == key)
@@ -110,22 +110,22 @@ public sealed partial record EtcdModel
             key += "+";
         }
 
-        return new(key, CertificateOf(key), Rotation: null);
+        return new(key, CreatePlaceholderPem(key), Rotation: null);
     }
 
     /// <summary>Returns a placeholder for the certificate of a CA that does not exist yet.</summary>
-    private static string CertificateOf(string key) => $"-----BEGIN CERTIFICATE-----\n{key}\n{AuthorityLive.EndOfCertificate}";
+    private static string CreatePlaceholderPem(string key) => $"-----BEGIN CERTIFICATE-----\n{key}\n{AuthorityLive.EndOfCertificate}";
 
     /// <summary>
     /// Marks all new certificates as loaded by their members and clients. Returns the input state if all certificates are already loaded.
     /// </summary>
-    private static CertificatesLive? TakenUp(CertificatesLive? certificates) =>
-        certificates is null || certificates.Members.Values.Concat(certificates.Others).All(one => one.IsTakenUp)
+    private static CertificatesLive? MarkLoaded(CertificatesLive? certificates) =>
+        certificates is null || certificates.Members.Values.Concat(certificates.ClientCertificates).All(leaf => leaf.IsLoaded)
             ? certificates
             : certificates with
             {
-                Clients = certificates.Clients is { } clients ? clients with { IsTakenUp = true } : null,
-                Users = certificates.Users.ToImmutableSortedDictionary(one => one.Key, one => one.Value with { IsTakenUp = true }),
-                Members = certificates.Members.ToImmutableSortedDictionary(one => one.Key, one => one.Value with { IsTakenUp = true }),
+                Clients = certificates.Clients is { } clients ? clients with { IsLoaded = true } : null,
+                Users = certificates.Users.ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value with { IsLoaded = true }),
+                Members = certificates.Members.ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value with { IsLoaded = true }),
             };
 }

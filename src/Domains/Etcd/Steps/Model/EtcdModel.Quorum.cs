@@ -12,51 +12,52 @@ public sealed partial record EtcdModel
     internal static bool HasQuorum(EtcdLive live)
     {
         var voters = live.Voters.Count() + live.ForeignVoters.Length;
-        var up =
+        var reachableCount =
             live.Voters.Count(member => member.Endpoint is EndpointLive.Reachable)
             + live.ForeignVoters.Count(member => member.Endpoint is EndpointLive.Reachable);
-        return voters > 0 && up >= Quorum.Majority(voters);
+        return voters > 0 && reachableCount >= Quorum.GetMajority(voters);
     }
 
     /// <summary>
     /// Returns the cluster state as the operator would observe it. Without quorum, the operator cannot read the etcd member list.
     /// </summary>
-    internal static EtcdLive Observed(EtcdLive truth) => HasQuorum(truth) || truth.Membership is null ? truth : Blind(truth);
+    internal static EtcdLive SimulateObservation(EtcdLive actual) =>
+        HasQuorum(actual) || actual.Membership is null ? actual : WithoutMembership(actual);
 
     /// <summary>Returns the cluster state as the operator observes it when the etcd member list cannot be read.</summary>
-    internal static EtcdLive Blind(EtcdLive truth) =>
-        truth with
+    internal static EtcdLive WithoutMembership(EtcdLive actual) =>
+        actual with
         {
             Membership = null,
-            Import = truth.Import is { } import
+            Import = actual.Import is { } import
                 ? import with
                 {
                     Members =
                     [
-                        .. import.Members.Select(m =>
-                            m.Status is { } status
-                                ? m with
+                        .. import.Members.Select(member =>
+                            member.Status is { } status
+                                ? member with
                                 {
                                     Endpoint = new EndpointLive.Reachable(status with { LinearizableRead = false }),
                                 }
-                                : m
+                                : member
                         ),
                     ],
                 }
                 : null,
             Members =
             [
-                .. truth
-                    .Members.Select(m =>
-                        m with
+                .. actual
+                    .Members.Select(member =>
+                        member with
                         {
                             Entry = null,
-                            Endpoint = m.Endpoint is EndpointLive.Reachable { Status: var status }
+                            Endpoint = member.Endpoint is EndpointLive.Reachable { Status: var status }
                                 ? new EndpointLive.Reachable(status with { LinearizableRead = false })
-                                : m.Endpoint,
+                                : member.Endpoint,
                         }
                     )
-                    .Where(m => MemberHealth.HasObjects(m)),
+                    .Where(member => MemberHealth.HasObjects(member)),
             ],
         };
 
@@ -66,10 +67,10 @@ public sealed partial record EtcdModel
     /// </summary>
     internal static bool MayBeElecting(EtcdLive live)
     {
-        var responding = live.Members.Select(MemberHealth.Status).OfType<EndpointStatus>().ToArray();
+        var statuses = live.Members.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
         return live is { Membership: null, Settled: false, Record: { } record }
-            && responding.Length >= Quorum.Majority(Math.Max(record.Voters, 2))
-            && (record.Intent is EtcdIntent.Update || !responding.Any(status => status.LinearizableRead));
+            && statuses.Length >= Quorum.GetMajority(Math.Max(record.Voters, 2))
+            && (record.Intent is EtcdIntent.Update || !statuses.Any(status => status.LinearizableRead));
     }
 
     /// <summary>
@@ -77,8 +78,8 @@ public sealed partial record EtcdModel
     /// has no etcd member list, so this method infers the list from the members that have data. Returns null if too few members are
     /// starting, or if a membership change makes the list uncertain.
     /// </summary>
-    /// <param name="granted">The users and roles that the operator had applied before the members stopped.</param>
-    internal EtcdLive? RegainQuorum(EtcdLive live, EtcdAuth? granted)
+    /// <param name="appliedAuth">The users and roles that the operator had applied before the members stopped.</param>
+    internal EtcdLive? RegainQuorum(EtcdLive live, EtcdAuth? appliedAuth)
     {
         if (live is not { Membership: null, Import: null, Record: { Intent: null or EtcdIntent.Update or EtcdIntent.Bootstrap } record })
         {
@@ -87,32 +88,32 @@ public sealed partial record EtcdModel
 
         // The first member of a new cluster is sealed only after it has served. Its cluster ID is not in the cluster record yet.
         var voters = live.Members.Where(member => member.Boot is { } boot && (boot.Sealed || record.ClusterId is null)).ToArray();
-        var responding = voters.Select(MemberHealth.Status).OfType<EndpointStatus>().ToArray();
+        var statuses = voters.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
 
         // A new process cannot know how long a member has been failing. A container that has exited is not assumed to recover.
-        var starting = voters.Count(voter => IsStarting(live, voter) && voter.Pod is not { Fault: not null, IsStarting: false });
-        var majority = Quorum.Majority(Math.Max(voters.Length, record.Voters));
+        var startingCount = voters.Count(voter => IsStarting(live, voter) && voter.Pod is not { Problem: not null, IsStarting: false });
+        var majority = Quorum.GetMajority(Math.Max(voters.Length, record.Voters));
 
         // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
-        var mayBePartitioned = responding.Length >= majority && voters.Length != 1 && !MayBeElecting(live);
-        var clusterId = record.ClusterId ?? responding.FirstOrDefault()?.ClusterId;
-        if (mayBePartitioned || responding.Length + starting < majority || clusterId is not { } id)
+        var mayBePartitioned = statuses.Length >= majority && voters.Length != 1 && !MayBeElecting(live);
+        var clusterId = record.ClusterId ?? statuses.FirstOrDefault()?.ClusterId;
+        if (mayBePartitioned || statuses.Length + startingCount < majority || clusterId is not { } id)
         {
             return null;
         }
 
-        var known = live with
+        var withMembership = live with
         {
             Membership = new(id, []),
-            Auth = record.HasAuth && granted is not null ? AuthLive.Untouched with { IsOn = true, Granted = granted } : live.Auth,
+            Auth = record.HasAuth && appliedAuth is not null ? AuthLive.Untouched with { IsOn = true, Granted = appliedAuth } : live.Auth,
         };
-        return Advance(voters.Select(InferEntry).Aggregate(known, List));
+        return Advance(voters.Select(InferEntry).Aggregate(withMembership, WithMemberEntry));
 
         MemberEntry InferEntry(MemberLive voter) =>
             new(
-                MemberHealth.Status(voter)?.MemberId ?? NewMemberId(voter.Index),
-                Names(live).Member(voter.Index),
-                PeerUrl(live, voter.Index),
+                MemberHealth.GetStatus(voter)?.MemberId ?? CreateMemberId(voter.Index),
+                GetNames(live).GetMemberName(voter.Index),
+                GetPeerUrl(live, voter.Index),
                 IsLearner: false
             );
     }
@@ -120,7 +121,7 @@ public sealed partial record EtcdModel
     /// <summary>
     /// Returns whether etcd would accept the step. Membership changes, leadership transfers and downgrade requests require quorum.
     /// </summary>
-    internal static bool IsTaken(EtcdLive live, EtcdStep step) =>
+    internal static bool IsAcceptedByEtcd(EtcdLive live, EtcdStep step) =>
         HasQuorum(live)
         || step
             is not (

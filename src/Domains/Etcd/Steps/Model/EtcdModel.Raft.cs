@@ -8,91 +8,99 @@ public sealed partial record EtcdModel
     /// <summary>
     /// The Raft log length of a newly created cluster in the model. The log is long enough that a new member needs time to catch up.
     /// </summary>
-    internal const ulong FirstLog = 1000;
+    internal const ulong InitialLogIndex = 1000;
 
     /// <summary>
     /// Elects a leader and enables linearizable reads if a majority of the voters is up. Otherwise, clears the leader and disables those
     /// reads.
     /// </summary>
-    internal static EtcdLive Elect(EtcdLive live)
+    internal static EtcdLive ElectLeader(EtcdLive live)
     {
         (ulong Id, EndpointStatus? Status)[] voters =
         [
-            .. live.Voters.Select(m => (m.Entry!.Id, MemberHealth.Status(m))),
-            .. live.ForeignVoters.Select(m => (m.Id, m.Status)),
+            .. live.Voters.Select(member => (member.Entry!.Id, MemberHealth.GetStatus(member))),
+            .. live.ForeignVoters.Select(member => (member.Id, member.Status)),
         ];
-        var up = voters.Where(m => m.Status is not null).ToArray();
-        var quorum = voters.Length > 0 && up.Length >= Quorum.Majority(voters.Length);
-        var leader = quorum ? ChooseLeader(up) : 0;
-        var isNewLeader = up.Any(m => m.Id == leader && m.Status!.LeaderId != leader);
+        var responsiveVoters = voters.Where(member => member.Status is not null).ToArray();
+        var hasQuorum = voters.Length > 0 && responsiveVoters.Length >= Quorum.GetMajority(voters.Length);
+        var leader = hasQuorum ? ChooseLeader(responsiveVoters) : 0;
+        var isNewLeader = responsiveVoters.Any(member => member.Id == leader && member.Status!.LeaderId != leader);
         return ChangeStatuses(
-            isNewLeader ? Appoint(live, leader) : Lead(live, leader),
-            (status, voter) => voter is not null && status.LinearizableRead != quorum ? status with { LinearizableRead = quorum } : status
+            isNewLeader ? AppointLeader(live, leader) : WithLeaderId(live, leader),
+            (status, voter) =>
+                voter is not null && status.LinearizableRead != hasQuorum ? status with { LinearizableRead = hasQuorum } : status
         );
     }
 
     /// <summary>Transfers leadership to the given voter.</summary>
-    internal static EtcdLive HandOver(EtcdLive live, ulong to) => Appoint(live, to) with { Settled = false };
+    internal static EtcdLive TransferLeadership(EtcdLive live, ulong leaderId) => AppointLeader(live, leaderId) with { Settled = false };
 
-    internal static EtcdLive Lead(EtcdLive live, ulong leaderId) =>
+    internal static EtcdLive WithLeaderId(EtcdLive live, ulong leaderId) =>
         ChangeStatuses(live, (status, _) => status.LeaderId == leaderId ? status : status with { LeaderId = leaderId });
 
     /// <summary>
     /// Gives every responsive voter the complete Raft log. Under write load, members report slightly different indexes, because the
     /// operator queries them at slightly different times.
     /// </summary>
-    internal static EtcdLive Replicate(EtcdLive live)
+    internal static EtcdLive ReplicateLog(EtcdLive live)
     {
-        var log = CommittedLog(live);
-        return ChangeStatuses(live, (status, voter) => voter is null ? status : WithLog(status, log));
+        var logIndex = GetCommitIndex(live);
+        return ChangeStatuses(live, (status, voter) => voter is null ? status : WithLog(status, logIndex));
     }
 
     /// <summary>
     /// Makes a voter the leader. Raft elects only a member that has every committed entry, so the new leader has the complete log even if
     /// it appeared to lag in the last observation.
     /// </summary>
-    private static EtcdLive Appoint(EtcdLive live, ulong leaderId)
+    private static EtcdLive AppointLeader(EtcdLive live, ulong leaderId)
     {
-        var log = CommittedLog(live);
-        return ChangeStatuses(Lead(live, leaderId), (status, voter) => voter == leaderId ? WithLog(status, log) : status);
+        var logIndex = GetCommitIndex(live);
+        return ChangeStatuses(WithLeaderId(live, leaderId), (status, voter) => voter == leaderId ? WithLog(status, logIndex) : status);
     }
 
     /// <summary>Returns the current leader if it is up, or else the first voter that is up.</summary>
-    private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] up)
+    private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] responsiveVoters)
     {
-        var sitting = up.Select(m => m.Id).FirstOrDefault(id => up.Any(other => other.Status!.LeaderId == id));
-        return sitting == 0 ? up[0].Id : sitting;
+        var currentLeader = responsiveVoters
+            .Select(member => member.Id)
+            .FirstOrDefault(id => responsiveVoters.Any(other => other.Status!.LeaderId == id));
+        return currentLeader == 0 ? responsiveVoters[0].Id : currentLeader;
     }
 
     /// <summary>
     /// Replicates the Raft log in two halves, so that the simulation includes a state in which a learner has only partly caught up.
     /// </summary>
-    private static ulong HalfWay(ulong has, ulong longest) => has < longest / 2 ? longest / 2 : longest;
+    private static ulong AdvanceLogIndex(ulong index, ulong maxIndex) => index < maxIndex / 2 ? maxIndex / 2 : maxIndex;
 
     /// <summary>
     /// Returns the length of the complete Raft log. If a leader responds, the observed indexes are authoritative. Otherwise, the model
     /// assumes that the members' volumes contain every entry up to the position in the cluster record.
     /// </summary>
-    private static ulong CommittedLog(EtcdLive live)
+    private static ulong GetCommitIndex(EtcdLive live)
     {
-        var statuses = Statuses(live).ToArray();
-        var longest = statuses.Select(status => status.RaftIndex).DefaultIfEmpty().Max();
+        var statuses = ListStatuses(live).ToArray();
+        var maxIndex = statuses.Select(status => status.RaftIndex).DefaultIfEmpty().Max();
         return statuses.Any(status => status.LeaderId == status.MemberId)
-            ? longest
-            : Math.Max(longest, live.Record?.Reached?.Index ?? FirstLog);
+            ? maxIndex
+            : Math.Max(maxIndex, live.Record?.LastLogPosition?.Index ?? InitialLogIndex);
     }
 
     /// <summary>
     /// Returns the Raft term for a member that is starting. The result is the highest term that any member reports or that the cluster
     /// record stores.
     /// </summary>
-    private static ulong TermOf(EtcdLive live) =>
-        Statuses(live).Select(status => status.RaftTerm).Append(live.Record?.Reached?.Term ?? 1).Max();
+    private static ulong GetRaftTerm(EtcdLive live) =>
+        ListStatuses(live).Select(status => status.RaftTerm).Append(live.Record?.LastLogPosition?.Term ?? 1).Max();
 
-    private static EndpointStatus WithLog(EndpointStatus status, ulong log) => status with { RaftIndex = log, AppliedIndex = log };
+    private static EndpointStatus WithLog(EndpointStatus status, ulong logIndex) =>
+        status with
+        {
+            RaftIndex = logIndex,
+            AppliedIndex = logIndex,
+        };
 
-    private static IEnumerable<EndpointStatus> Statuses(EtcdLive live) =>
-        live.Members.Select(MemberHealth.Status).Concat(live.ForeignVoters.Select(member => member.Status)).OfType<EndpointStatus>();
+    private static IEnumerable<EndpointStatus> ListStatuses(EtcdLive live) =>
+        live.Members.Select(MemberHealth.GetStatus).Concat(live.ForeignVoters.Select(member => member.Status)).OfType<EndpointStatus>();
 
     /// <summary>Changes the status of every responsive member, including the original members of an imported cluster.</summary>
     /// <param name="change">Receives the status and the member's ID. The ID is null if the member is not a voter.</param>
@@ -100,23 +108,23 @@ public sealed partial record EtcdModel
     {
         return live with
         {
-            Import = live.Import is { } import ? import with { Members = [.. import.Members.Select(ChangeForeign)] } : null,
-            Members = [.. live.Members.Select(ChangeOwn)],
+            Import = live.Import is { } import ? import with { Members = [.. import.Members.Select(ChangeForeignMember)] } : null,
+            Members = [.. live.Members.Select(ChangeOwnedMember)],
         };
 
         // Unchanged members keep their identity, because the fault check caches the digest of each instance.
-        MemberLive ChangeOwn(MemberLive member) =>
-            Changed(member.Endpoint, member.Entry is { IsLearner: false } voter ? voter.Id : null) is { } endpoint
+        MemberLive ChangeOwnedMember(MemberLive member) =>
+            TryChangeEndpoint(member.Endpoint, member.Entry is { IsLearner: false } voter ? voter.Id : null) is { } endpoint
                 ? member with
                 {
                     Endpoint = endpoint,
                 }
                 : member;
 
-        ForeignMemberLive ChangeForeign(ForeignMemberLive member) =>
-            Changed(member.Endpoint, member.Id) is { } endpoint ? member with { Endpoint = endpoint } : member;
+        ForeignMemberLive ChangeForeignMember(ForeignMemberLive member) =>
+            TryChangeEndpoint(member.Endpoint, member.Id) is { } endpoint ? member with { Endpoint = endpoint } : member;
 
-        EndpointLive.Reachable? Changed(EndpointLive endpoint, ulong? voter) =>
+        EndpointLive.Reachable? TryChangeEndpoint(EndpointLive endpoint, ulong? voter) =>
             endpoint is EndpointLive.Reachable { Status: var before } && change(before, voter) is var after && after != before
                 ? new EndpointLive.Reachable(after)
                 : null;

@@ -10,17 +10,17 @@ public sealed partial record EtcdModel
     private const int FirstWithDowngrade = 6;
 
     /// <summary>Sets the downgrade target on all members that support downgrades.</summary>
-    /// <param name="to">The target version, or null to cancel the downgrade.</param>
-    internal static EtcdLive GoBackTo(EtcdLive live, EtcdVersion? to) =>
+    /// <param name="target">The target version, or null to cancel the downgrade.</param>
+    internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target) =>
         live with
         {
             Members =
             [
                 .. live.Members.Select(member =>
-                    MemberHealth.Status(member) is { } status && MemberHealth.VersionOf(member) is { Minor: >= FirstWithDowngrade }
+                    MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstWithDowngrade }
                         ? member with
                         {
-                            Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = to?.FirstOfMinor }),
+                            Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = target?.FirstOfMinor }),
                         }
                         : member
                 ),
@@ -31,39 +31,44 @@ public sealed partial record EtcdModel
     /// Returns the etcd cluster version. During a downgrade, this is the downgrade target. Otherwise it is the lowest minor version that
     /// any member runs. Returns null if any member's version is unknown, because that version might be the lowest.
     /// </summary>
-    private static EtcdVersion? ClusterRelease(EtcdLive live)
+    private static EtcdVersion? FindClusterVersion(EtcdLive live)
     {
-        var listed = live.Members.Where(member => member.Entry is not null).ToArray();
-        var running = listed.Select(MemberHealth.VersionOf).OfType<EtcdVersion>().ToArray();
-        return running.Length == 0 || running.Length < listed.Length ? null : DowngradeTarget(live) ?? running.Min().FirstOfMinor;
+        var members = live.Members.Where(member => member.Entry is not null).ToArray();
+        var versions = members.Select(MemberHealth.GetVersion).OfType<EtcdVersion>().ToArray();
+        return versions.Length == 0 || versions.Length < members.Length ? null : FindDowngradeTarget(live) ?? versions.Min().FirstOfMinor;
     }
 
-    private static EtcdVersion? DowngradeTarget(EtcdLive live) =>
-        live.Members.Select(member => MemberHealth.Status(member)?.DowngradeTarget).FirstOrDefault(target => target is not null);
+    private static EtcdVersion? FindDowngradeTarget(EtcdLive live) =>
+        live.Members.Select(member => MemberHealth.GetStatus(member)?.DowngradeTarget).FirstOrDefault(target => target is not null);
 
     /// <summary>Returns the newest storage version among the responsive members, or null if no member reports a storage version.</summary>
-    private static EtcdVersion? NewestData(EtcdLive live) => live.Members.Max(member => MemberHealth.Status(member)?.StorageVersion);
+    private static EtcdVersion? FindMaxStorageVersion(EtcdLive live) =>
+        live.Members.Max(member => MemberHealth.GetStatus(member)?.StorageVersion);
 
     /// <summary>
     /// Returns whether the member can start. etcd cannot start on data from a newer minor version, and a new member cannot join during a
     /// downgrade (allowedVersionRange in server/etcdserver/cluster_util.go).
     /// </summary>
     private bool MayStart(EtcdLive live, MemberLive member) =>
-        NewestData(live) is not { } data
-        || !data.IsOfNewerMinorThan(VersionIn(live, member.Pod?.Image))
-            && (member.Entry is not { Started: false } || DowngradeTarget(live) is null);
+        FindMaxStorageVersion(live) is not { } storageVersion
+        || !storageVersion.HasNewerMinorThan(GetImageVersion(live, member.Pod?.Image))
+            && (member.Entry is not { Started: false } || FindDowngradeTarget(live) is null);
 
     /// <summary>
     /// Adds the storage version and downgrade target to the status of a newly started member. If no other member responds, the storage
     /// version may still be the previous minor version. etcd raises the storage version once it knows the versions of all members.
     /// </summary>
-    private static EndpointStatus OnData(EtcdLive live, EndpointStatus status, EtcdVersion runs) =>
-        runs is { Major: 3, Minor: < FirstWithDowngrade }
+    private static EndpointStatus WithStorageVersion(EtcdLive live, EndpointStatus status, EtcdVersion version) =>
+        version is { Major: 3, Minor: < FirstWithDowngrade }
             ? status
             : status with
             {
                 StorageVersion =
-                    NewestData(live) ?? runs.FirstOfMinor with { Minor = live.Record is { ClusterId: null } ? runs.Minor : runs.Minor - 1 },
-                DowngradeTarget = DowngradeTarget(live),
+                    FindMaxStorageVersion(live)
+                    ?? version.FirstOfMinor with
+                    {
+                        Minor = live.Record is { ClusterId: null } ? version.Minor : version.Minor - 1,
+                    },
+                DowngradeTarget = FindDowngradeTarget(live),
             };
 }

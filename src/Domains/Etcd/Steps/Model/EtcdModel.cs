@@ -16,18 +16,19 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// <summary>Returns the state right after the step's API calls succeed, before Kubernetes or etcd reacts.</summary>
     public EtcdLive ApplyTo(EtcdLive live, EtcdStep step) => step.ApplyTo(live, this);
 
-    internal static EtcdNames Names(EtcdLive live) => new(live.Cluster);
+    internal static EtcdNames GetNames(EtcdLive live) => new(live.Cluster);
 
-    internal static ulong NewMemberId(int index) => 0x1000 + (ulong)index;
+    internal static ulong CreateMemberId(int index) => 0x1000 + (ulong)index;
 
     /// <summary>Returns the desired state from the last manifest that the operator accepted.</summary>
-    internal EtcdTarget Accepted(EtcdLive live) => Desired.InForce(live);
+    internal EtcdTarget GetAccepted(EtcdLive live) => Desired.GetEffectiveTarget(live);
 
-    internal MemberTarget Target(EtcdLive live, int index) => new(Accepted(live), live, index, Hashes);
+    internal MemberTarget GetTarget(EtcdLive live, int index) => new(GetAccepted(live), live, index, Hashes);
 
-    internal StatefulSetLive Set(EtcdLive live, int index, bool voter) => Set(Target(live, index).OnCreation, index, voter);
+    internal StatefulSetLive CreateStatefulSet(EtcdLive live, int index, bool voter) =>
+        CreateStatefulSet(GetTarget(live, index).OnCreation, index, voter);
 
-    internal StatefulSetLive Set(EtcdTarget desired, int index, bool voter) =>
+    internal StatefulSetLive CreateStatefulSet(EtcdTarget desired, int index, bool voter) =>
         new($"set-{index}", Hashes.StatefulSet(desired, index), voter, Terminating: false)
         {
             DesiredHash = Hashes.Desired(desired, index),
@@ -41,50 +42,64 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             Trust = desired.Transport.Trust,
         };
 
-    internal BootLive Sealed(EtcdLive live, int index) => new(true, $"{Names(live).Member(index)}={PeerUrl(live, index)}");
+    internal BootLive CreateSealedBoot(EtcdLive live, int index) =>
+        new(true, $"{GetNames(live).GetMemberName(index)}={GetPeerUrl(live, index)}");
 
-    internal string PeerUrl(EtcdLive live, int index) => Names(live).PeerUrl(index, Accepted(live).Transport.IsEncrypted(index));
+    internal string GetPeerUrl(EtcdLive live, int index) =>
+        GetNames(live).GetPeerUrl(index, GetAccepted(live).Transport.IsEncrypted(index));
 
     /// <summary>Updates a member's peer URL if the member is switching between plaintext and TLS.</summary>
-    internal EtcdLive Move(EtcdLive live, int index) =>
-        Accepted(live).Transport.Moving.Contains(index) && live.Members.FirstOrDefault(member => member.Index == index)?.Entry is { } entry
-            ? List(live, entry with { PeerUrl = Names(live).PeerUrl(index, Accepted(live).Transport.Moved(index).IsEncrypted(index)) })
+    internal EtcdLive UpdatePeerUrl(EtcdLive live, int index) =>
+        GetAccepted(live).Transport.Moving.Contains(index)
+        && live.Members.FirstOrDefault(member => member.Index == index)?.Entry is { } entry
+            ? WithMemberEntry(
+                live,
+                entry with
+                {
+                    PeerUrl = GetNames(live).GetPeerUrl(index, GetAccepted(live).Transport.WithSwitchedPeerUrl(index).IsEncrypted(index)),
+                }
+            )
             : live;
 
-    internal EtcdLive Start(EtcdLive live, int index, string initialCluster) =>
-        Change(
+    internal EtcdLive StartMember(EtcdLive live, int index, string initialCluster) =>
+        ChangeMember(
             live,
             index,
-            m => m with { Boot = new BootLive(false, initialCluster), StatefulSet = m.StatefulSet ?? Set(live, index, voter: false) }
+            member =>
+                member with
+                {
+                    Boot = new BootLive(false, initialCluster),
+                    StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, index, voter: false),
+                }
         );
 
-    internal static EtcdLive List(EtcdLive live, MemberEntry entry)
+    internal static EtcdLive WithMemberEntry(EtcdLive live, MemberEntry entry)
     {
         var membership = live.Membership ?? new MembershipLive(NewClusterId, []);
         var index =
-            Names(live).IndexOfPeerUrl(entry.PeerUrl)
+            GetNames(live).ParsePeerIndex(entry.PeerUrl)
             ?? throw new InvalidOperationException($"{entry.PeerUrl} is not a peer URL of {live.Cluster}");
-        var entries = membership.Entries.RemoveAll(e => Names(live).IndexOfPeerUrl(e.PeerUrl) == index).Add(entry);
-        return Change(live, index, m => m with { Entry = entry }) with
+        var entries = membership.Entries.RemoveAll(existing => GetNames(live).ParsePeerIndex(existing.PeerUrl) == index).Add(entry);
+        return ChangeMember(live, index, member => member with { Entry = entry }) with
         {
             Membership = membership with { Entries = entries },
             Settled = false,
         };
     }
 
-    internal static EtcdLive Label(EtcdLive live, int index, bool voter) =>
-        Change(
+    internal static EtcdLive WithVoterLabel(EtcdLive live, int index, bool voter) =>
+        ChangeMember(
             live,
             index,
-            m =>
-                m with
+            member =>
+                member with
                 {
-                    StatefulSet = m.StatefulSet is { } set ? set with { VoterRole = voter } : null,
-                    Pod = m.Pod is { } pod ? pod with { VoterRole = voter } : null,
+                    StatefulSet = member.StatefulSet is { } set ? set with { VoterRole = voter } : null,
+                    Pod = member.Pod is { } pod ? pod with { VoterRole = voter } : null,
                 }
         );
 
-    internal static EtcdLive Grant(EtcdLive live, Func<EtcdAuth, EtcdAuth> change) =>
+    internal static EtcdLive ChangeAuth(EtcdLive live, Func<EtcdAuth, EtcdAuth> change) =>
         live with
         {
             Auth = live.Auth! with { Granted = change(live.Auth.Granted) },
@@ -94,10 +109,10 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// Returns the state after the grace period of every unresponsive member has expired. Returns the input instance if no member is within
     /// its grace period.
     /// </summary>
-    internal static EtcdLive PastGrace(EtcdLive live) =>
+    internal static EtcdLive ExpireGracePeriods(EtcdLive live) =>
         live
             .Members.Where(member => MemberHealth.IsUnresponsive(member) && !MemberHealth.IsUnresponsiveForLong(member))
-            .Aggregate(live, (before, member) => Change(before, member.Index, UnresponsiveMember.ForLong));
+            .Aggregate(live, (before, member) => ChangeMember(before, member.Index, UnresponsiveMember.MakeUnresponsiveForLong));
 
     /// <summary>
     /// Marks the deleted pods on failed nodes as stuck, because only a running kubelet can confirm that a pod has stopped. Returns the
@@ -110,7 +125,11 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             .Aggregate(
                 live,
                 (before, member) =>
-                    Change(before, member.Index, m => m with { Pod = m.Pod! with { Terminating = true, StuckOn = m.Pod.Node } })
+                    ChangeMember(
+                        before,
+                        member.Index,
+                        current => current with { Pod = current.Pod! with { Terminating = true, StuckOn = current.Pod.Node } }
+                    )
             );
 
     /// <summary>
@@ -125,13 +144,18 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             }
             : live;
 
-    internal static EtcdLive Change(EtcdLive live, int index, Func<MemberLive, MemberLive> change)
+    internal static EtcdLive ChangeMember(EtcdLive live, int index, Func<MemberLive, MemberLive> change)
     {
-        var before = live.Members.FirstOrDefault(m => m.Index == index) ?? new MemberLive(index);
+        var before = live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index);
         var after = change(before);
-        var others = live.Members.Where(m => m.Index != index);
+        var others = live.Members.Where(member => member.Index != index);
         // A member exists only while it has an entry in the etcd member list or at least one Kubernetes object.
         var exists = after.Entry is not null || MemberHealth.HasObjects(after);
-        return RetainedClaims.SetApart(live with { Members = [.. (exists ? others.Append(after) : others).OrderBy(m => m.Index)] });
+        return RetainedClaims.SeparateVolumes(
+            live with
+            {
+                Members = [.. (exists ? others.Append(after) : others).OrderBy(member => member.Index)],
+            }
+        );
     }
 }

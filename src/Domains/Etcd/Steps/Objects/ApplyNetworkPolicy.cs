@@ -14,7 +14,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"apply NetworkPolicy {Names(before).NetworkPolicy}",
+                Sentence = $"apply NetworkPolicy {GetNames(before).NetworkPolicy}",
                 ClientImpact = "only clients that the NetworkPolicy allows can open connections",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes object",
@@ -25,13 +25,17 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            await objects.ApplyAsync(objects.Kinds.NetworkPolicies, EtcdRendering.NetworkPolicy(execution.Accepted), cancellationToken);
+            await objects.ApplyAsync(
+                objects.Kinds.NetworkPolicies,
+                EtcdRendering.RenderNetworkPolicy(execution.Accepted),
+                cancellationToken
+            );
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            var accepted = model.Accepted(live);
+            var accepted = model.GetAccepted(live);
             return live with { NetworkPolicy = new(model.Hashes.NetworkPolicy(accepted), accepted.OperatorNamespace) };
         }
     }

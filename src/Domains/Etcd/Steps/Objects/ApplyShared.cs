@@ -23,7 +23,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = Sentence(before),
+                Sentence = DescribeAction(before),
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -31,27 +31,27 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        private string Sentence(EtcdLive before)
+        private string DescribeAction(EtcdLive before)
         {
             if (ClientServiceType is { } type)
             {
-                return $"update Service {Names(before).ClientService} (type {type})";
+                return $"update Service {GetNames(before).ClientService} (type {type})";
             }
 
-            return MinAvailable is { } least
-                ? $"apply the Services and the PodDisruptionBudget (minAvailable: {least})"
+            return MinAvailable is { } minAvailable
+                ? $"apply the Services and the PodDisruptionBudget (minAvailable: {minAvailable})"
                 : "apply the Services (the API server does not support policy/v1 PodDisruptionBudgets)";
         }
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.PeerService(execution.Accepted), cancellationToken);
-            if (MinAvailable is { } least)
+            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.RenderPeerService(execution.Accepted), cancellationToken);
+            if (MinAvailable is { } minAvailable)
             {
                 await objects.ApplyAsync(
                     objects.Kinds.DisruptionBudgets,
-                    EtcdRendering.DisruptionBudget(execution.Accepted, least),
+                    EtcdRendering.RenderDisruptionBudget(execution.Accepted, minAvailable),
                     cancellationToken
                 );
             }
@@ -62,13 +62,13 @@ public abstract partial record EtcdStep
             }
 
             // Apply the client Service last, so that the other objects are applied even if the API server rejects a load balancer.
-            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.ClientService(execution.Accepted), cancellationToken);
+            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.RenderClientService(execution.Accepted), cancellationToken);
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            var shared = model.Hashes.Shared(model.Accepted(live), MinAvailable);
+            var shared = model.Hashes.Shared(model.GetAccepted(live), MinAvailable);
             return live with { Shared = SkipsClientService ? shared with { ClientServiceHash = live.Shared.ClientServiceHash } : shared };
         }
     }

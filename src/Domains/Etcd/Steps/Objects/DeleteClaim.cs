@@ -15,8 +15,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Names(before).Member(Index),
-                Sentence = $"delete {Names(before).Member(Index)}'s PVC",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"delete {GetNames(before).GetMemberName(Index)}'s PVC",
                 ClientImpact = "",
                 Risk = IsEmpty(before) || IsReplicated(before) ? RiskClass.None : RiskClass.Data,
                 Undo = IsEmpty(before) || IsReplicated(before) ? "add a member with a new PVC" : null,
@@ -33,7 +33,7 @@ public abstract partial record EtcdStep
             {
                 { Successor: { Seed: var seed } } => seed == Index,
                 { ClusterId: null, Intent: EtcdIntent.Bootstrap { From: not null, IsRestored: false, Index: var seed } } => seed == Index,
-                { ClusterId: null, Intent: EtcdIntent.Bootstrap { EmptyClaim: { } empty } } => empty == ClaimUid,
+                { ClusterId: null, Intent: EtcdIntent.Bootstrap { EmptyClaim: { } emptyUid } } => emptyUid == ClaimUid,
                 _ => false,
             };
 
@@ -54,7 +54,7 @@ public abstract partial record EtcdStep
             execution.EnsureFresh();
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Claims,
-                execution.Key(execution.Names.Claim(Index)),
+                execution.GetKey(execution.Names.GetClaimName(Index)),
                 execution.Owner,
                 ClaimUid,
                 cancellationToken
@@ -63,13 +63,13 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live.RetainedVolumes.Concat(live.FormerVolumes).Any(kept => kept.Index == Index)
+            live.RetainedVolumes.Concat(live.FormerVolumes).Any(volume => volume.Index == Index)
                 ? live with
                 {
-                    RetainedVolumes = live.RetainedVolumes.RemoveAll(kept => kept.Index == Index),
-                    FormerVolumes = live.FormerVolumes.RemoveAll(kept => kept.Index == Index),
+                    RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Index == Index),
+                    FormerVolumes = live.FormerVolumes.RemoveAll(volume => volume.Index == Index),
                 }
-                : EtcdModel.Change(
+                : EtcdModel.ChangeMember(
                     live,
                     Index,
                     member =>

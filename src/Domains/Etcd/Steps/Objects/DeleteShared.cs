@@ -18,8 +18,8 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Remove,
                 Subject = before.Cluster.Name,
                 Sentence = Peers
-                    ? $"delete Service {Names(before).PeerService}"
-                    : $"delete Service {Names(before).ClientService} and the PodDisruptionBudget to stop client traffic",
+                    ? $"delete Service {GetNames(before).PeerService}"
+                    : $"delete Service {GetNames(before).ClientService} and the PodDisruptionBudget to stop client traffic",
                 ClientImpact = Peers ? "" : "clients can no longer reach the cluster",
                 Risk = Peers ? RiskClass.None : RiskClass.Outage,
                 Undo = "reapply the previous Kubernetes objects",
@@ -37,7 +37,7 @@ public abstract partial record EtcdStep
                 {
                     await objects.DeleteAsync(
                         objects.Kinds.NetworkPolicies,
-                        execution.Key(names.NetworkPolicy),
+                        execution.GetKey(names.NetworkPolicy),
                         execution.Owner,
                         uid: null,
                         cancellationToken
@@ -49,7 +49,7 @@ public abstract partial record EtcdStep
                 // Delete the peer Service last, because the planner repeats this step for as long as that Service exists.
                 await objects.DeleteAsync(
                     objects.Kinds.Services,
-                    execution.Key(names.PeerService),
+                    execution.GetKey(names.PeerService),
                     execution.Owner,
                     null,
                     cancellationToken
@@ -57,12 +57,18 @@ public abstract partial record EtcdStep
                 return Done;
             }
 
-            await objects.DeleteAsync(objects.Kinds.Services, execution.Key(names.ClientService), execution.Owner, null, cancellationToken);
+            await objects.DeleteAsync(
+                objects.Kinds.Services,
+                execution.GetKey(names.ClientService),
+                execution.Owner,
+                null,
+                cancellationToken
+            );
             if (execution.Live.ServesDisruptionBudgets)
             {
                 await objects.DeleteAsync(
                     objects.Kinds.DisruptionBudgets,
-                    execution.Key(names.DisruptionBudget),
+                    execution.GetKey(names.DisruptionBudget),
                     execution.Owner,
                     null,
                     cancellationToken
@@ -86,15 +92,15 @@ public abstract partial record EtcdStep
             var names = execution.Names;
             string[] secrets =
             [
-                .. certificates.Members.Keys.Select(names.MemberCertificate),
-                .. certificates.Users.Keys.Select(names.UserCertificate),
+                .. certificates.Members.Keys.Select(names.GetMemberSecretName),
+                .. certificates.Users.Keys.Select(names.GetUserSecretName),
                 names.ClientCertificate,
                 names.OperatorCertificate,
                 names.Authority,
             ];
             foreach (var secret in secrets)
             {
-                await objects.DeleteAsync(objects.Kinds.Secrets, execution.Key(secret), execution.Owner, uid: null, cancellationToken);
+                await objects.DeleteAsync(objects.Kinds.Secrets, execution.GetKey(secret), execution.Owner, uid: null, cancellationToken);
             }
         }
 

@@ -13,8 +13,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"expand {Names(before).Member(Index)}'s volume from {From} to {To}",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence = $"expand {GetNames(before).GetMemberName(Index)}'s volume from {From} to {To}",
                 ClientImpact = ClientImpact.NoneIf("the storage class supports online expansion"),
                 Risk = RiskClass.None,
                 Undo = null,
@@ -24,15 +24,20 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.Objects.GrowClaimAsync(execution.Key(execution.Names.Claim(Index)), ClaimUid, To, cancellationToken);
+            await execution.Objects.ExpandClaimAsync(
+                execution.GetKey(execution.Names.GetClaimName(Index)),
+                ClaimUid,
+                To,
+                cancellationToken
+            );
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(
+            EtcdModel.ChangeMember(
                 live,
                 Index,
-                member => member with { Claim = member.Claim is { } claim ? claim with { Size = To, GrowthFault = null } : null }
+                member => member with { Claim = member.Claim is { } claim ? claim with { Size = To, ExpansionError = null } : null }
             );
     }
 }

@@ -15,8 +15,9 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(Index),
-                Sentence = $"delete StatefulSet {Names(before).Member(Index)} in order to recreate it, keeping its pod and volume",
+                Subject = GetNames(before).GetMemberName(Index),
+                Sentence =
+                    $"delete StatefulSet {GetNames(before).GetMemberName(Index)} in order to recreate it, keeping its pod and volume",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes object",
@@ -26,19 +27,23 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.Objects.ProtectPodAsync(execution.Key(execution.Names.Pod(Index)), execution.Owner, cancellationToken);
+            await execution.Objects.ProtectPodAsync(
+                execution.GetKey(execution.Names.GetPodName(Index)),
+                execution.Owner,
+                cancellationToken
+            );
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.StatefulSets,
-                execution.Key(execution.Names.Member(Index)),
+                execution.GetKey(execution.Names.GetMemberName(Index)),
                 execution.Owner,
                 Uid,
                 cancellationToken,
-                leaveDependents: true
+                orphanDependents: true
             );
             return Done;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(live, Index, member => member with { StatefulSet = null });
+            EtcdModel.ChangeMember(live, Index, member => member with { StatefulSet = null });
     }
 }

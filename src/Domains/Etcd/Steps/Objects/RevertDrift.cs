@@ -40,8 +40,8 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
             var reverted = live with { Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target) };
-            return Index is { } index && Target == $"StatefulSet/{new EtcdNames(live.Cluster).Member(index)}"
-                ? EtcdModel.Change(reverted, index, member => MarkEditedPod(ScaleUp(member), live))
+            return Index is { } index && Target == $"StatefulSet/{new EtcdNames(live.Cluster).GetMemberName(index)}"
+                ? EtcdModel.ChangeMember(reverted, index, member => MarkEditedPod(ScaleUp(member), live))
                 : reverted;
         }
 

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>Creates or replaces the cluster's record ConfigMap, using compare-and-swap on the observed resource version.</summary>
-    /// <param name="Why">A description of the change to the record.</param>
-    public sealed record WriteRecord(EtcdRecord Record, string Why) : EtcdStep
+    /// <param name="Reason">A description of the change to the record.</param>
+    public sealed record WriteRecord(EtcdRecord Record, string Reason) : EtcdStep
     {
         /// <summary>
         /// The name of another operator instance that also writes this cluster record. The step flags the conflict in the record, so that
@@ -21,16 +21,16 @@ public abstract partial record EtcdStep
         public override StepDescription Describe(EtcdLive before) =>
             Purpose switch
             {
-                RecordPurpose.Restore => PutInPlace(before, Record.Successor!.From!),
-                RecordPurpose.Hibernation => StopMembers(before),
+                RecordPurpose.Restore => DescribeRestore(before, Record.Successor!.From!),
+                RecordPurpose.Hibernation => DescribeHibernation(before),
                 _ => new()
                 {
                     Symbol = StepSymbol.Change,
                     Subject =
                         Purpose == RecordPurpose.PlannedDisruption && Record.Intent is EtcdIntent.Update or EtcdIntent.Remove
-                            ? Names(before).Member(Record.Intent.Index)
+                            ? GetNames(before).GetMemberName(Record.Intent.Index)
                             : before.Cluster.Name,
-                    Sentence = $"update the operator's record: {Why}",
+                    Sentence = $"update the operator's record: {Reason}",
                     ClientImpact = "",
                     Risk = RiskClass.None,
                     Undo = "reapply the previous Kubernetes objects",
@@ -40,13 +40,14 @@ public abstract partial record EtcdStep
                 },
             };
 
-        private static StepDescription PutInPlace(EtcdLive before, EtcdRestore from) =>
+        private static StepDescription DescribeRestore(EtcdLive before, EtcdRestore source) =>
             new()
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence =
-                    "permanently stop the current members and replace all cluster data with " + from.Describe(Names(before).SnapshotClaim),
+                    "permanently stop the current members and replace all cluster data with "
+                    + source.Describe(GetNames(before).SnapshotClaim),
                 ClientImpact = "reads and writes fail until a new member has started from the snapshot",
                 Risk = RiskClass.Data,
                 Undo = null,
@@ -54,7 +55,7 @@ public abstract partial record EtcdStep
                 IsDisruptive = true,
             };
 
-        private static StepDescription StopMembers(EtcdLive before) =>
+        private static StepDescription DescribeHibernation(EtcdLive before) =>
             new()
             {
                 Symbol = StepSymbol.Change,
@@ -71,7 +72,7 @@ public abstract partial record EtcdStep
         {
             execution.EnsureFresh();
             var live = execution.Live;
-            var written = await execution.Records.TryWriteAsync(
+            var configMap = await execution.Records.TryWriteAsync(
                 live.Cluster,
                 execution.Owner,
                 Record,
@@ -79,12 +80,12 @@ public abstract partial record EtcdStep
                 Contender,
                 cancellationToken
             );
-            if (written is null)
+            if (configMap is null)
             {
                 return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
             }
 
-            await execution.Objects.AwaitAsync(written, cancellationToken);
+            await execution.Objects.WaitForCacheAsync(configMap, cancellationToken);
             return Done;
         }
 
@@ -92,7 +93,7 @@ public abstract partial record EtcdStep
         /// Clears the observed etcd state if this write replaces the cluster with a new one or finishes reverting an import. In both cases,
         /// the operator stops querying the previous members.
         /// </summary>
-        private EtcdLive Unasked(EtcdLive live) =>
+        private EtcdLive ClearStaleObservation(EtcdLive live) =>
             live.Record is null
             || Record.Import is not null
             || (live.Record.Incarnation == Record.Incarnation && live.ForeignVoters.IsEmpty)
@@ -110,30 +111,33 @@ public abstract partial record EtcdStep
         /// </summary>
         private string? GetPendingSnapshot(EtcdLive live)
         {
-            var asked = live.AskedSnapshot;
-            var isDue = asked is not null && BackupSchedule.TimeOf(asked) is not null;
-            if (asked is not null && (isDue ? Record.Accepted?.Spec.Backup is not null : Record.Answered?.File != asked))
+            var requestedFile = live.RequestedSnapshot;
+            var isScheduled = requestedFile is not null && BackupSchedule.ParseStartTime(requestedFile) is not null;
+            if (
+                requestedFile is not null
+                && (isScheduled ? Record.Accepted?.Spec.Backup is not null : Record.LastRequestResult?.File != requestedFile)
+            )
             {
-                return asked;
+                return requestedFile;
             }
 
-            return Record.Scheduled is null ? BackupSchedule.Due(Record, underWay: null, DateTimeOffset.MinValue) : null;
+            return Record.Scheduled is null ? BackupSchedule.FindDueSnapshot(Record, activeFile: null, DateTimeOffset.MinValue) : null;
         }
 
-        private bool IsMaintained(DateTimeOffset? due) => Record.Accepted?.Spec.Maintenance is null || Record.Maintained >= due;
+        private bool IsMaintained(DateTimeOffset? dueAt) => Record.Accepted?.Spec.Maintenance is null || Record.LastMaintenance >= dueAt;
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            RetainedClaims.SetApart(
-                Unasked(live) with
+            RetainedClaims.SeparateVolumes(
+                ClearStaleObservation(live) with
                 {
                     Record = Record,
                     Import = Record.Import is null ? null : live.Import,
                     RecordVersion = "written",
-                    Certificates = EtcdModel.Under(live.Certificates, live.Record?.Accepted?.Spec.Tls, Record.Accepted?.Spec.Tls),
-                    OtherWriter = live.OtherWriter is { } other ? other with { IsTold = Contender is not null } : null,
+                    Certificates = EtcdModel.ApplyTlsChange(live.Certificates, live.Record?.Accepted?.Spec.Tls, Record.Accepted?.Spec.Tls),
+                    OtherWriter = live.OtherWriter is { } writer ? writer with { IsReported = Contender is not null } : null,
                     MissingConnections = Record.Intent == live.Record?.Intent ? live.MissingConnections : null,
                     JoinIsDue = live.JoinIsDue && live.Record?.FailedJoins == Record.FailedJoins,
-                    AskedSnapshot = GetPendingSnapshot(live),
+                    RequestedSnapshot = GetPendingSnapshot(live),
                     IsSnapshotOld = live.IsSnapshotOld && Record.Snapshot == live.Record?.Snapshot,
                     MaintenanceDue = IsMaintained(live.MaintenanceDue) ? null : live.MaintenanceDue,
                 }

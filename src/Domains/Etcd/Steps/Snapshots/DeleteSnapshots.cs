@@ -12,8 +12,8 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Remove,
-                Subject = Names(before).SnapshotClaim,
-                Sentence = $"delete PVC {Names(before).SnapshotClaim} and its snapshots so that a new PVC can be created (approved)",
+                Subject = GetNames(before).SnapshotClaim,
+                Sentence = $"delete PVC {GetNames(before).SnapshotClaim} and its snapshots so that a new PVC can be created (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.Data,
                 Undo = null,
@@ -26,7 +26,7 @@ public abstract partial record EtcdStep
             execution.EnsureFresh();
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Claims,
-                execution.Key(execution.Names.SnapshotClaim),
+                execution.GetKey(execution.Names.SnapshotClaim),
                 execution.Owner,
                 ClaimUid,
                 cancellationToken

@@ -32,7 +32,7 @@ public abstract partial record EtcdStep
         {
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Pods,
-                execution.Key(execution.Names.RestorePod),
+                execution.GetKey(execution.Names.RestorePod),
                 execution.Owner,
                 PodUid,
                 cancellationToken

@@ -19,7 +19,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"delete the snapshot pod and keep the snapshot file on PVC {Names(before).SnapshotClaim}",
+                Sentence = $"delete the snapshot pod and keep the snapshot file on PVC {GetNames(before).SnapshotClaim}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous Kubernetes objects",
@@ -31,11 +31,11 @@ public abstract partial record EtcdStep
         {
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Pods,
-                execution.Key(execution.Names.SnapshotPod),
+                execution.GetKey(execution.Names.SnapshotPod),
                 execution.Owner,
                 PodUid,
                 cancellationToken,
-                byForce: IsForced
+                force: IsForced
             );
             return Done;
         }

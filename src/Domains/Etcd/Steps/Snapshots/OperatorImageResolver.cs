@@ -8,8 +8,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>Determines the operator's own container image, which is also used by the pods that upload and download snapshots.</summary>
-/// <param name="configured">The image from the configuration, or null to read the image from the operator's pod.</param>
-public sealed class OperatorImageResolver(IKubernetes client, string? configured)
+/// <param name="configuredImage">The image from the configuration, or null to read the image from the operator's pod.</param>
+public sealed class OperatorImageResolver(IKubernetes client, string? configuredImage)
 {
     private const string NamespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
 
@@ -22,7 +22,7 @@ public sealed class OperatorImageResolver(IKubernetes client, string? configured
 
     internal static readonly StepOutcome Unknown = new StepOutcome.NotYet(UnknownReason);
 
-    private string? _known = configured;
+    private string? _image = configuredImage;
 
     /// <summary>
     /// Returns the configured image, or else the image of the operator's pod. Returns null if no image is configured and the operator
@@ -30,20 +30,24 @@ public sealed class OperatorImageResolver(IKubernetes client, string? configured
     /// </summary>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
-        if (_known is not null || !File.Exists(NamespaceFile))
+        if (_image is not null || !File.Exists(NamespaceFile))
         {
-            return _known;
+            return _image;
         }
 
         try
         {
-            var space = (await File.ReadAllTextAsync(NamespaceFile, cancellationToken)).Trim();
+            var namespaceName = (await File.ReadAllTextAsync(NamespaceFile, cancellationToken)).Trim();
 
             // Kubernetes sets a container's host name to the pod name.
-            var pod = await client.CoreV1.ReadNamespacedPodAsync(Environment.MachineName, space, cancellationToken: cancellationToken);
-            return _known = FindImage(pod);
+            var pod = await client.CoreV1.ReadNamespacedPodAsync(
+                Environment.MachineName,
+                namespaceName,
+                cancellationToken: cancellationToken
+            );
+            return _image = FindImage(pod);
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
+        catch (HttpOperationException exception) when (exception.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {
             return null;
         }

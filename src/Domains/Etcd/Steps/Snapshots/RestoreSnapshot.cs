@@ -22,9 +22,9 @@ public abstract partial record EtcdStep
             new()
             {
                 Symbol = StepSymbol.Add,
-                Subject = Names(before).Claim(Index),
+                Subject = GetNames(before).GetClaimName(Index),
                 Sentence =
-                    $"restore {From.Describe(Names(before).SnapshotClaim)} to the new PVC {Names(before).Claim(Index)}"
+                    $"restore {From.Describe(GetNames(before).SnapshotClaim)} to the new PVC {GetNames(before).GetClaimName(Index)}"
                     + (UnscheduledPodUid is null ? "" : ", without requesting ephemeral storage for the snapshot"),
                 ClientImpact = ClientImpact.NoneBecause("this step does not affect running members"),
                 Risk = RiskClass.None,
@@ -40,66 +40,66 @@ public abstract partial record EtcdStep
                 : execution.Accepted;
             var objects = execution.Objects;
 
-            var own = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
-            if (own is null && From.Store is not null)
+            var operatorImage = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
+            if (operatorImage is null && From.Store is not null)
             {
                 return OperatorImageResolver.Unknown;
             }
 
             // The snapshot's size is unknown before the download. A usable snapshot fits the quota that a restored cluster gets.
-            long? estimate = EtcdVolumeSizing.QuotaOf(desired.Spec, isFitted: false);
-            if (UnscheduledPodUid is { } unscheduled)
+            long? estimatedBytes = EtcdVolumeSizing.GetQuota(desired.Spec, isFitted: false);
+            if (UnscheduledPodUid is { } podUid)
             {
-                var key = execution.Key(execution.Names.RestorePod);
-                await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, unscheduled, cancellationToken);
-                estimate = null;
+                var key = execution.GetKey(execution.Names.RestorePod);
+                await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, podUid, cancellationToken);
+                estimatedBytes = null;
             }
 
             // Create the pod first, and let it wait for the PVC. The planner interprets a PVC without a pod as an interrupted restore.
             await ToolPodWriter.ApplyAsync(
                 objects,
-                ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Copy) with
+                ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache) with
                 {
-                    DatabaseBytes = estimate,
+                    DatabaseBytes = estimatedBytes,
                 },
-                context => EtcdRendering.RestorePod(desired, Index, Incarnation, From, own, context),
+                context => EtcdRendering.RenderRestorePod(desired, Index, Incarnation, From, operatorImage, context),
                 cancellationToken
             );
-            await objects.ApplyAsync(objects.Kinds.Claims, EtcdRendering.RestoredClaim(desired, Index), cancellationToken);
+            await objects.ApplyAsync(objects.Kinds.Claims, EtcdRendering.RenderRestoredClaim(desired, Index), cancellationToken);
             return Done;
         }
 
         /// <summary>
         /// Returns the UID for the simulated PVC. The UID must differ from the UID of any earlier PVC with the same name.
         /// </summary>
-        private string ClaimUid(EtcdLive live)
+        private string CreateClaimUid(EtcdLive live)
         {
             var uid = $"claim-{Index}";
-            return live.Record?.Intent is EtcdIntent.Bootstrap { EmptyClaim: { } gone } && gone == uid ? $"{uid}-anew" : uid;
+            return live.Record?.Intent is EtcdIntent.Bootstrap { EmptyClaim: { } oldUid } && oldUid == uid ? $"{uid}-anew" : uid;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(
+            EtcdModel.ChangeMember(
                 live,
                 Index,
                 member =>
                     member with
                     {
-                        Claim = new ClaimLive(ClaimUid(live), Terminating: false)
+                        Claim = new ClaimLive(CreateClaimUid(live), Terminating: false)
                         {
-                            Size = (model.Accepted(live).Spec.Storage as EtcdStorage.Persistent)?.Size,
+                            Size = (model.GetAccepted(live).Spec.Storage as EtcdStorage.Persistent)?.Size,
                         },
                     }
             ) with
             {
                 Restore = new(
                     "pod-restore",
-                    EtcdRendering.RestoredAs(live.Cluster, Index, From),
+                    EtcdRendering.GetRestoreKey(live.Cluster, Index, From),
                     SnapshotState.UnderWay,
                     Terminating: false
                 )
                 {
-                    Commit = (live.Record?.Successor?.Accepted ?? model.Accepted(live).Source).Commit,
+                    Commit = (live.Record?.Successor?.Accepted ?? model.GetAccepted(live).Source).Commit,
                 },
             };
     }

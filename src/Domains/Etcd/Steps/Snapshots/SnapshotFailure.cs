@@ -19,13 +19,13 @@ internal static class SnapshotFailure
             return new(Reason, "cannot take a snapshot, so the members whose PVCs are not intact are replaced without one");
         }
 
-        if (after.Answered is { File: var file, Fault: { } answer } && after.Answered != before?.Answered)
+        if (after.LastRequestResult is { File: var file, Error: { } requestError } && after.LastRequestResult != before?.LastRequestResult)
         {
-            return new(Reason, $"cannot take the on-demand snapshot {file}: {answer}");
+            return new(Reason, $"cannot take the on-demand snapshot {file}: {requestError}");
         }
 
-        return after.Scheduled is { Fault: { } fault } && after.Scheduled != before?.Scheduled
-            ? new(Reason, $"cannot take the scheduled snapshot: {fault}")
+        return after.Scheduled is { Error: { } error } && after.Scheduled != before?.Scheduled
+            ? new(Reason, $"cannot take the scheduled snapshot: {error}")
             : null;
     }
 }

@@ -11,10 +11,10 @@ public abstract partial record EtcdStep
 {
     /// <summary>Starts the pod that saves a snapshot to the snapshot PVC and verifies it with the etcd tools in the given image.</summary>
     /// <param name="File">The logical name of the snapshot, which identifies its purpose.</param>
-    /// <param name="Place">The name of the file on the PVC.</param>
+    /// <param name="Location">The name of the file on the PVC.</param>
     /// <param name="Index">The index of the member to take the snapshot from.</param>
-    /// <param name="Of">The etcd version of that member.</param>
-    public sealed record TakeSnapshot(string File, string Place, int Index, EtcdVersion Of, string Image) : EtcdStep
+    /// <param name="Version">The etcd version of that member.</param>
+    public sealed record TakeSnapshot(string File, string Location, int Index, EtcdVersion Version, string Image) : EtcdStep
     {
         /// <summary>
         /// The image of the target etcd version. The snapshot pod tests this image on a copy of the snapshot before any member runs the
@@ -27,7 +27,8 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Add,
                 Subject = File,
-                Sentence = $"take and verify a snapshot of {Names(before).Member(Index)} ({Place} on PVC {Names(before).SnapshotClaim})",
+                Sentence =
+                    $"take and verify a snapshot of {GetNames(before).GetMemberName(Index)} ({Location} on PVC {GetNames(before).SnapshotClaim})",
                 ClientImpact = ClientImpact.NoneBecause("the only extra load is a full read of one member's database"),
                 Risk = RiskClass.None,
                 Undo = "not needed, because a later snapshot overwrites the file",
@@ -40,20 +41,20 @@ public abstract partial record EtcdStep
             var objects = execution.Objects;
             var desired = execution.Accepted;
 
-            if (EtcdRendering.SnapshotClaim(desired) is { } claim)
+            if (EtcdRendering.RenderSnapshotClaim(desired) is { } claim)
             {
-                var key = execution.Key(claim.Metadata.Name);
-                if (!objects.Kinds.Claims.Copy.Objects.TryGetValue(key, out var existing))
+                var key = execution.GetKey(claim.Metadata.Name);
+                if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existing))
                 {
                     await objects.ApplyAsync(objects.Kinds.Claims, claim, cancellationToken);
                 }
-                else if (ClaimRequest.SizeOf(claim) is { } wanted && ClaimRequest.SizeOf(existing) < wanted)
+                else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existing) < desiredSize)
                 {
                     try
                     {
-                        await objects.GrowClaimAsync(key, existing.Metadata.Uid, wanted, cancellationToken);
+                        await objects.ExpandClaimAsync(key, existing.Metadata.Uid, desiredSize, cancellationToken);
                     }
-                    catch (KubernetesCallException refused) when (RefusedWrite.By(refused, key.Namespace) is not null)
+                    catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
                     {
                         // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its
                         // pod reports an error.
@@ -61,20 +62,20 @@ public abstract partial record EtcdStep
                 }
             }
 
-            var own = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
-            if (own is null && desired.Spec.Backup is { Store: not null })
+            var operatorImage = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
+            if (operatorImage is null && desired.Spec.Backup is { Store: not null })
             {
                 return OperatorImageResolver.Unknown;
             }
 
-            var encrypted = execution.Member(Index)?.Pod is { ServesTls: true };
-            SnapshotVerifierSettings? prover = own is null
+            var encrypted = execution.FindMember(Index)?.Pod is { ServesTls: true };
+            SnapshotVerifierSettings? verifier = operatorImage is null
                 ? null
-                : new(own, ServedBy ?? Image, execution.Incarnation) { IsTrial = ServedBy is not null };
+                : new(operatorImage, ServedBy ?? Image, execution.Incarnation) { IsTrial = ServedBy is not null };
             await ToolPodWriter.ApplyAsync(
                 objects,
-                ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Copy),
-                context => EtcdRendering.SnapshotPod(desired, File, Place, Index, Of, Image, encrypted, prover, context),
+                ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache),
+                context => EtcdRendering.RenderSnapshotPod(desired, File, Location, Index, Version, Image, encrypted, verifier, context),
                 cancellationToken
             );
             return Done;
@@ -83,7 +84,7 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             live with
             {
-                Snapshot = new("pod-snapshot", File, SnapshotState.UnderWay, Terminating: false) { Place = Place },
+                Snapshot = new("pod-snapshot", File, SnapshotState.UnderWay, Terminating: false) { Location = Location },
                 SnapshotClaim = live.SnapshotClaim ?? new("claim-snapshots", Terminating: false),
             };
     }

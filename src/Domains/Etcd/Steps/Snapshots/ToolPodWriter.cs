@@ -23,8 +23,8 @@ internal static class ToolPodWriter
         {
             await objects.ApplyAsync(objects.Kinds.Pods, pod, cancellationToken);
         }
-        catch (KubernetesCallException refused)
-            when (context.DatabaseBytes is not null && RefusedWrite.By(refused, pod.Metadata.NamespaceProperty) is not null)
+        catch (KubernetesCallException exception)
+            when (context.DatabaseBytes is not null && RefusedWrite.FindBlocker(exception, pod.Metadata.NamespaceProperty) is not null)
         {
             await objects.ApplyAsync(objects.Kinds.Pods, render(context with { DatabaseBytes = null }), cancellationToken);
         }

@@ -11,14 +11,14 @@ public abstract partial record EtcdStep
     {
         public override StepDescription Describe(EtcdLive before)
         {
-            var has = before.Auth?.Granted.Roles.FirstOrDefault(role => role.Name == Role.Name);
-            var lost = has is null ? [] : has.Permissions.Except(Role.Permissions).ToArray();
+            var liveRole = before.Auth?.Granted.Roles.FirstOrDefault(role => role.Name == Role.Name);
+            var revoked = liveRole is null ? [] : liveRole.Permissions.Except(Role.Permissions).ToArray();
             return new()
             {
-                Symbol = has is null ? StepSymbol.Add : StepSymbol.Change,
+                Symbol = liveRole is null ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"grant role {Role.Name} {Allowed}",
-                ClientImpact = lost.Length == 0 ? "" : $"users with role {Role.Name} can no longer {Describe(lost)}",
+                Sentence = $"grant role {Role.Name} {PermissionText}",
+                ClientImpact = revoked.Length == 0 ? "" : $"users with role {Role.Name} can no longer {Describe(revoked)}",
                 Risk = RiskClass.None,
                 Undo = "restore the previous permissions",
                 IsMinor = false,
@@ -30,17 +30,14 @@ public abstract partial record EtcdStep
             CallVoterAsync(execution, voter => voter.Users.ApplyAsync(Role, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(
-                live,
-                granted => EtcdAuth.Create(granted.Users, granted.Roles.Where(role => role.Name != Role.Name).Append(Role))
-            );
+            EtcdModel.ChangeAuth(live, auth => EtcdAuth.Create(auth.Users, auth.Roles.Where(role => role.Name != Role.Name).Append(Role)));
 
-        private string Allowed => Role.Permissions is [] ? "no permissions" : $"permission to {Describe(Role.Permissions)}";
+        private string PermissionText => Role.Permissions is [] ? "no permissions" : $"permission to {Describe(Role.Permissions)}";
 
         private static string Describe(IEnumerable<EtcdPermission> permissions) =>
-            string.Join(", ", permissions.Select(permission => $"{Verb(permission.Type)} {permission.Keys.Display}"));
+            string.Join(", ", permissions.Select(permission => $"{DescribeAccess(permission.Type)} {permission.Keys.Display}"));
 
-        private static string Verb(PermissionType type) =>
+        private static string DescribeAccess(PermissionType type) =>
             type switch
             {
                 PermissionType.Read => "read",

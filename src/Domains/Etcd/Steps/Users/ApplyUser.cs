@@ -15,26 +15,26 @@ public abstract partial record EtcdStep
     {
         public override StepDescription Describe(EtcdLive before)
         {
-            var has = before.Auth?.FindUser(User.Name);
+            var liveUser = before.Auth?.FindUser(User.Name);
             return new()
             {
-                Symbol = has is null ? StepSymbol.Add : StepSymbol.Change,
+                Symbol = liveUser is null ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = DescribeChange(has, Names(before).UserCertificate(User.Name)),
-                ClientImpact = has is null ? "" : string.Join("; ", ListLosses(has)),
+                Sentence = DescribeChange(liveUser, GetNames(before).GetUserSecretName(User.Name)),
+                ClientImpact = liveUser is null ? "" : string.Join("; ", ListClientImpacts(liveUser)),
                 Risk = RiskClass.None,
-                Undo = has?.Password == User.Password ? "restore the previous roles" : "restore the previous roles and password",
+                Undo = liveUser?.Password == User.Password ? "restore the previous roles" : "restore the previous roles and password",
                 IsMinor = false,
                 IsDisruptive = false,
             };
         }
 
-        private string DescribeChange(EtcdUser? has, string certificate)
+        private string DescribeChange(EtcdUser? liveUser, string certificate)
         {
-            if (has is not null && has.Password != User.Password && has.Roles.SequenceEqual(User.Roles))
+            if (liveUser is not null && liveUser.Password != User.Password && liveUser.Roles.SequenceEqual(User.Roles))
             {
-                return User.Password is { } changed
-                    ? $"set the password of user {User.Name} from Secret {changed.Secret}"
+                return User.Password is { } newPassword
+                    ? $"set the password of user {User.Name} from Secret {newPassword.Secret}"
                     : $"remove the password of user {User.Name}";
             }
 
@@ -43,21 +43,21 @@ public abstract partial record EtcdStep
                 + $"({password}client certificate in Secret {certificate})";
         }
 
-        private IEnumerable<string> ListLosses(EtcdUser has)
+        private IEnumerable<string> ListClientImpacts(EtcdUser liveUser)
         {
-            if (has.Roles.Except(User.Roles).ToArray() is { Length: > 0 } lost)
+            if (liveUser.Roles.Except(User.Roles).ToArray() is { Length: > 0 } lostRoles)
             {
-                yield return $"user {User.Name} loses {DescribeRoles(lost)}";
+                yield return $"user {User.Name} loses {DescribeRoles(lostRoles)}";
             }
 
-            if (has.Password == User.Password)
+            if (liveUser.Password == User.Password)
             {
                 yield break;
             }
 
             // A plan does not read a new Secret, which may contain the current password.
-            var condition = User.Password is not null && has.Password != EtcdPassword.Other ? "if the password changes, " : "";
-            yield return has.Password is null
+            var condition = User.Password is not null && liveUser.Password != EtcdPassword.Unverified ? "if the password changes, " : "";
+            yield return liveUser.Password is null
                 ? $"clients of user {User.Name} must send the password, because the user's next certificate contains no user name"
                 : $"{condition}clients that use the previous password of user {User.Name} are rejected";
         }
@@ -70,11 +70,15 @@ public abstract partial record EtcdStep
             string? password = null;
             if (changesPassword && User.Password is { } source)
             {
-                var secret = await OwnedObjects.FindAsync(execution.Objects.Kinds.Secrets, execution.Key(source.Secret), cancellationToken);
-                (password, var fault) = PasswordSecret.Read(secret, source);
-                if (fault is not null)
+                var secret = await OwnedObjects.FindAsync(
+                    execution.Objects.Kinds.Secrets,
+                    execution.GetKey(source.Secret),
+                    cancellationToken
+                );
+                (password, var error) = PasswordSecret.Read(secret, source);
+                if (error is not null)
                 {
-                    return new StepOutcome.NotYet(fault);
+                    return new StepOutcome.NotYet(error);
                 }
             }
 
@@ -93,9 +97,6 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(
-                live,
-                granted => EtcdAuth.Create(granted.Users.Where(user => user.Name != User.Name).Append(User), granted.Roles)
-            );
+            EtcdModel.ChangeAuth(live, auth => EtcdAuth.Create(auth.Users.Where(user => user.Name != User.Name).Append(User), auth.Roles));
     }
 }

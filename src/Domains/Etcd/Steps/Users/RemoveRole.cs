@@ -25,6 +25,6 @@ public abstract partial record EtcdStep
             CallVoterAsync(execution, voter => voter.Users.RemoveRoleAsync(Role, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(live, granted => granted with { Roles = [.. granted.Roles.Where(role => role.Name != Role)] });
+            EtcdModel.ChangeAuth(live, auth => auth with { Roles = [.. auth.Roles.Where(role => role.Name != Role)] });
     }
 }

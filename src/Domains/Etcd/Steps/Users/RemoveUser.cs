@@ -25,6 +25,6 @@ public abstract partial record EtcdStep
             CallVoterAsync(execution, voter => voter.Users.RemoveUserAsync(User, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(live, granted => granted with { Users = [.. granted.Users.Where(user => user.Name != User)] });
+            EtcdModel.ChangeAuth(live, auth => auth with { Users = [.. auth.Users.Where(user => user.Name != User)] });
     }
 }

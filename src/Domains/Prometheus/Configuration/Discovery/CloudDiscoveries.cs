@@ -16,67 +16,67 @@ internal static class CloudDiscoveries
         "ec2SDConfigs",
         "ec2_sd_configs",
         Proxy,
-        Field("region", "region"),
+        CopyField("region", "region"),
         AccessKeys,
-        Field("roleARN", "role_arn"),
+        CopyField("roleARN", "role_arn"),
         RefreshInterval,
         Port,
-        Ec2Filters,
-        Field("followRedirects", VersionGates.Discovery.Ec2FollowRedirects),
-        Field("enableHTTP2", VersionGates.Discovery.Ec2EnableHttp2),
-        Ec2Tls
+        AddEc2Filters,
+        CopyField("followRedirects", VersionGates.Discovery.Ec2FollowRedirects),
+        CopyField("enableHTTP2", VersionGates.Discovery.Ec2EnableHttp2),
+        AddEc2Tls
     );
 
     public static readonly ServiceDiscovery Azure = new(
         "azureSDConfigs",
         "azure_sd_configs",
-        Since(LaterSettings, BasicAuth, "basicAuth"),
-        Since(LaterSettings, Authorization, "authorization"),
-        Since(LaterSettings, OAuth2, "oauth2"),
-        Since(LaterSettings, Proxy, "proxyUrl", "noProxy", "proxyFromEnvironment", "proxyConnectHeader"),
-        Field("environment", "environment"),
-        Field("authenticationMethod", "authentication_method"),
-        NonEmpty("subscriptionID", "subscription_id"),
-        Field("tenantID", "tenant_id"),
-        Field("clientID", "client_id"),
-        NeededSecret("clientSecret", "client_secret"),
-        Field("resourceGroup", "resource_group"),
+        RequireVersion(LaterSettings, BasicAuth, "basicAuth"),
+        RequireVersion(LaterSettings, Authorization, "authorization"),
+        RequireVersion(LaterSettings, OAuth2, "oauth2"),
+        RequireVersion(LaterSettings, Proxy, "proxyUrl", "noProxy", "proxyFromEnvironment", "proxyConnectHeader"),
+        CopyField("environment", "environment"),
+        CopyField("authenticationMethod", "authentication_method"),
+        CopyNonEmpty("subscriptionID", "subscription_id"),
+        CopyField("tenantID", "tenant_id"),
+        CopyField("clientID", "client_id"),
+        CopyRequiredSecret("clientSecret", "client_secret"),
+        CopyField("resourceGroup", "resource_group"),
         RefreshInterval,
         Port,
-        Ignored("followRedirects", "enableHTTP2", "tlsConfig")
+        WarnIfSet("followRedirects", "enableHTTP2", "tlsConfig")
     );
 
     public static readonly ServiceDiscovery Gce = new(
         "gceSDConfigs",
         "gce_sd_configs",
-        RequiredText("project", "project"),
-        RequiredText("zone", "zone"),
-        Field("filter", "filter"),
+        CopyRequiredText("project", "project"),
+        CopyRequiredText("zone", "zone"),
+        CopyField("filter", "filter"),
         RefreshInterval,
         Port,
-        Field("tagSeparator", "tag_separator")
+        CopyField("tagSeparator", "tag_separator")
     );
 
     public static readonly ServiceDiscovery OpenStack = new(
         "openstackSDConfigs",
         "openstack_sd_configs",
-        RequiredLower("role", "role"),
-        RequiredText("region", "region"),
-        Field("identityEndpoint", "identity_endpoint"),
-        Field("username", "username"),
-        Field("userid", "userid"),
-        NeededSecret("password", "password"),
-        Field("domainName", "domain_name"),
-        Field("domainID", "domain_id"),
-        Field("projectName", "project_name"),
-        Field("projectID", "project_id"),
-        Field("applicationCredentialName", "application_credential_name"),
-        Field("applicationCredentialId", "application_credential_id"),
-        NeededSecret("applicationCredentialSecret", "application_credential_secret"),
-        Field("allTenants", "all_tenants"),
+        CopyRequiredLower("role", "role"),
+        CopyRequiredText("region", "region"),
+        CopyField("identityEndpoint", "identity_endpoint"),
+        CopyField("username", "username"),
+        CopyField("userid", "userid"),
+        CopyRequiredSecret("password", "password"),
+        CopyField("domainName", "domain_name"),
+        CopyField("domainID", "domain_id"),
+        CopyField("projectName", "project_name"),
+        CopyField("projectID", "project_id"),
+        CopyField("applicationCredentialName", "application_credential_name"),
+        CopyField("applicationCredentialId", "application_credential_id"),
+        CopyRequiredSecret("applicationCredentialSecret", "application_credential_secret"),
+        CopyField("allTenants", "all_tenants"),
         RefreshInterval,
         Port,
-        Field("availability", "availability"),
+        CopyField("availability", "availability"),
         Tls
     );
 
@@ -101,9 +101,9 @@ internal static class CloudDiscoveries
         Proxy,
         Tls,
         Port,
-        Field("region", "region"),
+        CopyField("region", "region"),
         EnableHttp2,
-        Field("tagSeparator", "tag_separator"),
+        CopyField("tagSeparator", "tag_separator"),
         RefreshInterval,
         FollowRedirects
     );
@@ -115,13 +115,13 @@ internal static class CloudDiscoveries
         Authorization,
         OAuth2,
         Proxy,
-        RequiredLower("role", "role"),
+        CopyRequiredLower("role", "role"),
         FollowRedirects,
         EnableHttp2,
         Tls,
         Port,
         RefreshInterval,
-        NonEmpty("labelSelector", VersionGates.Discovery.HetznerLabelSelector)
+        CopyNonEmpty("labelSelector", VersionGates.Discovery.HetznerLabelSelector)
     );
 
     public static readonly ServiceDiscovery LightSail = new(
@@ -131,12 +131,12 @@ internal static class CloudDiscoveries
         Authorization,
         Proxy,
         OAuth2,
-        Field("region", "region"),
-        Field("endpoint", "endpoint"),
+        CopyField("region", "region"),
+        CopyField("endpoint", "endpoint"),
         Port,
         RefreshInterval,
         AccessKeys,
-        Field("roleARN", "role_arn"),
+        CopyField("roleARN", "role_arn"),
         Tls,
         FollowRedirects,
         EnableHttp2
@@ -145,26 +145,26 @@ internal static class CloudDiscoveries
     public static readonly ServiceDiscovery OvhCloud = new(
         "ovhcloudSDConfigs",
         "ovhcloud_sd_configs",
-        RequiredText("applicationKey", "application_key"),
-        Secret("applicationSecret", "application_secret"),
-        Secret("consumerKey", "consumer_key"),
-        OvhService,
-        Field("endpoint", "endpoint"),
+        CopyRequiredText("applicationKey", "application_key"),
+        CopySecret("applicationSecret", "application_secret"),
+        CopySecret("consumerKey", "consumer_key"),
+        AddOvhService,
+        CopyField("endpoint", "endpoint"),
         RefreshInterval
     );
 
     public static readonly ServiceDiscovery Scaleway = new(
         "scalewaySDConfigs",
         "scaleway_sd_configs",
-        RequiredText("accessKey", "access_key"),
-        Secret("secretKey", "secret_key"),
-        RequiredText("projectID", "project_id"),
-        RequiredLower("role", "role"),
+        CopyRequiredText("accessKey", "access_key"),
+        CopySecret("secretKey", "secret_key"),
+        CopyRequiredText("projectID", "project_id"),
+        CopyRequiredLower("role", "role"),
         Port,
-        Field("apiURL", "api_url"),
-        Field("zone", "zone"),
-        Field("nameFilter", "name_filter"),
-        NonEmpty("tagsFilter", "tags_filter"),
+        CopyField("apiURL", "api_url"),
+        CopyField("zone", "zone"),
+        CopyField("nameFilter", "name_filter"),
+        CopyNonEmpty("tagsFilter", "tags_filter"),
         RefreshInterval,
         Proxy,
         Tls,
@@ -176,10 +176,10 @@ internal static class CloudDiscoveries
         "ionosSDConfigs",
         "ionos_sd_configs",
         Authorization,
-        Since(LaterSettings, OAuth2, "oauth2"),
+        RequireVersion(LaterSettings, OAuth2, "oauth2"),
         Proxy,
         Tls,
-        RequiredText("datacenterID", "datacenter_id"),
+        CopyRequiredText("datacenterID", "datacenter_id"),
         FollowRedirects,
         EnableHttp2,
         Port,
@@ -201,23 +201,23 @@ internal static class CloudDiscoveries
         Ionos,
     ];
 
-    private static void Ec2Filters(DiscoveryEntry entry)
+    private static void AddEc2Filters(DiscoveryEntry entry)
     {
-        if (entry.Source["filters"].Count > 0 && entry.Context.Admits(VersionGates.Discovery.Ec2Filters))
+        if (entry.Source["filters"].Count > 0 && entry.Context.CheckSupport(VersionGates.Discovery.Ec2Filters))
         {
             Filters(entry);
         }
     }
 
-    private static void Ec2Tls(DiscoveryEntry entry)
+    private static void AddEc2Tls(DiscoveryEntry entry)
     {
-        if (entry.Source["tlsConfig"].Exists && entry.Context.Admits(VersionGates.Discovery.Ec2Tls))
+        if (entry.Source["tlsConfig"].Exists && entry.Context.CheckSupport(VersionGates.Discovery.Ec2Tls))
         {
             Tls(entry);
         }
     }
 
-    private static void OvhService(DiscoveryEntry entry)
+    private static void AddOvhService(DiscoveryEntry entry)
     {
         switch (entry.Source["service"].Text)
         {
@@ -227,8 +227,8 @@ internal static class CloudDiscoveries
             case "DedicatedServer":
                 entry.Rendered.Add("service", "dedicated_server");
                 break;
-            case var other:
-                entry.Context.Warn($"ignoring unknown service {other}. Use VPS or DedicatedServer");
+            case var service:
+                entry.Context.Warn($"ignoring unknown service {service}. Use VPS or DedicatedServer");
                 break;
         }
     }

@@ -22,10 +22,10 @@ internal static class DiscoveryBuilders
     public static readonly DiscoveryPart Proxy = entry => entry.Rendered.AddProxy(entry.Context, entry.Namespace, entry.Source);
     public static readonly DiscoveryPart Tls = entry =>
         TlsSettings.FromSecrets(entry.Source["tlsConfig"]).AddTo(entry.Rendered, entry.Context, entry.Namespace);
-    public static readonly DiscoveryPart RefreshInterval = Field("refreshInterval", "refresh_interval");
-    public static readonly DiscoveryPart Port = Field("port", "port");
-    public static readonly DiscoveryPart FollowRedirects = Field("followRedirects", VersionGates.FollowRedirects);
-    public static readonly DiscoveryPart EnableHttp2 = Field("enableHTTP2", VersionGates.EnableHttp2);
+    public static readonly DiscoveryPart RefreshInterval = CopyField("refreshInterval", "refresh_interval");
+    public static readonly DiscoveryPart Port = CopyField("port", "port");
+    public static readonly DiscoveryPart FollowRedirects = CopyField("followRedirects", VersionGates.FollowRedirects);
+    public static readonly DiscoveryPart EnableHttp2 = CopyField("enableHTTP2", VersionGates.EnableHttp2);
     public static readonly DiscoveryPart Filters = AddFilters;
 
     /// <summary>Renders the access key and the secret key if both are specified.</summary>
@@ -33,37 +33,38 @@ internal static class DiscoveryBuilders
     {
         if (entry.Source["accessKey"].Exists && entry.Source["secretKey"].Exists)
         {
-            NeededSecret("accessKey", "access_key")(entry);
-            NeededSecret("secretKey", "secret_key")(entry);
+            CopyRequiredSecret("accessKey", "access_key")(entry);
+            CopyRequiredSecret("secretKey", "secret_key")(entry);
         }
     };
 
     /// <summary>Copies a field if the manifest sets it.</summary>
-    public static DiscoveryPart Field(string field, string key) => entry => entry.Rendered.Copy(key, entry.Source[field]);
+    public static DiscoveryPart CopyField(string field, string key) => entry => entry.Rendered.Copy(key, entry.Source[field]);
 
-    public static DiscoveryPart Field(string field, VersionGate gate) =>
+    public static DiscoveryPart CopyField(string field, VersionGate gate) =>
         entry => entry.Rendered.Copy(entry.Context, gate, entry.Source[field]);
 
     /// <summary>Renders a required field, even if the manifest does not set it.</summary>
-    public static DiscoveryPart Required(string field, string key) =>
+    public static DiscoveryPart CopyRequired(string field, string key) =>
         entry => entry.Rendered.Add(key, CopiedFields.Copy(entry.Source[field]));
 
-    public static DiscoveryPart RequiredText(string field, string key) => entry => entry.Rendered.Add(key, entry.Source[field].Text ?? "");
+    public static DiscoveryPart CopyRequiredText(string field, string key) =>
+        entry => entry.Rendered.Add(key, entry.Source[field].Text ?? "");
 
-    public static DiscoveryPart RequiredLower(string field, string key) =>
-        entry => entry.Rendered.Add(key, CopiedFields.Lower(entry.Source[field].Text ?? ""));
+    public static DiscoveryPart CopyRequiredLower(string field, string key) =>
+        entry => entry.Rendered.Add(key, CopiedFields.ToLower(entry.Source[field].Text ?? ""));
 
-    public static DiscoveryPart Lower(string field, string key) => entry => entry.Rendered.CopyLower(key, entry.Source[field]);
+    public static DiscoveryPart CopyLower(string field, string key) => entry => entry.Rendered.CopyLower(key, entry.Source[field]);
 
-    public static DiscoveryPart NonEmpty(string field, string key) => entry => entry.Rendered.CopyNonEmpty(key, entry.Source[field]);
+    public static DiscoveryPart CopyNonEmpty(string field, string key) => entry => entry.Rendered.CopyNonEmpty(key, entry.Source[field]);
 
-    public static DiscoveryPart NonEmpty(string field, VersionGate gate) =>
+    public static DiscoveryPart CopyNonEmpty(string field, VersionGate gate) =>
         entry => entry.Rendered.CopyNonEmpty(entry.Context, gate, entry.Source[field]);
 
     /// <summary>
     /// Renders a Secret value that the service discovery requires. If the value is missing, the configuration is rejected.
     /// </summary>
-    public static DiscoveryPart NeededSecret(string field, string key) =>
+    public static DiscoveryPart CopyRequiredSecret(string field, string key) =>
         entry =>
         {
             if (!entry.Source[field].Exists)
@@ -71,7 +72,7 @@ internal static class DiscoveryBuilders
                 return;
             }
 
-            if (entry.Context.Secret(entry.Namespace, entry.Source[field]) is { } value)
+            if (entry.Context.ReadSecret(entry.Namespace, entry.Source[field]) is { } value)
             {
                 entry.Rendered.Add(key, value);
             }
@@ -82,15 +83,15 @@ internal static class DiscoveryBuilders
         };
 
     /// <summary>Renders a Secret value. A missing value is rendered as an empty string, as in prometheus-operator.</summary>
-    public static DiscoveryPart Secret(string field, string key) =>
-        entry => entry.Rendered.Add(key, entry.Context.Secret(entry.Namespace, entry.Source[field]) ?? "");
+    public static DiscoveryPart CopySecret(string field, string key) =>
+        entry => entry.Rendered.Add(key, entry.Context.ReadSecret(entry.Namespace, entry.Source[field]) ?? "");
 
     /// <summary>Renders a setting only for the given Prometheus release or later.</summary>
     /// <param name="fields">
     /// The manifest fields that make up the setting. If Prometheus is older, the operator warns about each of these fields that the
     /// manifest sets.
     /// </param>
-    public static DiscoveryPart Since(PrometheusVersion release, DiscoveryPart part, params string[] fields) =>
+    public static DiscoveryPart RequireVersion(PrometheusVersion release, DiscoveryPart part, params string[] fields) =>
         entry =>
         {
             if (entry.Context.Version >= release || entry.Context.Input.Options.IgnoreVersions)
@@ -109,7 +110,7 @@ internal static class DiscoveryBuilders
     /// Warns about fields that have no effect. The fields are valid in a manifest, but prometheus-operator does not render them for this
     /// service discovery.
     /// </summary>
-    public static DiscoveryPart Ignored(params string[] fields) =>
+    public static DiscoveryPart WarnIfSet(params string[] fields) =>
         entry =>
         {
             foreach (var field in fields.Where(field => entry.Source[field].Exists))

@@ -8,8 +8,8 @@ internal static class KubernetesObjects
     public static readonly ServiceDiscovery Discovery = new(
         "kubernetesSDConfigs",
         "kubernetes_sd_configs",
-        Field("apiServer", "api_server"),
-        Role,
+        CopyField("apiServer", "api_server"),
+        AddRole,
         BasicAuth,
         Authorization,
         OAuth2,
@@ -17,21 +17,21 @@ internal static class KubernetesObjects
         FollowRedirects,
         EnableHttp2,
         Tls,
-        Namespaces,
-        Selectors,
-        AttachedMetadata
+        AddNamespaces,
+        AddSelectors,
+        AddAttachedMetadata
     );
 
-    private static void Role(DiscoveryEntry entry)
+    private static void AddRole(DiscoveryEntry entry)
     {
-        var role = CopiedFields.Lower(entry.Source["role"].Text ?? "");
-        if (role != "endpointslice" || entry.Context.Admits(VersionGates.Discovery.EndpointSliceRole))
+        var role = CopiedFields.ToLower(entry.Source["role"].Text ?? "");
+        if (role != "endpointslice" || entry.Context.CheckSupport(VersionGates.Discovery.EndpointSliceRole))
         {
             entry.Rendered.Add("role", role);
         }
     }
 
-    private static void Namespaces(DiscoveryEntry entry)
+    private static void AddNamespaces(DiscoveryEntry entry)
     {
         if (entry.Source["namespaces"] is { Exists: true } namespaces)
         {
@@ -41,9 +41,9 @@ internal static class KubernetesObjects
         }
     }
 
-    private static void Selectors(DiscoveryEntry entry)
+    private static void AddSelectors(DiscoveryEntry entry)
     {
-        if (entry.Source["selectors"].Count > 0 && entry.Context.Admits(VersionGates.Discovery.Selectors))
+        if (entry.Source["selectors"].Count > 0 && entry.Context.CheckSupport(VersionGates.Discovery.Selectors))
         {
             entry.Rendered.Add(
                 "selectors",
@@ -52,7 +52,7 @@ internal static class KubernetesObjects
                         .Source["selectors"]
                         .Items.Select(selector =>
                         {
-                            var rendered = new ConfigMapping { { "role", CopiedFields.Lower(selector["role"].Text ?? "") } };
+                            var rendered = new ConfigMapping { { "role", CopiedFields.ToLower(selector["role"].Text ?? "") } };
                             rendered.Copy("label", selector["label"]);
                             rendered.Copy("field", selector["field"]);
                             return rendered;
@@ -62,14 +62,14 @@ internal static class KubernetesObjects
         }
     }
 
-    private static void AttachedMetadata(DiscoveryEntry entry)
+    private static void AddAttachedMetadata(DiscoveryEntry entry)
     {
-        if (entry.Source["attachMetadata"] is not { Exists: true } attached)
+        if (entry.Source["attachMetadata"] is not { Exists: true } attachMetadata)
         {
             return;
         }
 
-        var gate = CopiedFields.Lower(entry.Source["role"].Text ?? "") switch
+        var gate = CopiedFields.ToLower(entry.Source["role"].Text ?? "") switch
         {
             "pod" => VersionGates.Discovery.AttachMetadataToPods,
             "endpoints" or "endpointslice" => VersionGates.Discovery.AttachMetadataToEndpoints,
@@ -79,9 +79,9 @@ internal static class KubernetesObjects
         {
             entry.Context.Warn("attachMetadata is ignored, because it is supported only for the Pod, Endpoints and EndpointSlice roles");
         }
-        else if (entry.Context.Admits(gate))
+        else if (entry.Context.CheckSupport(gate))
         {
-            entry.Rendered.Add(gate.Name, new ConfigMapping { { "node", CopiedFields.Copy(attached["node"]) } });
+            entry.Rendered.Add(gate.Name, new ConfigMapping { { "node", CopiedFields.Copy(attachMetadata["node"]) } });
         }
     }
 }

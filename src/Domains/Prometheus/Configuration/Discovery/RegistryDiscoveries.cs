@@ -14,20 +14,20 @@ internal static class RegistryDiscoveries
         OAuth2,
         Proxy,
         Tls,
-        RequiredText("server", "server"),
-        Field("pathPrefix", "path_prefix"),
-        NeededSecret("tokenRef", "token"),
-        Field("datacenter", "datacenter"),
-        Field("namespace", "namespace"),
-        Field("partition", "partition"),
-        Lower("scheme", "scheme"),
-        NonEmpty("services", "services"),
-        NonEmpty("tags", "tags"),
-        Field("tagSeparator", "tag_separator"),
-        NonEmpty("nodeMeta", "node_meta"),
-        Field("filter", "filter"),
-        Field("healthFilter", "health_filter"),
-        Field("allowStale", "allow_stale"),
+        CopyRequiredText("server", "server"),
+        CopyField("pathPrefix", "path_prefix"),
+        CopyRequiredSecret("tokenRef", "token"),
+        CopyField("datacenter", "datacenter"),
+        CopyField("namespace", "namespace"),
+        CopyField("partition", "partition"),
+        CopyLower("scheme", "scheme"),
+        CopyNonEmpty("services", "services"),
+        CopyNonEmpty("tags", "tags"),
+        CopyField("tagSeparator", "tag_separator"),
+        CopyNonEmpty("nodeMeta", "node_meta"),
+        CopyField("filter", "filter"),
+        CopyField("healthFilter", "health_filter"),
+        CopyField("allowStale", "allow_stale"),
         RefreshInterval,
         FollowRedirects,
         EnableHttp2
@@ -36,9 +36,9 @@ internal static class RegistryDiscoveries
     public static readonly ServiceDiscovery Dns = new(
         "dnsSDConfigs",
         "dns_sd_configs",
-        Required("names", "names"),
+        CopyRequired("names", "names"),
         RefreshInterval,
-        DnsType,
+        AddDnsType,
         Port
     );
 
@@ -49,13 +49,13 @@ internal static class RegistryDiscoveries
         Authorization,
         OAuth2,
         Proxy,
-        RequiredText("server", "server"),
+        CopyRequiredText("server", "server"),
         FollowRedirects,
         EnableHttp2,
         Tls,
         RefreshInterval,
-        Field("fetchTimeout", "fetch_timeout"),
-        Field("clientID", "client_id")
+        CopyField("fetchTimeout", "fetch_timeout"),
+        CopyField("clientID", "client_id")
     );
 
     public static readonly ServiceDiscovery Eureka = new(
@@ -69,7 +69,7 @@ internal static class RegistryDiscoveries
         EnableHttp2,
         Tls,
         RefreshInterval,
-        NonEmpty("server", "server")
+        CopyNonEmpty("server", "server")
     );
 
     public static readonly ServiceDiscovery Docker = new(
@@ -80,11 +80,11 @@ internal static class RegistryDiscoveries
         Proxy,
         BasicAuth,
         Filters,
-        RequiredText("host", "host"),
+        CopyRequiredText("host", "host"),
         Tls,
         Port,
-        Field("hostNetworkingHost", "host_networking_host"),
-        Field("matchFirstNetwork", VersionGates.Discovery.DockerMatchFirstNetwork),
+        CopyField("hostNetworkingHost", "host_networking_host"),
+        CopyField("matchFirstNetwork", VersionGates.Discovery.DockerMatchFirstNetwork),
         RefreshInterval,
         FollowRedirects,
         EnableHttp2
@@ -97,12 +97,12 @@ internal static class RegistryDiscoveries
         Authorization,
         OAuth2,
         Proxy,
-        RequiredText("server", "server"),
-        Field("allowStale", "allow_stale"),
-        Field("namespace", "namespace"),
+        CopyRequiredText("server", "server"),
+        CopyField("allowStale", "allow_stale"),
+        CopyField("namespace", "namespace"),
         RefreshInterval,
-        Field("region", "region"),
-        Field("tagSeparator", "tag_separator"),
+        CopyField("region", "region"),
+        CopyField("tagSeparator", "tag_separator"),
         FollowRedirects,
         EnableHttp2,
         Tls
@@ -116,9 +116,9 @@ internal static class RegistryDiscoveries
         OAuth2,
         Proxy,
         Filters,
-        RequiredText("host", "host"),
+        CopyRequiredText("host", "host"),
         Tls,
-        RequiredLower("role", "role"),
+        CopyRequiredLower("role", "role"),
         Port,
         RefreshInterval,
         FollowRedirects,
@@ -132,9 +132,9 @@ internal static class RegistryDiscoveries
         Authorization,
         OAuth2,
         Proxy,
-        RequiredText("url", "url"),
-        RequiredText("query", "query"),
-        Field("includeParameters", "include_parameters"),
+        CopyRequiredText("url", "url"),
+        CopyRequiredText("query", "query"),
+        CopyField("includeParameters", "include_parameters"),
         Port,
         RefreshInterval,
         FollowRedirects,
@@ -144,7 +144,7 @@ internal static class RegistryDiscoveries
 
     public static readonly ImmutableArray<ServiceDiscovery> All = [Consul, Dns, Kuma, Eureka, Docker, Nomad, DockerSwarm, PuppetDb];
 
-    private static void DnsType(DiscoveryEntry entry)
+    private static void AddDnsType(DiscoveryEntry entry)
     {
         var gate = entry.Source["type"].Text switch
         {
@@ -152,7 +152,7 @@ internal static class RegistryDiscoveries
             "NS" => VersionGates.Discovery.DnsTypeNs,
             _ => null,
         };
-        if (gate is null || entry.Context.Admits(gate))
+        if (gate is null || entry.Context.CheckSupport(gate))
         {
             entry.Rendered.Copy("type", entry.Source["type"]);
         }

@@ -13,8 +13,13 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
     /// <summary>All service discoveries, in the order in which a job lists them.</summary>
     public static readonly ImmutableArray<ServiceDiscovery> All =
     [
-        new("staticConfigs", "static_configs", Required("targets", "targets"), entry => entry.Rendered.Add("labels", Labels(entry))),
-        new("fileSDConfigs", "file_sd_configs", Required("files", "files"), RefreshInterval),
+        new(
+            "staticConfigs",
+            "static_configs",
+            CopyRequired("targets", "targets"),
+            entry => entry.Rendered.Add("labels", RenderLabels(entry))
+        ),
+        new("fileSDConfigs", "file_sd_configs", CopyRequired("files", "files"), RefreshInterval),
         new(
             "httpSDConfigs",
             "http_sd_configs",
@@ -23,7 +28,7 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
             Tls,
             Proxy,
             OAuth2,
-            RequiredText("url", "url"),
+            CopyRequiredText("url", "url"),
             RefreshInterval,
             FollowRedirects,
             EnableHttp2
@@ -56,6 +61,6 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
         }
     }
 
-    private static ConfigNode Labels(DiscoveryEntry entry) =>
+    private static ConfigNode RenderLabels(DiscoveryEntry entry) =>
         entry.Source["labels"].Exists ? CopiedFields.Copy(entry.Source["labels"]) : new ConfigMapping();
 }

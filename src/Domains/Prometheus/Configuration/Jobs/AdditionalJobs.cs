@@ -6,39 +6,39 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// </summary>
 internal static class AdditionalJobs
 {
-    private const string Rules = "relabel_configs";
+    private const string RelabelKey = "relabel_configs";
 
     public static IEnumerable<ConfigNode> Render(RenderingContext context)
     {
         context.Job = "additionalScrapeConfigs";
         foreach (var job in ConfigReader.ReadMappings(context, "additionalScrapeConfigs", context.Input.AdditionalScrapeConfigs))
         {
-            yield return context.Shards == 1 ? job : Sharded(context, job);
+            yield return context.Shards == 1 ? job : WithSharding(context, job);
         }
     }
 
-    private static ConfigMapping Sharded(RenderingContext context, ConfigMapping job)
+    private static ConfigMapping WithSharding(RenderingContext context, ConfigMapping job)
     {
         var rules = new ConfigSequence();
-        var sharded = new ConfigMapping();
+        var shardedJob = new ConfigMapping();
         foreach (var (key, value) in job)
         {
-            if (key != Rules)
+            if (key != RelabelKey)
             {
-                sharded.Add(key, value);
+                shardedJob.Add(key, value);
             }
-            else if (value is ConfigSequence own)
+            else if (value is ConfigSequence userRules)
             {
-                rules.AddRange(own);
+                rules.AddRange(userRules);
             }
             else
             {
-                context.Refuse($"{Rules} must be a list");
+                context.Refuse($"{RelabelKey} must be a list");
             }
         }
 
         rules.AddShardingIfMissing(context);
-        sharded.Add(Rules, rules);
-        return sharded;
+        shardedJob.Add(RelabelKey, rules);
+        return shardedJob;
     }
 }

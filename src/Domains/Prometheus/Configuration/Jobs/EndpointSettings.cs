@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <summary>Renders the endpoint settings that ServiceMonitors and PodMonitors share.</summary>
 internal static class EndpointSettings
 {
-    public static void AddRequest(ConfigMapping job, SpecNode endpoint)
+    public static void AddRequestSettings(ConfigMapping job, SpecNode endpoint)
     {
         job.CopyNonEmpty("scrape_interval", endpoint["interval"]);
         job.CopyNonEmpty("scrape_timeout", endpoint["scrapeTimeout"]);
@@ -23,26 +23,26 @@ internal static class EndpointSettings
     }
 
     /// <summary>Returns a relabeling rule that keeps only targets with the given container port name or number.</summary>
-    public static IEnumerable<ConfigNode> TargetPort(SpecNode port)
+    public static IEnumerable<ConfigNode> RenderPortFilter(SpecNode port)
     {
         if (port.NonEmptyText is { } name)
         {
-            yield return Relabeling.Keep("__meta_kubernetes_pod_container_port_name", name);
+            yield return Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_name", name);
         }
         else if (port.WholeNumber is { } number and not 0)
         {
-            yield return Relabeling.Keep("__meta_kubernetes_pod_container_port_number", number);
+            yield return Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", number);
         }
     }
 
     /// <summary>
     /// Returns a relabeling rule that sets the <c>endpoint</c> label, which distinguishes the endpoints of one Service or pod.
     /// </summary>
-    public static IEnumerable<ConfigNode> EndpointName(SpecNode endpoint)
+    public static IEnumerable<ConfigNode> RenderEndpointLabel(SpecNode endpoint)
     {
         if ((endpoint["port"].NonEmptyText ?? endpoint["targetPort"].ScalarText) is { Length: > 0 } name)
         {
-            yield return Relabeling.Constant("endpoint", name);
+            yield return Relabeling.SetLabel("endpoint", name);
         }
     }
 }

@@ -21,32 +21,32 @@ public static class JobFiles
     public const string Folder = "/etc/prometheus/jobs";
 
     /// <summary>Maps each job file to the scrape jobs that it contains.</summary>
-    private static readonly ConditionalWeakTable<MarkedJobs, JobText[]> JobsOf = [];
+    private static readonly ConditionalWeakTable<MarkedJobs, JobText[]> JobsByFile = [];
 
     /// <summary>
     /// Returns the glob pattern for the files that contain the scrape jobs. The pattern includes the number of files, so leftover files no
     /// longer match after that number changes.
     /// </summary>
-    public static string Pattern(int count) => string.Create(CultureInfo.InvariantCulture, $"{Folder}/*-of-{count}.yaml");
+    public static string GetGlob(int count) => string.Create(CultureInfo.InvariantCulture, $"{Folder}/*-of-{count}.yaml");
 
-    public static string NameOf(int index, int count) => string.Create(CultureInfo.InvariantCulture, $"{index}-of-{count}.yaml");
+    public static string GetFileName(int index, int count) => string.Create(CultureInfo.InvariantCulture, $"{index}-of-{count}.yaml");
 
-    /// <param name="atLeast">The current number of job files, or 0 if no job files exist.</param>
+    /// <param name="minCount">The current number of job files, or 0 if no job files exist.</param>
     /// <param name="before">The previous job files. A file is reused if its jobs have not changed.</param>
     /// <returns>
     /// The job files, or an empty array if the jobs do not fit into the allowed number of Secrets. For example, the jobs of a single
     /// monitor may exceed the capacity of a Secret.
     /// </returns>
-    internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int atLeast, ImmutableArray<MarkedJobs> before)
+    internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int minCount, ImmutableArray<MarkedJobs> before)
     {
         var texts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
         for (
-            var count = Math.Max(PrometheusLayout.FirstJobSecrets, atLeast);
+            var count = Math.Max(PrometheusLayout.FirstJobSecrets, minCount);
             count <= PrometheusLayout.MaxJobSecrets;
-            count *= PrometheusLayout.Leap
+            count *= PrometheusLayout.GrowthFactor
         )
         {
-            var files = texts.ToLookup(job => (int)(job.Place % (uint)count));
+            var files = texts.ToLookup(job => (int)(job.MonitorHash % (uint)count));
             if (Enumerable.Range(0, count).All(index => files[index].Sum(job => (long)job.Bytes) <= PrometheusLimits.ConfigurationBytes))
             {
                 return
@@ -54,9 +54,11 @@ public static class JobFiles
                     .. Enumerable
                         .Range(0, count)
                         .Select(index =>
-                            before.Length == count && JobsOf.TryGetValue(before[index], out var same) && same.SequenceEqual(files[index])
+                            before.Length == count
+                            && JobsByFile.TryGetValue(before[index], out var oldJobs)
+                            && oldJobs.SequenceEqual(files[index])
                                 ? before[index]
-                                : Mark(index, [.. files[index]])
+                                : CreateMarkedFile(index, [.. files[index]])
                         ),
                 ];
             }
@@ -69,10 +71,10 @@ public static class JobFiles
     /// <param name="spec">The Prometheus spec.</param>
     /// <param name="generation">The generation marker that identifies this rewrite of the file, or null for the first write.</param>
     public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation) =>
-        ShardConfiguration.ForShard(
+        ShardConfiguration.ExpandForShard(
             jobs.Text.Replace(
-                PrometheusMarkers.Jobs(index, jobs.Digest, null),
-                PrometheusMarkers.Jobs(index, jobs.Digest, generation),
+                PrometheusMarkers.FormatJobName(index, jobs.Digest, null),
+                PrometheusMarkers.FormatJobName(index, jobs.Digest, generation),
                 StringComparison.Ordinal
             ),
             shard,
@@ -84,16 +86,16 @@ public static class JobFiles
     /// lists the dummy job with its other jobs, so the operator can determine which version of the file is loaded.
     /// </summary>
     /// <remarks>Prometheus does not expose the contents of job files, and it reports no error if a listed file is missing.</remarks>
-    private static MarkedJobs Mark(int index, JobText[] jobs)
+    private static MarkedJobs CreateMarkedFile(int index, JobText[] jobs)
     {
         var text = string.Concat(jobs.Select(job => job.Text));
         var digest = Digests.Combine([text]);
-        var marked = new MarkedJobs(digest, $"scrape_configs:\n- job_name: {PrometheusMarkers.Jobs(index, digest, null)}\n{text}");
-        JobsOf.Add(marked, jobs);
-        return marked;
+        var file = new MarkedJobs(digest, $"scrape_configs:\n- job_name: {PrometheusMarkers.FormatJobName(index, digest, null)}\n{text}");
+        JobsByFile.Add(file, jobs);
+        return file;
     }
 
     /// <summary>Returns a hash that is identical for all jobs of one monitor.</summary>
-    internal static uint HashOf(string job) =>
-        BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(RenderingWithValues.MonitorOf(job) ?? job)));
+    internal static uint ComputeMonitorHash(string job) =>
+        BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(RenderingWithValues.FindMonitor(job) ?? job)));
 }

@@ -10,18 +10,18 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// </summary>
 internal sealed class JobText
 {
-    private const string List = "scrape_configs";
+    private const string SectionKey = "scrape_configs";
 
-    private static readonly ConditionalWeakTable<ConfigNode, JobText> Known = [];
+    private static readonly ConditionalWeakTable<ConfigNode, JobText> Cache = [];
 
-    private (string Text, string Digest)? _first;
+    private (string Text, string Digest)? _firstShard;
 
     private JobText(ConfigNode job)
     {
-        var text = ConfigWriter.Write(new() { { List, new ConfigSequence([job]) } });
+        var text = ConfigWriter.Write(new() { { SectionKey, new ConfigSequence([job]) } });
         Text = text[(text.IndexOf('\n', StringComparison.Ordinal) + 1)..];
         Bytes = Encoding.UTF8.GetByteCount(Text);
-        Place = JobFiles.HashOf(NameOf(job));
+        MonitorHash = JobFiles.ComputeMonitorHash(GetName(job));
     }
 
     /// <summary>The job's text, with placeholders for the values that differ between shards.</summary>
@@ -33,20 +33,20 @@ internal sealed class JobText
     /// The hash that assigns the job to a file or to a promtool batch. All jobs of a monitor have the same hash, so they are never
     /// separated.
     /// </summary>
-    public uint Place { get; }
+    public uint MonitorHash { get; }
 
     /// <summary>Returns the job's name, or an empty string if the job has no name.</summary>
-    public static string NameOf(ConfigNode job) =>
+    public static string GetName(ConfigNode job) =>
         job is ConfigMapping mapping && mapping["job_name"] is ConfigScalar name ? name.Text : "";
 
-    public static JobText Render(ConfigNode job) => Known.GetValue(job, node => new(node));
+    public static JobText Render(ConfigNode job) => Cache.GetValue(job, node => new(node));
 
     /// <summary>Returns the configuration text for the first shard, with the given jobs appended.</summary>
-    /// <param name="rest">The configuration without its jobs.</param>
+    /// <param name="baseConfig">The configuration without its jobs.</param>
     /// <param name="spec">The Prometheus spec.</param>
-    public static string Join(ConfigMapping rest, IEnumerable<ConfigNode> jobs, SpecNode spec)
+    public static string RenderConfiguration(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec)
     {
-        var text = new StringBuilder(ShardConfiguration.TextOf(rest, 0, spec)).Append(List).Append(":\n");
+        var text = new StringBuilder(ShardConfiguration.RenderText(baseConfig, 0, spec)).Append(SectionKey).Append(":\n");
         foreach (var job in jobs)
         {
             text.Append(Render(job).RenderForFirstShard(spec).Text);
@@ -56,21 +56,21 @@ internal sealed class JobText
     }
 
     /// <summary>
-    /// Returns strings that uniquely identify the result of <see cref="Join"/>. Computing these strings does not require building the full
+    /// Returns strings that uniquely identify the result of <see cref="RenderConfiguration"/>. Computing these strings does not require building the full
     /// configuration text.
     /// </summary>
-    public static IEnumerable<string> IdentityOf(ConfigMapping rest, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
-        jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest).Prepend(ShardConfiguration.TextOf(rest, 0, spec));
+    public static IEnumerable<string> GetCacheKey(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
+        jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest).Prepend(ShardConfiguration.RenderText(baseConfig, 0, spec));
 
     private (string Text, string Digest) RenderForFirstShard(SpecNode spec)
     {
-        if (_first is { } known)
+        if (_firstShard is { } result)
         {
-            return known;
+            return result;
         }
 
-        var text = ShardConfiguration.ForShard(Text, 0, spec);
-        _first = known = (text, Digests.Combine([text]));
-        return known;
+        var text = ShardConfiguration.ExpandForShard(Text, 0, spec);
+        _firstShard = result = (text, Digests.Combine([text]));
+        return result;
     }
 }

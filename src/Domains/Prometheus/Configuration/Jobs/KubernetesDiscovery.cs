@@ -15,36 +15,38 @@ internal static class KubernetesDiscovery
     /// Returns the discovery role that finds the endpoints of a Service. EndpointSlices are used only if the manifest requests them and
     /// both the API server and Prometheus support them.
     /// </summary>
-    public static string EndpointRole(RenderingContext context, SpecNode desired)
+    public static string GetEndpointRole(RenderingContext context, SpecNode desired)
     {
         var role = desired.Exists ? desired : context.Spec["serviceDiscoveryRole"];
         return
-            role.Text == "EndpointSlice" && context.Input.Options.EndpointSlices && context.Admits(VersionGates.Discovery.EndpointSliceRole)
+            role.Text == "EndpointSlice"
+            && context.Input.Options.EndpointSlices
+            && context.CheckSupport(VersionGates.Discovery.EndpointSliceRole)
             ? EndpointSlice
             : Endpoints;
     }
 
     /// <summary>Returns the prefix of the meta labels that describe an endpoint.</summary>
-    public static string EndpointLabel(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
+    public static string GetEndpointLabelPrefix(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
 
-    /// <param name="owner">The monitor's namespace. By default, Prometheus discovers targets in this namespace.</param>
-    /// <param name="secrets">The namespace of the Secrets that the discovery refers to, or null to use the monitor's namespace.</param>
-    public static ConfigMapping Discover(
+    /// <param name="monitorNamespace">The monitor's namespace. By default, Prometheus discovers targets in this namespace.</param>
+    /// <param name="secretNamespace">The namespace of the Secrets that the discovery refers to, or null to use the monitor's namespace.</param>
+    public static ConfigMapping Render(
         RenderingContext context,
         string role,
-        string owner,
+        string monitorNamespace,
         SpecNode namespaceSelector,
-        string? secrets = null
+        string? secretNamespace = null
     )
     {
         var discovery = new ConfigMapping { { "role", role } };
-        var namespaces = Namespaces(context, owner, namespaceSelector);
+        var namespaces = ListNamespaces(context, monitorNamespace, namespaceSelector);
         if (namespaces.Length > 0)
         {
             discovery.Add("namespaces", new ConfigMapping { { "names", ConfigSequence.FromTexts(namespaces) } });
         }
 
-        AddApiServer(discovery, context, secrets ?? owner);
+        AddApiServer(discovery, context, secretNamespace ?? monitorNamespace);
         return discovery;
     }
 
@@ -56,11 +58,11 @@ internal static class KubernetesDiscovery
         SpecNode scrapeClass
     )
     {
-        var attached = monitor["attachMetadata"].Exists ? monitor["attachMetadata"] : scrapeClass["attachMetadata"];
+        var attachMetadata = monitor["attachMetadata"].Exists ? monitor["attachMetadata"] : scrapeClass["attachMetadata"];
         var needsZone = context.Zones is not null && !context.Input.Options.PodsHaveZones;
-        if ((attached.Exists || needsZone) && context.Admits(gate))
+        if ((attachMetadata.Exists || needsZone) && context.CheckSupport(gate))
         {
-            discovery.Add(gate.Name, new ConfigMapping { { "node", needsZone || attached["node"].Boolean == true } });
+            discovery.Add(gate.Name, new ConfigMapping { { "node", needsZone || attachMetadata["node"].Boolean == true } });
         }
     }
 
@@ -69,13 +71,13 @@ internal static class KubernetesDiscovery
     /// </summary>
     public static void AddSelectors(this ConfigMapping discovery, RenderingContext context, SpecNode monitor, params string[] roles)
     {
-        var query = ObjectSelection.ByApiServer(monitor) ? ObjectSelection.AsQuery(monitor["selector"]) : null;
+        var query = ObjectSelection.IsServerSide(monitor) ? ObjectSelection.ToQuery(monitor["selector"]) : null;
         if (query is not null || context.Input.OnEachNode)
         {
-            discovery.Add("selectors", new ConfigSequence(roles.Select(Selector)));
+            discovery.Add("selectors", new ConfigSequence(roles.Select(RenderSelector)));
         }
 
-        ConfigMapping Selector(string role)
+        ConfigMapping RenderSelector(string role)
         {
             var selector = new ConfigMapping { { "role", role } };
             if (query is not null)
@@ -92,34 +94,34 @@ internal static class KubernetesDiscovery
         }
     }
 
-    private static string[] Namespaces(RenderingContext context, string owner, SpecNode selector)
+    private static string[] ListNamespaces(RenderingContext context, string monitorNamespace, SpecNode selector)
     {
         if (context.Spec["ignoreNamespaceSelectors"].Boolean == true)
         {
-            return [owner];
+            return [monitorNamespace];
         }
 
-        var named = selector["matchNames"].Texts.ToArray();
+        var names = selector["matchNames"].Texts.ToArray();
         if (selector["any"].Boolean == true)
         {
             return [];
         }
 
-        return named.Length == 0 ? [owner] : named;
+        return names.Length == 0 ? [monitorNamespace] : names;
     }
 
-    private static void AddApiServer(ConfigMapping discovery, RenderingContext context, string space)
+    private static void AddApiServer(ConfigMapping discovery, RenderingContext context, string namespaceName)
     {
         var server = context.Spec["apiserverConfig"];
         if (server.Exists)
         {
             discovery.Add("api_server", server["host"].Text ?? "");
-            discovery.AddBasicAuth(context, space, server["basicAuth"]);
+            discovery.AddBasicAuth(context, namespaceName, server["basicAuth"]);
             discovery.CopyNonEmpty("bearer_token", server["bearerToken"]);
             discovery.CopyNonEmpty("bearer_token_file", server["bearerTokenFile"]);
-            discovery.AddAuthorization(context, space, server["authorization"]);
-            TlsSettings.WithFiles(server["tlsConfig"]).AddTo(discovery, context, space);
-            discovery.AddProxy(context, space, server);
+            discovery.AddAuthorization(context, namespaceName, server["authorization"]);
+            TlsSettings.WithFiles(server["tlsConfig"]).AddTo(discovery, context, namespaceName);
+            discovery.AddProxy(context, namespaceName, server);
         }
     }
 }

@@ -11,58 +11,63 @@ internal static class PodMonitorJob
     private static ConfigMapping RenderEndpoint(RenderingContext context, MonitorObject monitor, SpecNode endpoint, int index)
     {
         var spec = monitor.Spec;
-        var space = monitor.Namespace;
+        var namespaceName = monitor.Namespace;
         var scrapeClass = ScrapeClasses.Find(context, spec);
-        context.Job = $"podMonitor/{space}/{monitor.Name}/{index}";
+        context.Job = $"podMonitor/{namespaceName}/{monitor.Name}/{index}";
         var job = new ConfigMapping { { "job_name", context.Job } };
         job.AddHonorLabels(context, endpoint["honorLabels"]);
         job.AddHonorTimestamps(context, endpoint["honorTimestamps"].Boolean);
         job.Copy(context, VersionGates.TrackTimestampsStaleness, endpoint["trackTimestampsStaleness"]);
-        var discovery = KubernetesDiscovery.Discover(context, "pod", space, spec["namespaceSelector"]);
+        var discovery = KubernetesDiscovery.Render(context, "pod", namespaceName, spec["namespaceSelector"]);
         discovery.AddAttachedMetadata(context, VersionGates.Discovery.AttachMetadataToPods, spec, scrapeClass);
         discovery.AddSelectors(context, spec, "pod");
         job.Add("kubernetes_sd_configs", new ConfigSequence { discovery });
-        EndpointSettings.AddRequest(job, endpoint);
+        EndpointSettings.AddRequestSettings(job, endpoint);
         job.Copy(context, VersionGates.FollowRedirects, endpoint["followRedirects"]);
         job.Copy(context, VersionGates.EnableHttp2, endpoint["enableHttp2"]);
-        TlsSettings.ResolveForJobUnlessBlank(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, space);
-        job.AddBearerToken(context, space, endpoint["bearerTokenSecret"]);
-        job.AddBasicAuth(context, space, endpoint["basicAuth"]);
-        job.AddOAuth2(context, space, endpoint["oauth2"]);
-        job.AddProxy(context, space, endpoint);
-        job.AddJobAuthorization(context, space, endpoint["authorization"], scrapeClass);
-        job.Add("relabel_configs", Rules(context, monitor, endpoint, scrapeClass));
+        TlsSettings.ResolveForJobUnlessBlank(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, namespaceName);
+        job.AddBearerToken(context, namespaceName, endpoint["bearerTokenSecret"]);
+        job.AddBasicAuth(context, namespaceName, endpoint["basicAuth"]);
+        job.AddOAuth2(context, namespaceName, endpoint["oauth2"]);
+        job.AddProxy(context, namespaceName, endpoint);
+        job.AddJobAuthorization(context, namespaceName, endpoint["authorization"], scrapeClass);
+        job.Add("relabel_configs", RenderRelabelings(context, monitor, endpoint, scrapeClass));
         EndpointSettings.AddLimitsAndProtocols(job, context, spec, scrapeClass);
         job.AddMetricRelabeling(context, monitor, MonitorKind.PodMonitor, endpoint["metricRelabelings"], scrapeClass);
         return job;
     }
 
-    private static ConfigSequence Rules(RenderingContext context, MonitorObject monitor, SpecNode endpoint, SpecNode scrapeClass)
+    private static ConfigSequence RenderRelabelings(
+        RenderingContext context,
+        MonitorObject monitor,
+        SpecNode endpoint,
+        SpecNode scrapeClass
+    )
     {
         var spec = monitor.Spec;
-        var rules = new ConfigSequence { Relabeling.RememberJobName };
+        var rules = new ConfigSequence { Relabeling.SaveJobName };
         if (endpoint["filterRunning"].Boolean != false)
         {
-            rules.Add(Relabeling.DropEndedPods);
+            rules.Add(Relabeling.DropTerminatedPods);
         }
 
-        if (!ObjectSelection.ByApiServer(spec))
+        if (!ObjectSelection.IsServerSide(spec))
         {
-            rules.AddRange(ObjectSelection.AsRules("pod", spec["selector"]));
+            rules.AddRange(ObjectSelection.ToRelabelings("pod", spec["selector"]));
         }
 
-        rules.AddRange(Port(endpoint));
-        rules.Add(Relabeling.Label("namespace", "__meta_kubernetes_namespace"));
-        rules.Add(Relabeling.Label("container", "__meta_kubernetes_pod_container_name"));
-        rules.Add(Relabeling.Label("pod", "__meta_kubernetes_pod_name"));
+        rules.AddRange(RenderPortFilter(endpoint));
+        rules.Add(Relabeling.CopyLabel("namespace", "__meta_kubernetes_namespace"));
+        rules.Add(Relabeling.CopyLabel("container", "__meta_kubernetes_pod_container_name"));
+        rules.Add(Relabeling.CopyLabel("pod", "__meta_kubernetes_pod_name"));
         rules.AddRange(Relabeling.CopyLabels("pod", spec["podTargetLabels"].Texts.Concat(context.Spec["podTargetLabels"].Texts)));
-        rules.Add(Relabeling.Constant("job", $"{monitor.Namespace}/{monitor.Name}"));
+        rules.Add(Relabeling.SetLabel("job", $"{monitor.Namespace}/{monitor.Name}"));
         if (spec["jobLabel"].NonEmptyText is { } jobLabel)
         {
-            rules.Add(Relabeling.CopyIfSet("job", $"__meta_kubernetes_pod_label_{Relabeling.LabelName(jobLabel)}"));
+            rules.Add(Relabeling.CopyIfSet("job", $"__meta_kubernetes_pod_label_{Relabeling.ToLabelName(jobLabel)}"));
         }
 
-        rules.AddRange(EndpointSettings.EndpointName(endpoint));
+        rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
         rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
         rules.AddRange(
             Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, Relabeling.FromDocument(endpoint["relabelings"]))
@@ -75,15 +80,15 @@ internal static class PodMonitorJob
         return rules;
     }
 
-    private static IEnumerable<ConfigNode> Port(SpecNode endpoint)
+    private static IEnumerable<ConfigNode> RenderPortFilter(SpecNode endpoint)
     {
         if (endpoint["port"].NonEmptyText is not null)
         {
-            return EndpointSettings.TargetPort(endpoint["port"]);
+            return EndpointSettings.RenderPortFilter(endpoint["port"]);
         }
 
         return endpoint["portNumber"].WholeNumber is not (null or 0)
-            ? EndpointSettings.TargetPort(endpoint["portNumber"])
-            : EndpointSettings.TargetPort(endpoint["targetPort"]);
+            ? EndpointSettings.RenderPortFilter(endpoint["portNumber"])
+            : EndpointSettings.RenderPortFilter(endpoint["targetPort"]);
     }
 }

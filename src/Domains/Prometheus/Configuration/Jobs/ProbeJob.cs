@@ -10,10 +10,10 @@ internal static class ProbeJob
     public static ConfigMapping Render(RenderingContext context, MonitorObject probe)
     {
         var spec = probe.Spec;
-        var space = probe.Namespace;
+        var namespaceName = probe.Namespace;
         var prober = spec["prober"];
         var scrapeClass = ScrapeClasses.Find(context, spec);
-        context.Job = $"probe/{space}/{probe.Name}";
+        context.Job = $"probe/{namespaceName}/{probe.Name}";
         var job = new ConfigMapping { { "job_name", context.Job } };
         job.AddHonorTimestamps(context, honorTimestamps: true);
         job.Add("metrics_path", prober["path"].Text ?? "");
@@ -25,13 +25,13 @@ internal static class ProbeJob
         job.AddNativeHistograms(context, spec);
         job.AddProtocols(context, spec, scrapeClass);
         job.AddBodySizeLimit(context, default);
-        job.AddProxy(context, space, prober);
+        job.AddProxy(context, namespaceName, prober);
         job.Copy(context, VersionGates.FollowRedirects, spec["followRedirects"]);
         job.Copy(context, VersionGates.EnableHttp2, spec["enableHttp2"]);
-        var rules = new ConfigSequence { Relabeling.RememberJobName };
+        var rules = new ConfigSequence { Relabeling.SaveJobName };
         if (spec["jobName"].NonEmptyText is { } name)
         {
-            rules.Add(Relabeling.Constant("job", name));
+            rules.Add(Relabeling.SetLabel("job", name));
         }
 
         // If a Probe defines both static targets and ingresses, only the static targets are probed.
@@ -46,11 +46,11 @@ internal static class ProbeJob
 
         rules.AddSharding(context, Target);
         job.Add("relabel_configs", rules);
-        TlsSettings.ResolveForJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, space);
-        job.AddBearerToken(context, space, spec["bearerTokenSecret"]);
-        job.AddBasicAuth(context, space, spec["basicAuth"]);
-        job.AddOAuth2(context, space, spec["oauth2"]);
-        job.AddJobAuthorization(context, space, spec["authorization"], scrapeClass);
+        TlsSettings.ResolveForJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, namespaceName);
+        job.AddBearerToken(context, namespaceName, spec["bearerTokenSecret"]);
+        job.AddBasicAuth(context, namespaceName, spec["basicAuth"]);
+        job.AddOAuth2(context, namespaceName, spec["oauth2"]);
+        job.AddJobAuthorization(context, namespaceName, spec["authorization"], scrapeClass);
         job.AddMetricRelabeling(context, probe, MonitorKind.Probe, spec["metricRelabelings"], scrapeClass);
         return job;
     }
@@ -98,8 +98,8 @@ internal static class ProbeJob
                 },
             }
         );
-        rules.Add(Relabeling.Label(Target, "__address__"));
-        rules.Add(Relabeling.Label("instance", Target));
+        rules.Add(Relabeling.CopyLabel(Target, "__address__"));
+        rules.Add(Relabeling.CopyLabel("instance", Target));
         AddProber(rules, probe);
         AddUserRules(rules, context, probe, targets["relabelingConfigs"], scrapeClass);
     }
@@ -113,13 +113,13 @@ internal static class ProbeJob
         SpecNode scrapeClass
     )
     {
-        rules.AddRange(ObjectSelection.AsRules("ingress", ingress["selector"]));
+        rules.AddRange(ObjectSelection.ToRelabelings("ingress", ingress["selector"]));
         job.Add(
             "kubernetes_sd_configs",
-            new ConfigSequence { KubernetesDiscovery.Discover(context, "ingress", probe.Namespace, ingress["namespaceSelector"]) }
+            new ConfigSequence { KubernetesDiscovery.Render(context, "ingress", probe.Namespace, ingress["namespaceSelector"]) }
         );
         rules.Add(
-            Rewrite(
+            CreateReplaceRule(
                 "${1}://${2}${3}",
                 "(.+);(.+);(.+)",
                 Target,
@@ -128,33 +128,33 @@ internal static class ProbeJob
                 "__meta_kubernetes_ingress_path"
             )
         );
-        rules.Add(Relabeling.Label("namespace", "__meta_kubernetes_namespace"));
-        rules.Add(Relabeling.Label("ingress", "__meta_kubernetes_ingress_name"));
-        rules.Add(Rewrite("$1", "(.*)", "__tmp_ingress_address", "__address__"));
-        rules.Add(Relabeling.Label("instance", Target));
+        rules.Add(Relabeling.CopyLabel("namespace", "__meta_kubernetes_namespace"));
+        rules.Add(Relabeling.CopyLabel("ingress", "__meta_kubernetes_ingress_name"));
+        rules.Add(CreateReplaceRule("$1", "(.*)", "__tmp_ingress_address", "__address__"));
+        rules.Add(Relabeling.CopyLabel("instance", Target));
         AddProber(rules, probe);
         AddUserRules(rules, context, probe, ingress["relabelingConfigs"], scrapeClass);
     }
 
     private static void AddProber(ConfigSequence rules, MonitorObject probe) =>
-        rules.Add(Relabeling.Constant("__address__", probe.Spec["prober"]["url"].Text ?? ""));
+        rules.Add(Relabeling.SetLabel("__address__", probe.Spec["prober"]["url"].Text ?? ""));
 
     private static void AddUserRules(
         ConfigSequence rules,
         RenderingContext context,
         MonitorObject probe,
-        SpecNode own,
+        SpecNode userRules,
         SpecNode scrapeClass
     )
     {
         rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
-        rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.FromDocument(own)));
+        rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.FromDocument(userRules)));
     }
 
-    private static ConfigMapping Rewrite(string replacement, string regex, string target, params string[] sources) =>
+    private static ConfigMapping CreateReplaceRule(string replacement, string regex, string target, params string[] sources) =>
         new()
         {
-            { "source_labels", Relabeling.Labels(sources) },
+            { "source_labels", Relabeling.ToLabelList(sources) },
             { "separator", ";" },
             { "regex", regex },
             { "target_label", target },

@@ -10,40 +10,40 @@ internal static partial class Relabeling
     /// A rule that copies the job name to a temporary label. User-defined relabeling rules can then read the original name after the
     /// <c>job</c> label is overwritten.
     /// </summary>
-    public static ConfigMapping RememberJobName =>
-        new() { { "source_labels", Labels("job") }, { "target_label", "__tmp_prometheus_job_name" } };
+    public static ConfigMapping SaveJobName =>
+        new() { { "source_labels", ToLabelList("job") }, { "target_label", "__tmp_prometheus_job_name" } };
 
     /// <summary>A rule that drops terminated pods, which no longer serve metrics.</summary>
-    public static ConfigMapping DropEndedPods =>
+    public static ConfigMapping DropTerminatedPods =>
         new()
         {
             { "action", "drop" },
-            { "source_labels", Labels("__meta_kubernetes_pod_phase") },
+            { "source_labels", ToLabelList("__meta_kubernetes_pod_phase") },
             { "regex", "(Failed|Succeeded)" },
         };
 
     /// <summary>Converts the relabeling rules of a manifest to the Prometheus format.</summary>
     public static ConfigSequence FromDocument(SpecNode rules) => new(rules.Items.Select(ConvertRule));
 
-    public static ConfigSequence Labels(params IEnumerable<string> labels) => ConfigSequence.FromTexts(labels);
+    public static ConfigSequence ToLabelList(params IEnumerable<string> labels) => ConfigSequence.FromTexts(labels);
 
-    public static ConfigMapping Label(string target, string source) =>
-        new() { { "source_labels", Labels(source) }, { "target_label", target } };
+    public static ConfigMapping CopyLabel(string target, string source) =>
+        new() { { "source_labels", ToLabelList(source) }, { "target_label", target } };
 
-    public static ConfigMapping Constant(string target, string value) => new() { { "target_label", target }, { "replacement", value } };
+    public static ConfigMapping SetLabel(string target, string value) => new() { { "target_label", target }, { "replacement", value } };
 
-    public static ConfigMapping Keep(string source, ConfigNode regex) =>
+    public static ConfigMapping KeepMatching(string source, ConfigNode regex) =>
         new()
         {
             { "action", "keep" },
-            { "source_labels", Labels(source) },
+            { "source_labels", ToLabelList(source) },
             { "regex", regex },
         };
 
     public static ConfigMapping CopyIfSet(string target, string source) =>
         new()
         {
-            { "source_labels", Labels(source) },
+            { "source_labels", ToLabelList(source) },
             { "target_label", target },
             { "regex", "(.+)" },
             { "replacement", "${1}" },
@@ -53,7 +53,7 @@ internal static partial class Relabeling
     /// Returns rules that copy Kubernetes labels to the target. The label names are sanitized in the same way as in Prometheus.
     /// </summary>
     public static IEnumerable<ConfigNode> CopyLabels(string kind, IEnumerable<string> labels) =>
-        labels.Select(label => CopyIfSet(LabelName(label), $"__meta_kubernetes_{kind}_label_{LabelName(label)}"));
+        labels.Select(label => CopyIfSet(ToLabelName(label), $"__meta_kubernetes_{kind}_label_{ToLabelName(label)}"));
 
     /// <summary>
     /// Appends the relabeling rule that enforces the namespace label. The rule comes last so that the monitor's own rules cannot override
@@ -66,15 +66,15 @@ internal static partial class Relabeling
         ConfigSequence rules
     )
     {
-        if (EnforcedLabel(context.Spec, monitor.Namespace, monitor.Name, kind) is { } label)
+        if (FindEnforcedLabel(context.Spec, monitor.Namespace, monitor.Name, kind) is { } label)
         {
-            rules.Add(Constant(label, monitor.Namespace));
+            rules.Add(SetLabel(label, monitor.Namespace));
         }
 
         return rules;
     }
 
-    public static string LabelName(string label) => NotInLabelName().Replace(label, "_");
+    public static string ToLabelName(string label) => InvalidLabelCharRegex().Replace(label, "_");
 
     private static ConfigNode ConvertRule(SpecNode rule)
     {
@@ -87,7 +87,7 @@ internal static partial class Relabeling
         rendered.Copy("replacement", rule["replacement"]);
         if (rule["action"].NonEmptyText is { } action)
         {
-            rendered.Add("action", CopiedFields.Lower(action));
+            rendered.Add("action", CopiedFields.ToLower(action));
         }
 
         return rendered;
@@ -95,18 +95,18 @@ internal static partial class Relabeling
 
     /// <summary>Returns the name of the namespace label that is enforced for a resource, or null if no label is enforced.</summary>
     /// <param name="spec">The Prometheus spec.</param>
-    public static string? EnforcedLabel(SpecNode spec, string @namespace, string name, MonitorKind kind)
+    public static string? FindEnforcedLabel(SpecNode spec, string @namespace, string name, MonitorKind kind)
     {
         var isExcluded = spec["excludedFromEnforcement"]
-            .Items.Any(excluded =>
-                excluded["namespace"].Text == @namespace
-                && excluded["group"].Text is null or "" or MonitorKind.Group
-                && excluded["resource"].Text == kind.Resource
-                && (excluded["name"].NonEmptyText is not { } only || only == name)
+            .Items.Any(exclusion =>
+                exclusion["namespace"].Text == @namespace
+                && exclusion["group"].Text is null or "" or MonitorKind.Group
+                && exclusion["resource"].Text == kind.Resource
+                && (exclusion["name"].NonEmptyText is not { } excludedName || excludedName == name)
             );
         return isExcluded ? null : spec["enforcedNamespaceLabel"].NonEmptyText;
     }
 
     [GeneratedRegex("[^a-zA-Z0-9_]", RegexOptions.CultureInvariant)]
-    private static partial Regex NotInLabelName();
+    private static partial Regex InvalidLabelCharRegex();
 }

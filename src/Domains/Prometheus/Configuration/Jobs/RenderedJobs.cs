@@ -14,28 +14,28 @@ internal sealed class RenderedJobs
     /// <summary>
     /// The maximum number of Prometheus instances whose jobs are cached. With more instances, rendering is slower but still correct.
     /// </summary>
-    private const int Most = 32;
+    private const int MaxInstances = 32;
 
-    private static readonly Lock Change = new();
-    private static ImmutableList<(Basis Basis, RenderedJobs Jobs)> _known = [];
+    private static readonly Lock CacheLock = new();
+    private static ImmutableList<(JobCacheKey Basis, RenderedJobs RenderJobs)> _instances = [];
 
     private readonly ConditionalWeakTable<MonitorObject, Entry> _entries = [];
-    private readonly ConditionalWeakTable<MonitorObject, string> _faults = [];
+    private readonly ConditionalWeakTable<MonitorObject, string> _errors = [];
     private ImmutableArray<WeakReference<MarkedJobs>> _files = [];
 
     private RenderedJobs() { }
 
     public static RenderedJobs Create(RenderingInput input)
     {
-        var basis = new Basis(input.Namespace, input.Name, input.Spec.ToString(), input.Version, input.Options, input.IsAgent);
-        lock (Change)
+        var key = new JobCacheKey(input.Namespace, input.Name, input.Spec.ToString(), input.Version, input.Options, input.IsAgent);
+        lock (CacheLock)
         {
-            var known = _known.Find(one => one.Basis == basis);
-            known = known.Jobs is null ? (basis, new()) : known;
+            var entry = _instances.Find(item => item.Basis == key);
+            entry = entry.RenderJobs is null ? (key, new()) : entry;
 
             // Move the entry to the front, so that the least recently used entry is evicted first.
-            _known = [known, .. _known.Where(one => one.Basis != basis).Take(Most - 1)];
-            return known.Jobs;
+            _instances = [entry, .. _instances.Where(item => item.Basis != key).Take(MaxInstances - 1)];
+            return entry.RenderJobs;
         }
     }
 
@@ -43,17 +43,17 @@ internal sealed class RenderedJobs
     /// Returns the cached validation errors of a monitor for this Prometheus, or an empty string if the monitor is valid.
     /// </summary>
     public string FindErrors(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> find) =>
-        _faults.GetValue(monitor, one => string.Join("; ", find(one)));
+        _errors.GetValue(monitor, item => string.Join("; ", find(item)));
 
     /// <summary>
     /// Distributes the scrape jobs across files if the jobs do not fit into one Secret. A file from the previous call is reused if the file
     /// is still in memory and its jobs have not changed.
     /// </summary>
     /// <inheritdoc cref="JobFiles.Distribute"/>
-    public ImmutableArray<MarkedJobs> Divide(ConfigSequence jobs, int atLeast)
+    public ImmutableArray<MarkedJobs> SplitIntoFiles(ConfigSequence jobs, int minCount)
     {
-        var before = _files.Select(file => file.TryGetTarget(out var known) ? known : MarkedJobs.None).ToImmutableArray();
-        var files = JobFiles.Distribute(jobs, atLeast, before);
+        var before = _files.Select(file => file.TryGetTarget(out var target) ? target : MarkedJobs.None).ToImmutableArray();
+        var files = JobFiles.Distribute(jobs, minCount, before);
         _files = [.. files.Select(file => new WeakReference<MarkedJobs>(file))];
         return files;
     }
@@ -62,29 +62,29 @@ internal sealed class RenderedJobs
     /// Returns the scrape jobs of a monitor, rendering them on a cache miss. Jobs that use a Secret or ConfigMap are never cached, because
     /// the referenced value can change.
     /// </summary>
-    public ImmutableArray<ConfigNode> Get(
+    public ImmutableArray<ConfigNode> GetOrRender(
         RenderingContext context,
         MonitorObject monitor,
         Func<RenderingContext, MonitorObject, IEnumerable<ConfigNode>> render
     )
     {
-        if (_entries.TryGetValue(monitor, out var known))
+        if (_entries.TryGetValue(monitor, out var entry))
         {
-            context.Add(known.Notes);
-            return known.Jobs;
+            context.AddNotes(entry.Notes);
+            return entry.Jobs;
         }
 
-        var (notes, uses) = context.Left;
+        var (noteCount, useCount) = context.Counts;
         ImmutableArray<ConfigNode> jobs = [.. render(context, monitor)];
-        if (context.Left.Uses == uses)
+        if (context.Counts.Uses == useCount)
         {
-            _entries.AddOrUpdate(monitor, new(jobs, context.NotesSince(notes)));
+            _entries.AddOrUpdate(monitor, new(jobs, context.GetNotesSince(noteCount)));
         }
 
         return jobs;
     }
 
-    private sealed record Basis(
+    private sealed record JobCacheKey(
         string Namespace,
         string Name,
         string Spec,

@@ -13,11 +13,11 @@ internal static class ScrapeClasses
         var classes = context.Spec["scrapeClasses"].Items.ToArray();
         var name = monitor["scrapeClass"].Text;
         // If two classes have the same name, the last one takes precedence, as in prometheus-operator.
-        var named = name is null ? default : classes.LastOrDefault(candidate => candidate["name"].Text == name);
-        return named.Exists ? named : classes.FirstOrDefault(candidate => candidate["default"].Boolean == true);
+        var namedClass = name is null ? default : classes.LastOrDefault(candidate => candidate["name"].Text == name);
+        return namedClass.Exists ? namedClass : classes.FirstOrDefault(candidate => candidate["default"].Boolean == true);
     }
 
-    public static void Check(RenderingContext context)
+    public static void CheckSingleDefault(RenderingContext context)
     {
         var defaults = context
             .Spec["scrapeClasses"]

@@ -9,18 +9,18 @@ internal static class ScrapeConfigJob
     public static ConfigMapping Render(RenderingContext context, MonitorObject scrapeConfig)
     {
         var spec = scrapeConfig.Spec;
-        var space = scrapeConfig.Namespace;
+        var namespaceName = scrapeConfig.Namespace;
         var scrapeClass = ScrapeClasses.Find(context, spec);
-        context.Job = $"scrapeConfig/{space}/{scrapeConfig.Name}";
+        context.Job = $"scrapeConfig/{namespaceName}/{scrapeConfig.Name}";
         var job = new ConfigMapping { { "job_name", context.Job } };
-        AddRequest(job, context, spec);
+        AddRequestSettings(job, context, spec);
         job.AddProtocols(context, spec, scrapeClass);
         job.CopyLower("scheme", spec["scheme"]);
-        job.AddProxy(context, space, spec);
-        job.AddBasicAuth(context, space, spec["basicAuth"]);
-        job.AddJobAuthorization(context, space, spec["authorization"], scrapeClass);
-        job.AddOAuth2(context, space, spec["oauth2"]);
-        TlsSettings.ResolveForJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, space);
+        job.AddProxy(context, namespaceName, spec);
+        job.AddBasicAuth(context, namespaceName, spec["basicAuth"]);
+        job.AddJobAuthorization(context, namespaceName, spec["authorization"], scrapeClass);
+        job.AddOAuth2(context, namespaceName, spec["oauth2"]);
+        TlsSettings.ResolveForJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, namespaceName);
         job.AddLimits(context, spec);
         job.AddNativeHistograms(context, spec);
         job.AddBodySizeLimit(context, spec["bodySizeLimit"]);
@@ -29,13 +29,13 @@ internal static class ScrapeConfigJob
             discovery.AddTo(job, context, scrapeConfig);
         }
 
-        job.Add("relabel_configs", Rules(context, scrapeConfig, scrapeClass));
+        job.Add("relabel_configs", RenderRelabelings(context, scrapeConfig, scrapeClass));
         job.AddMetricRelabeling(context, scrapeConfig, MonitorKind.ScrapeConfig, spec["metricRelabelings"], scrapeClass);
         job.AddNameSchemes(context, spec);
         return job;
     }
 
-    private static void AddRequest(ConfigMapping job, RenderingContext context, SpecNode spec)
+    private static void AddRequestSettings(ConfigMapping job, RenderingContext context, SpecNode spec)
     {
         if (spec["honorTimestamps"].Boolean is { } honorTimestamps)
         {
@@ -56,10 +56,10 @@ internal static class ScrapeConfigJob
         job.Copy("scrape_timeout", spec["scrapeTimeout"]);
     }
 
-    private static ConfigSequence Rules(RenderingContext context, MonitorObject scrapeConfig, SpecNode scrapeClass)
+    private static ConfigSequence RenderRelabelings(RenderingContext context, MonitorObject scrapeConfig, SpecNode scrapeClass)
     {
         var spec = scrapeConfig.Spec;
-        var rules = new ConfigSequence { Relabeling.RememberJobName };
+        var rules = new ConfigSequence { Relabeling.SaveJobName };
         rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
         if (spec["jobName"].Text is { } name)
         {

@@ -7,16 +7,16 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal static class ScrapeSettings
 {
     /// <summary>The first Prometheus version that applies the global limits to jobs without limits of their own.</summary>
-    private static readonly VersionGate GlobalLimits = VersionGates.Since("global limits", "2.45.0");
+    private static readonly VersionGate GlobalLimits = VersionGates.FromVersion("global limits", "2.45.0");
 
     private static readonly (string Field, string Enforced, VersionGate Gate)[] Limits =
     [
-        ("sampleLimit", "enforcedSampleLimit", VersionGates.Since("sample_limit", "0.0.0")),
-        ("targetLimit", "enforcedTargetLimit", VersionGates.Since("target_limit", "2.21.0")),
-        ("labelLimit", "enforcedLabelLimit", VersionGates.Since("label_limit", "2.27.0")),
-        ("labelNameLengthLimit", "enforcedLabelNameLengthLimit", VersionGates.Since("label_name_length_limit", "2.27.0")),
-        ("labelValueLengthLimit", "enforcedLabelValueLengthLimit", VersionGates.Since("label_value_length_limit", "2.27.0")),
-        ("keepDroppedTargets", "enforcedKeepDroppedTargets", VersionGates.Since("keep_dropped_targets", "2.47.0")),
+        ("sampleLimit", "enforcedSampleLimit", VersionGates.FromVersion("sample_limit", "0.0.0")),
+        ("targetLimit", "enforcedTargetLimit", VersionGates.FromVersion("target_limit", "2.21.0")),
+        ("labelLimit", "enforcedLabelLimit", VersionGates.FromVersion("label_limit", "2.27.0")),
+        ("labelNameLengthLimit", "enforcedLabelNameLengthLimit", VersionGates.FromVersion("label_name_length_limit", "2.27.0")),
+        ("labelValueLengthLimit", "enforcedLabelValueLengthLimit", VersionGates.FromVersion("label_value_length_limit", "2.27.0")),
+        ("keepDroppedTargets", "enforcedKeepDroppedTargets", VersionGates.FromVersion("keep_dropped_targets", "2.47.0")),
     ];
 
     public static void AddHonorLabels(this ConfigMapping job, RenderingContext context, SpecNode honorLabels) =>
@@ -25,7 +25,7 @@ internal static class ScrapeSettings
     public static void AddHonorTimestamps(this ConfigMapping job, RenderingContext context, bool? honorTimestamps)
     {
         var overridden = context.Spec["overrideHonorTimestamps"].Boolean == true;
-        if ((honorTimestamps is not null || overridden) && context.Admits(VersionGates.HonorTimestamps))
+        if ((honorTimestamps is not null || overridden) && context.CheckSupport(VersionGates.HonorTimestamps))
         {
             job.Add("honor_timestamps", honorTimestamps == true && !overridden);
         }
@@ -33,10 +33,12 @@ internal static class ScrapeSettings
 
     public static void AddScrapeProtocols(this ConfigMapping target, RenderingContext context, SpecNode protocols)
     {
-        if (protocols.Count > 0 && context.Admits(VersionGates.ScrapeProtocols))
+        if (protocols.Count > 0 && context.CheckSupport(VersionGates.ScrapeProtocols))
         {
-            var known = protocols.Texts.Where(protocol => protocol != "PrometheusText1.0.0" || context.Admits(VersionGates.TextProtocol1));
-            target.Add("scrape_protocols", ConfigSequence.FromTexts(known));
+            var supportedNames = protocols.Texts.Where(protocol =>
+                protocol != "PrometheusText1.0.0" || context.CheckSupport(VersionGates.TextProtocol1)
+            );
+            target.Add("scrape_protocols", ConfigSequence.FromTexts(supportedNames));
         }
     }
 
@@ -45,15 +47,15 @@ internal static class ScrapeSettings
     {
         foreach (var (field, enforcedField, gate) in Limits)
         {
-            var own = monitor[field].WholeNumber;
+            var configuredLimit = monitor[field].WholeNumber;
             var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
-            var limit = (own ?? 0, enforced) switch
+            var limit = (configuredLimit ?? 0, enforced) switch
             {
-                (_, 0) => own,
-                (0, _) => GlobalLimits.Admits(context.Version) ? null : enforced,
+                (_, 0) => configuredLimit,
+                (0, _) => GlobalLimits.Supports(context.Version) ? null : enforced,
                 (var desired, _) => Math.Min(desired, enforced),
             };
-            if (limit is { } value && context.Admits(gate))
+            if (limit is { } value && context.CheckSupport(gate))
             {
                 job.Add(gate.Name, value);
             }
@@ -64,13 +66,16 @@ internal static class ScrapeSettings
     {
         job.Copy(context, VersionGates.Histograms.ScrapeNative, monitor["scrapeNativeHistograms"]);
         job.Copy(context, VersionGates.Histograms.BucketLimit, monitor["nativeHistogramBucketLimit"]);
-        if (monitor["nativeHistogramMinBucketFactor"].Quantity is { } factor && context.Admits(VersionGates.Histograms.MinBucketFactor))
+        if (
+            monitor["nativeHistogramMinBucketFactor"].Quantity is { } factor
+            && context.CheckSupport(VersionGates.Histograms.MinBucketFactor)
+        )
         {
             job.Add(VersionGates.Histograms.MinBucketFactor.Name, factor);
         }
 
-        var classic = context.Version.Major >= 3 ? VersionGates.Histograms.AlwaysScrapeClassic : VersionGates.Histograms.ScrapeClassic;
-        job.Copy(context, classic, monitor["scrapeClassicHistograms"]);
+        var classicGate = context.Version.Major >= 3 ? VersionGates.Histograms.AlwaysScrapeClassic : VersionGates.Histograms.ScrapeClassic;
+        job.Copy(context, classicGate, monitor["scrapeClassicHistograms"]);
         job.Copy(context, VersionGates.Histograms.ConvertClassic, monitor["convertClassicHistogramsToNHCB"]);
     }
 
@@ -81,16 +86,16 @@ internal static class ScrapeSettings
         job.Copy(context, VersionGates.FallbackScrapeProtocol, fallback.Exists ? fallback : scrapeClass["fallbackScrapeProtocol"]);
     }
 
-    public static void AddBodySizeLimit(this ConfigMapping job, RenderingContext context, SpecNode own)
+    public static void AddBodySizeLimit(this ConfigMapping job, RenderingContext context, SpecNode configuredLimit)
     {
-        var limit = own.NonEmptyText;
+        var limit = configuredLimit.NonEmptyText;
         var enforced = context.Spec["enforcedBodySizeLimit"].NonEmptyText;
-        if (enforced is not null && !IsWithin(limit, enforced))
+        if (enforced is not null && !IsWithinLimit(limit, enforced))
         {
             limit = enforced;
         }
 
-        if (limit is not null && context.Admits(VersionGates.BodySizeLimit))
+        if (limit is not null && context.CheckSupport(VersionGates.BodySizeLimit))
         {
             job.Add("body_size_limit", limit);
         }
@@ -105,19 +110,19 @@ internal static class ScrapeSettings
         SpecNode scrapeClass
     )
     {
-        var all = Relabeling.FromDocument(scrapeClass["metricRelabelings"]);
-        all.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, kind, Relabeling.FromDocument(rules)));
-        if (all.Count > 0)
+        var relabelings = Relabeling.FromDocument(scrapeClass["metricRelabelings"]);
+        relabelings.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, kind, Relabeling.FromDocument(rules)));
+        if (relabelings.Count > 0)
         {
-            job.Add("metric_relabel_configs", all);
+            job.Add("metric_relabel_configs", relabelings);
         }
     }
 
     public static void AddNameSchemes(this ConfigMapping target, RenderingContext context, SpecNode owner)
     {
-        if (owner["nameValidationScheme"].Text is { } validation && context.Admits(VersionGates.NameValidationScheme))
+        if (owner["nameValidationScheme"].Text is { } validation && context.CheckSupport(VersionGates.NameValidationScheme))
         {
-            target.Add(VersionGates.NameValidationScheme.Name, CopiedFields.Lower(validation));
+            target.Add(VersionGates.NameValidationScheme.Name, CopiedFields.ToLower(validation));
         }
 
         var escaping = owner["nameEscapingScheme"].Text switch
@@ -128,7 +133,7 @@ internal static class ScrapeSettings
             "Values" => "values",
             _ => null,
         };
-        if (escaping is not null && context.Admits(VersionGates.NameEscapingScheme))
+        if (escaping is not null && context.CheckSupport(VersionGates.NameEscapingScheme))
         {
             target.Add(VersionGates.NameEscapingScheme.Name, escaping);
         }
@@ -141,17 +146,17 @@ internal static class ScrapeSettings
         global.Copy(context, VersionGates.Global.BodySizeLimit, size.Exists ? size : context.Spec["enforcedBodySizeLimit"]);
         foreach (var (field, enforcedField, gate) in Limits)
         {
-            var own = context.Spec[field].WholeNumber ?? 0;
+            var configuredLimit = context.Spec[field].WholeNumber ?? 0;
             var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
-            var limit = (own > 0, enforced > 0) switch
+            var limit = (configuredLimit > 0, enforced > 0) switch
             {
-                (true, true) => Math.Min(own, enforced),
-                (true, false) => own,
+                (true, true) => Math.Min(configuredLimit, enforced),
+                (true, false) => configuredLimit,
                 (false, true) => enforced,
                 _ => 0,
             };
-            var since = gate.Since > GlobalLimits.Since ? gate : gate with { Since = GlobalLimits.Since };
-            if (limit > 0 && context.Admits(since))
+            var globalGate = gate.Since > GlobalLimits.Since ? gate : gate with { Since = GlobalLimits.Since };
+            if (limit > 0 && context.CheckSupport(globalGate))
             {
                 global.Add(gate.Name, limit);
             }
@@ -161,8 +166,8 @@ internal static class ScrapeSettings
     /// <summary>
     /// Returns true if a job's body size limit does not exceed the enforced limit. A limit that is 0 or invalid is treated as unlimited.
     /// </summary>
-    private static bool IsWithin(string? own, string enforced) =>
-        PrometheusSize.TryParse(own, out var bytes)
+    private static bool IsWithinLimit(string? configuredLimit, string enforced) =>
+        PrometheusSize.TryParse(configuredLimit, out var bytes)
         && bytes > 0
-        && (!PrometheusSize.TryParse(enforced, out var most) || most == 0 || bytes <= most);
+        && (!PrometheusSize.TryParse(enforced, out var maxBytes) || maxBytes == 0 || bytes <= maxBytes);
 }

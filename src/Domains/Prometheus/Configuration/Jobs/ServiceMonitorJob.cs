@@ -11,35 +11,35 @@ internal static class ServiceMonitorJob
     private static ConfigMapping RenderEndpoint(RenderingContext context, MonitorObject monitor, SpecNode endpoint, int index)
     {
         var spec = monitor.Spec;
-        var space = monitor.Namespace;
+        var namespaceName = monitor.Namespace;
         var scrapeClass = ScrapeClasses.Find(context, spec);
-        var role = KubernetesDiscovery.EndpointRole(context, spec["serviceDiscoveryRole"]);
-        context.Job = $"serviceMonitor/{space}/{monitor.Name}/{index}";
+        var role = KubernetesDiscovery.GetEndpointRole(context, spec["serviceDiscoveryRole"]);
+        context.Job = $"serviceMonitor/{namespaceName}/{monitor.Name}/{index}";
         var job = new ConfigMapping { { "job_name", context.Job } };
         job.AddHonorLabels(context, endpoint["honorLabels"]);
         job.AddHonorTimestamps(context, endpoint["honorTimestamps"].Boolean);
         job.Copy(context, VersionGates.TrackTimestampsStaleness, endpoint["trackTimestampsStaleness"]);
-        var discovery = KubernetesDiscovery.Discover(context, role, space, spec["namespaceSelector"]);
+        var discovery = KubernetesDiscovery.Render(context, role, namespaceName, spec["namespaceSelector"]);
         discovery.AddAttachedMetadata(context, VersionGates.Discovery.AttachMetadataToEndpoints, spec, scrapeClass);
         discovery.AddSelectors(context, spec, role, "service");
         job.Add("kubernetes_sd_configs", new ConfigSequence { discovery });
-        EndpointSettings.AddRequest(job, endpoint);
+        EndpointSettings.AddRequestSettings(job, endpoint);
         job.Copy(context, VersionGates.FollowRedirects, endpoint["followRedirects"]);
         job.Copy(context, VersionGates.EnableHttp2, endpoint["enableHttp2"]);
-        job.AddProxy(context, space, endpoint);
-        job.AddOAuth2(context, space, endpoint["oauth2"]);
-        TlsSettings.ResolveForJob(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, space);
+        job.AddProxy(context, namespaceName, endpoint);
+        job.AddOAuth2(context, namespaceName, endpoint["oauth2"]);
+        TlsSettings.ResolveForJob(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, namespaceName);
         job.CopyNonEmpty("bearer_token_file", endpoint["bearerTokenFile"]);
-        job.AddBearerToken(context, space, endpoint["bearerTokenSecret"]);
-        job.AddBasicAuth(context, space, endpoint["basicAuth"]);
-        job.AddJobAuthorization(context, space, endpoint["authorization"], scrapeClass);
-        job.Add("relabel_configs", Rules(context, monitor, endpoint, role, scrapeClass));
+        job.AddBearerToken(context, namespaceName, endpoint["bearerTokenSecret"]);
+        job.AddBasicAuth(context, namespaceName, endpoint["basicAuth"]);
+        job.AddJobAuthorization(context, namespaceName, endpoint["authorization"], scrapeClass);
+        job.Add("relabel_configs", RenderRelabelings(context, monitor, endpoint, role, scrapeClass));
         EndpointSettings.AddLimitsAndProtocols(job, context, spec, scrapeClass);
         job.AddMetricRelabeling(context, monitor, MonitorKind.ServiceMonitor, endpoint["metricRelabelings"], scrapeClass);
         return job;
     }
 
-    private static ConfigSequence Rules(
+    private static ConfigSequence RenderRelabelings(
         RenderingContext context,
         MonitorObject monitor,
         SpecNode endpoint,
@@ -48,31 +48,31 @@ internal static class ServiceMonitorJob
     )
     {
         var spec = monitor.Spec;
-        var rules = new ConfigSequence { Relabeling.RememberJobName };
-        if (!ObjectSelection.ByApiServer(spec))
+        var rules = new ConfigSequence { Relabeling.SaveJobName };
+        if (!ObjectSelection.IsServerSide(spec))
         {
-            rules.AddRange(ObjectSelection.AsRules("service", spec["selector"]));
+            rules.AddRange(ObjectSelection.ToRelabelings("service", spec["selector"]));
         }
 
-        var label = KubernetesDiscovery.EndpointLabel(role);
+        var label = KubernetesDiscovery.GetEndpointLabelPrefix(role);
         if (endpoint["port"].NonEmptyText is { } port)
         {
-            rules.Add(Relabeling.Keep($"{label}_port_name", port));
+            rules.Add(Relabeling.KeepMatching($"{label}_port_name", port));
         }
         else
         {
-            rules.AddRange(EndpointSettings.TargetPort(endpoint["targetPort"]));
+            rules.AddRange(EndpointSettings.RenderPortFilter(endpoint["targetPort"]));
         }
 
-        rules.Add(FromTarget(label, "Node", "node"));
-        rules.Add(FromTarget(label, "Pod", "pod"));
-        rules.Add(Relabeling.Label("namespace", "__meta_kubernetes_namespace"));
-        rules.Add(Relabeling.Label("service", "__meta_kubernetes_service_name"));
-        rules.Add(Relabeling.Label("pod", "__meta_kubernetes_pod_name"));
-        rules.Add(Relabeling.Label("container", "__meta_kubernetes_pod_container_name"));
+        rules.Add(CreateTargetNameRule(label, "Node", "node"));
+        rules.Add(CreateTargetNameRule(label, "Pod", "pod"));
+        rules.Add(Relabeling.CopyLabel("namespace", "__meta_kubernetes_namespace"));
+        rules.Add(Relabeling.CopyLabel("service", "__meta_kubernetes_service_name"));
+        rules.Add(Relabeling.CopyLabel("pod", "__meta_kubernetes_pod_name"));
+        rules.Add(Relabeling.CopyLabel("container", "__meta_kubernetes_pod_container_name"));
         if (endpoint["filterRunning"].Boolean != false)
         {
-            rules.Add(Relabeling.DropEndedPods);
+            rules.Add(Relabeling.DropTerminatedPods);
         }
 
         rules.AddRange(Relabeling.CopyLabels("service", spec["targetLabels"].Texts));
@@ -82,17 +82,17 @@ internal static class ServiceMonitorJob
         rules.Add(
             new ConfigMapping
             {
-                { "source_labels", Relabeling.Labels("__meta_kubernetes_service_name") },
+                { "source_labels", Relabeling.ToLabelList("__meta_kubernetes_service_name") },
                 { "target_label", "job" },
                 { "replacement", "${1}" },
             }
         );
         if (spec["jobLabel"].NonEmptyText is { } jobLabel)
         {
-            rules.Add(Relabeling.CopyIfSet("job", $"__meta_kubernetes_service_label_{Relabeling.LabelName(jobLabel)}"));
+            rules.Add(Relabeling.CopyIfSet("job", $"__meta_kubernetes_service_label_{Relabeling.ToLabelName(jobLabel)}"));
         }
 
-        rules.AddRange(EndpointSettings.EndpointName(endpoint));
+        rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
         rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
         rules.AddRange(
             Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, Relabeling.FromDocument(endpoint["relabelings"]))
@@ -101,10 +101,10 @@ internal static class ServiceMonitorJob
         return rules;
     }
 
-    private static ConfigMapping FromTarget(string label, string kind, string target) =>
+    private static ConfigMapping CreateTargetNameRule(string label, string kind, string target) =>
         new()
         {
-            { "source_labels", Relabeling.Labels($"{label}_address_target_kind", $"{label}_address_target_name") },
+            { "source_labels", Relabeling.ToLabelList($"{label}_address_target_kind", $"{label}_address_target_name") },
             { "separator", ";" },
             { "regex", $"{kind};(.*)" },
             { "replacement", "${1}" },

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 public static class RuleDistribution
 {
     /// <param name="before">The current assignment of files to ConfigMaps. Empty if no rule files exist yet.</param>
-    /// <param name="mounted">
+    /// <param name="mountedCount">
     /// The number of ConfigMaps that the pods mount. These ConfigMaps are filled first, because mounting another ConfigMap restarts the
     /// pods.
     /// </param>
@@ -19,17 +19,17 @@ public static class RuleDistribution
     public static ImmutableArray<ImmutableSortedDictionary<string, string>> Distribute(
         ImmutableSortedDictionary<string, string> files,
         ImmutableArray<MarkedRules> before,
-        int mounted
+        int mountedCount
     )
     {
         var maps = new List<Map> { new() };
-        var known = before
+        var oldIndexes = before
             .SelectMany((rules, index) => rules.Files.Keys.Select(name => (name, index)))
             .ToLookup(file => file.name, file => file.index);
-        var others = new List<(string Name, string Text)>();
+        var unassignedFiles = new List<(string Name, string Text)>();
         foreach (var (name, text) in files)
         {
-            var index = known[name].FirstOrDefault(-1);
+            var index = oldIndexes[name].FirstOrDefault(-1);
             while (maps.Count <= index)
             {
                 maps.Add(new());
@@ -37,15 +37,15 @@ public static class RuleDistribution
 
             if (index < 0 || !maps[index].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes))
             {
-                others.Add((name, text));
+                unassignedFiles.Add((name, text));
             }
         }
 
-        foreach (var (name, text) in others)
+        foreach (var (name, text) in unassignedFiles)
         {
             if (
                 !maps.Exists(map => map.TryAdd(name, text, map.LimitForNew))
-                && (maps.Count < mounted || !maps.Exists(map => map.TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes)))
+                && (maps.Count < mountedCount || !maps.Exists(map => map.TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes)))
             )
             {
                 maps.Add(new());
@@ -61,7 +61,7 @@ public static class RuleDistribution
     }
 
     /// <summary>Returns the number of bytes that a file occupies in a ConfigMap.</summary>
-    public static int SizeOf(string name, string text) => Encoding.UTF8.GetByteCount(text) + name.Length;
+    public static int GetSize(string name, string text) => Encoding.UTF8.GetByteCount(text) + name.Length;
 
     private sealed class Map
     {
@@ -78,7 +78,7 @@ public static class RuleDistribution
 
         public bool TryAdd(string name, string text, int limit)
         {
-            var size = SizeOf(name, text);
+            var size = GetSize(name, text);
             if (_bytes + size > limit)
             {
                 return false;

@@ -29,67 +29,74 @@ public static class RuleFile
     /// with the longer namespace gets an underscore between its namespace and name. Kubernetes names cannot contain underscores, so the
     /// result is unique.
     /// </summary>
-    public static IReadOnlyDictionary<ClusterKey, string> NamesOf(IEnumerable<ClusterKey> rules) =>
+    public static IReadOnlyDictionary<ClusterKey, string> AssignFileNames(IEnumerable<ClusterKey> rules) =>
         rules
-            .GroupBy(NameOf)
-            .SelectMany(same =>
-                same.OrderBy(rule => rule.Namespace.Length)
-                    .Select((rule, turn) => (Rule: rule, Name: turn == 0 && same.Key != MarkerFile ? same.Key : AlternativeNameOf(rule)))
+            .GroupBy(GetName)
+            .SelectMany(group =>
+                group
+                    .OrderBy(rule => rule.Namespace.Length)
+                    .Select(
+                        (rule, index) => (Rule: rule, Name: index == 0 && group.Key != MarkerFile ? group.Key : GetAlternativeName(rule))
+                    )
             )
             .ToDictionary(file => file.Rule, file => file.Name);
 
     /// <summary>Returns the file name of a PrometheusRule whose normal file name is taken.</summary>
-    public static string AlternativeNameOf(ClusterKey rule) => $"{rule.Namespace}_{rule.Name}.yaml";
+    public static string GetAlternativeName(ClusterKey rule) => $"{rule.Namespace}_{rule.Name}.yaml";
 
     /// <summary>Returns the file name of a PrometheusRule, assuming that no other rule has the same file name.</summary>
-    public static string NameOf(ClusterKey rule) => $"{rule.Namespace}-{rule.Name}.yaml";
+    public static string GetName(ClusterKey rule) => $"{rule.Namespace}-{rule.Name}.yaml";
 
     /// <summary>
     /// Returns the rule file without the fields that the Prometheus version would reject. The text is cached for each manifest.
     /// </summary>
-    public static string TextOf(MonitoringDocument rule, PrometheusVersion version) => TextOf(rule, version, label: null);
+    public static string Render(MonitoringDocument rule, PrometheusVersion version) => Render(rule, version, label: null);
 
     /// <summary>
     /// Returns the rule file for a specific Prometheus. If that Prometheus enforces a namespace label, the rules read only the series from
     /// the PrometheusRule's namespace.
     /// </summary>
-    public static string TextOf(MonitoringDocument rule, RenderingInput input) =>
-        TextOf(rule, input.Version, Relabeling.EnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule));
+    public static string Render(MonitoringDocument rule, RenderingInput input) =>
+        Render(
+            rule,
+            input.Version,
+            Relabeling.FindEnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule)
+        );
 
     /// <summary>Applies the current <c>enforcedNamespaceLabel</c> setting to a last known good rule file.</summary>
-    public static string Renew(string text, ClusterKey rule, RenderingInput input)
+    public static string EnforceNamespace(string text, ClusterKey rule, RenderingInput input)
     {
-        var label = Relabeling.EnforcedLabel(input.Spec, rule.Namespace, rule.Name, MonitorKind.PrometheusRule);
+        var label = Relabeling.FindEnforcedLabel(input.Spec, rule.Namespace, rule.Name, MonitorKind.PrometheusRule);
         if (label is null || ConfigParser.Parse(text) is not ConfigMapping root || root["groups"] is not ConfigSequence groups)
         {
             return text;
         }
 
-        var scoped = groups.OfType<ConfigMapping>().Select(group => Scoped(group, label, rule.Namespace));
-        return ConfigWriter.Write(root.With("groups", new ConfigSequence(scoped)));
+        var scopedGroups = groups.OfType<ConfigMapping>().Select(group => ScopeGroup(group, label, rule.Namespace));
+        return ConfigWriter.Write(root.With("groups", new ConfigSequence(scopedGroups)));
     }
 
-    private static string TextOf(MonitoringDocument rule, PrometheusVersion version, string? label)
+    private static string Render(MonitoringDocument rule, PrometheusVersion version, string? label)
     {
-        var unknown = UnknownTo(version, rule).Select(gate => gate.Name).ToHashSet();
+        var omittedFields = FindUnsupportedFields(version, rule).Select(gate => gate.Name).ToHashSet();
         return Texts
             .GetValue(rule, _ => new(StringComparer.Ordinal))
-            .GetOrAdd($"{label} {string.Join(' ', unknown)}", _ => Write(rule, unknown, label));
+            .GetOrAdd($"{label} {string.Join(' ', omittedFields)}", _ => Write(rule, omittedFields, label));
     }
 
     /// <summary>Returns the rule group fields that the PrometheusRule uses but that require a newer Prometheus version.</summary>
-    public static IEnumerable<VersionGate> UnknownTo(PrometheusVersion version, MonitoringDocument rule) =>
-        NewFields.Where(gate => !gate.Admits(version) && rule.Spec["groups"].Items.Any(group => group[gate.Name].Exists));
+    public static IEnumerable<VersionGate> FindUnsupportedFields(PrometheusVersion version, MonitoringDocument rule) =>
+        NewFields.Where(gate => !gate.Supports(version) && rule.Spec["groups"].Items.Any(group => group[gate.Name].Exists));
 
-    private static string Write(MonitoringDocument rule, IReadOnlySet<string> without, string? label)
+    private static string Write(MonitoringDocument rule, IReadOnlySet<string> omittedFields, string? label)
     {
-        var groups = rule.Spec["groups"].Items.Select(group => Group(group, without));
-        var scoped = label is null ? groups : groups.Select(group => Scoped(group, label, rule.Key.Namespace));
-        return ConfigWriter.Write(new ConfigMapping { { "groups", new ConfigSequence(scoped) } });
+        var groups = rule.Spec["groups"].Items.Select(group => ConvertGroup(group, omittedFields));
+        var scopedGroups = label is null ? groups : groups.Select(group => ScopeGroup(group, label, rule.Key.Namespace));
+        return ConfigWriter.Write(new ConfigMapping { { "groups", new ConfigSequence(scopedGroups) } });
     }
 
     /// <summary>Restricts a group's rules to the series of one namespace and adds the namespace label to their output.</summary>
-    private static ConfigMapping Scoped(ConfigMapping group, string label, string @namespace) =>
+    private static ConfigMapping ScopeGroup(ConfigMapping group, string label, string @namespace) =>
         group["rules"] is not ConfigSequence rules
             ? group
             : group.With(
@@ -109,10 +116,10 @@ public static class RuleFile
     public static ImmutableArray<MarkedRules> Distribute(
         ImmutableSortedDictionary<string, string> files,
         ImmutableArray<MarkedRules> before,
-        int mounted
-    ) => [.. RuleDistribution.Distribute(files, before, mounted).Select(Mark)];
+        int mountedCount
+    ) => [.. RuleDistribution.Distribute(files, before, mountedCount).Select(WithDigestMarker)];
 
-    private static MarkedRules Mark(ImmutableSortedDictionary<string, string> files)
+    private static MarkedRules WithDigestMarker(ImmutableSortedDictionary<string, string> files)
     {
         var digest = Digests.Combine(files.SelectMany(file => (string[])[file.Key, file.Value]));
         var marker = $"""
@@ -129,22 +136,24 @@ public static class RuleFile
         return new(digest, files.SetItem(MarkerFile, marker));
     }
 
-    private static ConfigMapping Group(SpecNode group, IReadOnlySet<string> without)
+    private static ConfigMapping ConvertGroup(SpecNode group, IReadOnlySet<string> omittedFields)
     {
         var mapping = new ConfigMapping();
-        foreach (var (key, value) in group.Fields.Where(field => !without.Contains(field.Key) && !ThanosOnlyFields.Contains(field.Key)))
+        foreach (
+            var (key, value) in group.Fields.Where(field => !omittedFields.Contains(field.Key) && !ThanosOnlyFields.Contains(field.Key))
+        )
         {
-            mapping.Add(key, Node(value));
+            mapping.Add(key, ConvertNode(value));
         }
 
         return mapping;
     }
 
-    private static ConfigNode Node(SpecNode value)
+    private static ConfigNode ConvertNode(SpecNode value)
     {
         if (value.IsList)
         {
-            return new ConfigSequence(value.Items.Select(Node));
+            return new ConfigSequence(value.Items.Select(ConvertNode));
         }
 
         if (!value.IsMapping)
@@ -156,7 +165,7 @@ public static class RuleFile
         var mapping = new ConfigMapping();
         foreach (var (key, item) in value.Fields)
         {
-            mapping.Add(key, Node(item));
+            mapping.Add(key, ConvertNode(item));
         }
 
         return mapping;

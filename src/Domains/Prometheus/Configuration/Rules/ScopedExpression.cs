@@ -32,80 +32,81 @@ internal sealed partial class ScopedExpression
     private readonly string _text;
     private readonly string _label;
     private readonly string _matcher;
-    private readonly StringBuilder _scoped = new();
-    private int _at;
+    private readonly StringBuilder _output = new();
+    private int _position;
 
     private ScopedExpression(string text, string label, string value)
     {
         _text = text;
         _label = label;
-        _matcher = $"{(Name().IsMatch(label) ? label : Quoted(label))}={Quoted(value)}";
+        _matcher = $"{(NameRegex().IsMatch(label) ? label : Quote(label))}={Quote(value)}";
     }
 
-    public static string Rewrite(string expression, string label, string value) => new ScopedExpression(expression, label, value).Scope();
+    public static string Rewrite(string expression, string label, string value) =>
+        new ScopedExpression(expression, label, value).RewriteSelectors();
 
-    private string Scope()
+    private string RewriteSelectors()
     {
         // The preceding token determines whether a word is a metric name or an operator.
         var isAfterOperand = false;
-        while (_at < _text.Length)
+        while (_position < _text.Length)
         {
-            var letter = _text[_at];
+            var letter = _text[_position];
             if (char.IsWhiteSpace(letter) || letter == '#')
             {
-                Copy(EndOfBlank(_at));
+                CopyUpTo(FindBlankEnd(_position));
             }
             else if (letter is '"' or '\'' or '`')
             {
-                Copy(EndOfText(_at));
+                CopyUpTo(FindStringEnd(_position));
                 isAfterOperand = true;
             }
-            else if (Number().Match(_text, _at) is { Success: true } number)
+            else if (NumberRegex().Match(_text, _position) is { Success: true } number)
             {
-                Copy(number.Index + number.Length);
+                CopyUpTo(number.Index + number.Length);
                 isAfterOperand = true;
             }
-            else if (Word().Match(_text, _at) is { Success: true } word)
+            else if (WordRegex().Match(_text, _position) is { Success: true } word)
             {
-                isAfterOperand = isAfterOperand ? AfterOperand(word.Value) : Operand(word.Value);
+                isAfterOperand = isAfterOperand ? CopyKeyword(word.Value) : RewriteOperand(word.Value);
             }
             else if (letter == '{')
             {
-                Braces();
+                RewriteMatchers();
                 isAfterOperand = true;
             }
             else if (letter == '[')
             {
-                Copy(EndOf(_at, ']'));
+                CopyUpTo(FindBracketEnd(_position, ']'));
             }
             else
             {
-                Copy(_at + 1);
+                CopyUpTo(_position + 1);
                 isAfterOperand = letter == ')';
             }
         }
 
-        return _scoped.ToString();
+        return _output.ToString();
     }
 
-    private bool AfterOperand(string word)
+    private bool CopyKeyword(string word)
     {
-        Copy(_at + word.Length);
-        CopyModified(word);
+        CopyUpTo(_position + word.Length);
+        CopyModifierArguments(word);
         return !Operators.Contains(word);
     }
 
     /// <returns>True if the word is a complete operand. False if it is a function or modifier that precedes an operand.</returns>
-    private bool Operand(string word)
+    private bool RewriteOperand(string word)
     {
-        var end = _at + word.Length;
-        var next = EndOfBlank(end);
+        var end = _position + word.Length;
+        var next = FindBlankEnd(end);
         var isCalled = next < _text.Length && _text[next] == '(';
-        var following = Word().Match(_text, next).Value.ToLowerInvariant();
-        Copy(end);
-        if (isCalled || BareModifiers.Contains(word) || following is "by" or "without")
+        var nextWord = WordRegex().Match(_text, next).Value.ToLowerInvariant();
+        CopyUpTo(end);
+        if (isCalled || BareModifiers.Contains(word) || nextWord is "by" or "without")
         {
-            CopyModified(word);
+            CopyModifierArguments(word);
             return false;
         }
 
@@ -116,97 +117,97 @@ internal sealed partial class ScopedExpression
 
         if (next < _text.Length && _text[next] == '{')
         {
-            Copy(next);
-            Braces();
+            CopyUpTo(next);
+            RewriteMatchers();
         }
         else
         {
-            _scoped.Append('{').Append(_matcher).Append('}');
+            _output.Append('{').Append(_matcher).Append('}');
         }
 
         return true;
     }
 
     /// <summary>Copies the parenthesized arguments of a modifier unchanged.</summary>
-    private void CopyModified(string word)
+    private void CopyModifierArguments(string word)
     {
-        var next = EndOfBlank(_at);
+        var next = FindBlankEnd(_position);
         if (Modifiers.Contains(word) && next < _text.Length && _text[next] == '(')
         {
-            Copy(EndOf(next, ')'));
+            CopyUpTo(FindBracketEnd(next, ')'));
         }
     }
 
     /// <summary>
     /// Rewrites the matchers in braces. Comments are removed, because a matcher appended after a comment would become part of the comment.
     /// </summary>
-    private void Braces()
+    private void RewriteMatchers()
     {
         var matchers = new List<string>();
         var matcher = new StringBuilder();
-        var at = _at + 1;
-        while (at < _text.Length && _text[at] != '}')
+        var position = _position + 1;
+        while (position < _text.Length && _text[position] != '}')
         {
-            var end = EndOfToken(at);
-            if (_text[at] == ',')
+            var end = FindTokenEnd(position);
+            if (_text[position] == ',')
             {
                 matchers.Add(matcher.ToString());
                 matcher.Clear();
             }
-            else if (_text[at] != '#')
+            else if (_text[position] != '#')
             {
-                matcher.Append(_text, at, end - at);
+                matcher.Append(_text, position, end - position);
             }
 
-            at = end;
+            position = end;
         }
 
-        if (at == _text.Length)
+        if (position == _text.Length)
         {
             // Copy an unclosed brace unchanged, so that Prometheus reports the original syntax error.
-            Copy(at);
+            CopyUpTo(position);
             return;
         }
 
         matchers.Add(matcher.ToString());
-        var others = matchers.Select(one => one.Trim()).Where(one => one.Length > 0 && !IsOfLabel(one));
-        _scoped.Append('{').AppendJoin(',', others.Append(_matcher)).Append('}');
-        _at = at + 1;
+        var otherMatchers = matchers.Select(text => text.Trim()).Where(text => text.Length > 0 && !MatchesLabel(text));
+        _output.Append('{').AppendJoin(',', otherMatchers.Append(_matcher)).Append('}');
+        _position = position + 1;
     }
 
-    private bool IsOfLabel(string matcher) => Label().Match(matcher).Groups["name"].Value.Trim('"', '\'', '`') == _label;
+    private bool MatchesLabel(string matcher) => LabelRegex().Match(matcher).Groups["name"].Value.Trim('"', '\'', '`') == _label;
 
-    private void Copy(int end)
+    private void CopyUpTo(int end)
     {
-        _scoped.Append(_text, _at, end - _at);
-        _at = end;
+        _output.Append(_text, _position, end - _position);
+        _position = end;
     }
 
     /// <summary>Returns the position after any whitespace and comments.</summary>
-    private int EndOfBlank(int start)
+    private int FindBlankEnd(int start)
     {
         while (start < _text.Length && (char.IsWhiteSpace(_text[start]) || _text[start] == '#'))
         {
-            start = EndOfToken(start);
+            start = FindTokenEnd(start);
         }
 
         return start;
     }
 
     /// <summary>Returns the position after a string literal or comment. For any other character, returns the next position.</summary>
-    private int EndOfToken(int start) =>
+    private int FindTokenEnd(int start) =>
         _text[start] switch
         {
-            '"' or '\'' or '`' => EndOfText(start),
-            '#' => EndOfComment(start),
+            '"' or '\'' or '`' => FindStringEnd(start),
+            '#' => FindCommentEnd(start),
             _ => start + 1,
         };
 
     /// <summary>Returns the end of a comment. PromQL ends a comment at a carriage return as well as at a line feed.</summary>
-    private int EndOfComment(int start) =>
+    private int FindCommentEnd(int start) =>
         _text.AsSpan(start).IndexOfAny('\r', '\n') is >= 0 and var length ? start + length : _text.Length;
 
-    private int EndOfText(int start)
+    private int FindStringEnd(int start)
     {
         var end = start + 1;
         while (end < _text.Length && _text[end] != _text[start])
@@ -217,29 +218,29 @@ internal sealed partial class ScopedExpression
         return Math.Min(end + 1, _text.Length);
     }
 
-    private int EndOf(int start, char closing)
+    private int FindBracketEnd(int start, char closing)
     {
         var end = start + 1;
         while (end < _text.Length && _text[end] != closing)
         {
-            end = EndOfToken(end);
+            end = FindTokenEnd(end);
         }
 
         return Math.Min(end + 1, _text.Length);
     }
 
-    private static string Quoted(string text) =>
+    private static string Quote(string text) =>
         $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     [GeneratedRegex(@"\A[a-zA-Z_][a-zA-Z0-9_]*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Name();
+    private static partial Regex NameRegex();
 
     [GeneratedRegex(@"\G[a-zA-Z_:][a-zA-Z0-9_:]*", RegexOptions.CultureInvariant)]
-    private static partial Regex Word();
+    private static partial Regex WordRegex();
 
     /// <summary>Matches a number or a duration.</summary>
     [GeneratedRegex(@"\G\.?[0-9][0-9a-zA-Z_.]*", RegexOptions.CultureInvariant)]
-    private static partial Regex Number();
+    private static partial Regex NumberRegex();
 
     /// <summary>
     /// Matches the label name in a PromQL label matcher. A quoted string matches only if it is followed by a matching operator such as
@@ -249,5 +250,5 @@ internal sealed partial class ScopedExpression
         """\A(?<name>[a-zA-Z_][a-zA-Z0-9_]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)\s*(?:=|!)""",
         RegexOptions.CultureInvariant
     )]
-    private static partial Regex Label();
+    private static partial Regex LabelRegex();
 }

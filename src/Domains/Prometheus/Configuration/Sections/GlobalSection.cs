@@ -17,7 +17,7 @@ internal static partial class GlobalSection
         var global = new ConfigMapping { { "scrape_interval", spec["scrapeInterval"].Text ?? "" } };
         global.CopyNonEmpty("scrape_timeout", spec["scrapeTimeout"]);
         global.AddScrapeProtocols(context, spec["scrapeProtocols"]);
-        global.Add("external_labels", ExternalLabels(context));
+        global.Add("external_labels", RenderExternalLabels(context));
         global.AddGlobalLimits(context);
         global.AddLogFile(context, VersionGates.Global.ScrapeFailureLogFile, spec["scrapeFailureLogFile"]);
         global.AddNameSchemes(context, spec);
@@ -36,7 +36,7 @@ internal static partial class GlobalSection
 
     public static void AddRuntime(ConfigMapping configuration, RenderingContext context)
     {
-        if (context.Spec["runtime"] is { Exists: true } settings && context.Admits(VersionGates.Global.Runtime))
+        if (context.Spec["runtime"] is { Exists: true } settings && context.CheckSupport(VersionGates.Global.Runtime))
         {
             var runtime = new ConfigMapping();
             runtime.Copy("gogc", settings["goGC"]);
@@ -59,24 +59,24 @@ internal static partial class GlobalSection
     /// <summary>
     /// Renders the external labels. A user-defined label cannot override the labels that identify the Prometheus, the replica and the zone.
     /// </summary>
-    private static ConfigMapping ExternalLabels(RenderingContext context)
+    private static ConfigMapping RenderExternalLabels(RenderingContext context)
     {
         var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var input = context.Input;
         var spec = context.Spec;
-        if ((spec["prometheusExternalLabelName"].Text ?? "prometheus") is { Length: > 0 } ofPrometheus)
+        if ((spec["prometheusExternalLabelName"].Text ?? "prometheus") is { Length: > 0 } prometheusLabel)
         {
-            labels[ofPrometheus] = $"{input.Namespace}/{input.Name}";
+            labels[prometheusLabel] = $"{input.Namespace}/{input.Name}";
         }
 
-        if (ReplicaLabel(spec) is { Length: > 0 } ofReplica)
+        if (GetReplicaLabel(spec) is { Length: > 0 } replicaLabel)
         {
-            labels[ofReplica] = PodNamePlaceholder;
+            labels[replicaLabel] = PodNamePlaceholder;
         }
 
-        if (ZoneShards.GetExternalLabel(spec) is { Length: > 0 } ofZone)
+        if (ZoneShards.GetExternalLabel(spec) is { Length: > 0 } zoneLabel)
         {
-            labels[ofZone] = Sharding.ZonePlaceholder;
+            labels[zoneLabel] = Sharding.ZonePlaceholder;
         }
 
         foreach (var (label, value) in spec["externalLabels"].Fields)
@@ -94,19 +94,19 @@ internal static partial class GlobalSection
     /// Escapes each dollar sign that does not start a variable. The operator enables variable expansion in the external labels of
     /// Prometheus 2, and the expansion must not alter literal dollar signs.
     /// </summary>
-    private static string WithLiteralDollars(string value) => LiteralDollar().Replace(value, "$$$$");
+    private static string WithLiteralDollars(string value) => LiteralDollarRegex().Replace(value, "$$$$");
 
     /// <summary>Returns the name of the replica label, or an empty string if the label is disabled.</summary>
-    public static string ReplicaLabel(SpecNode spec) => spec["replicaExternalLabelName"].Text ?? "prometheus_replica";
+    public static string GetReplicaLabel(SpecNode spec) => spec["replicaExternalLabelName"].Text ?? "prometheus_replica";
 
     private static void AddLogFile(this ConfigMapping global, RenderingContext context, VersionGate gate, SpecNode file)
     {
-        if (file.NonEmptyText is { } path && context.Admits(gate))
+        if (file.NonEmptyText is { } path && context.CheckSupport(gate))
         {
-            global.Add(gate.Name, LogFiles.PathOf(path));
+            global.Add(gate.Name, LogFiles.GetPath(path));
         }
     }
 
     [GeneratedRegex(@"\$\$|\$(?![A-Za-z_{(])", RegexOptions.CultureInvariant)]
-    private static partial Regex LiteralDollar();
+    private static partial Regex LiteralDollarRegex();
 }

@@ -16,7 +16,7 @@ internal static class OtlpSection
         }
 
         context.Job = "otlp";
-        Check(context, settings);
+        CheckSettings(context, settings);
         var otlp = new ConfigMapping();
         otlp.CopyNonEmpty(context, VersionGates.Otlp.PromoteAttributes, settings["promoteResourceAttributes"]);
         otlp.Copy(context, VersionGates.Otlp.TranslationStrategy, settings["translationStrategy"]);
@@ -37,12 +37,12 @@ internal static class OtlpSection
     /// Rejects unsupported or conflicting settings. If these settings were only omitted, Prometheus would name series differently than the
     /// user intended.
     /// </summary>
-    private static void Check(RenderingContext context, SpecNode settings)
+    private static void CheckSettings(RenderingContext context, SpecNode settings)
     {
         var strategy = settings["translationStrategy"].Text;
-        Need(context, VersionGates.Otlp.Section, desired: true);
-        Need(context, VersionGates.Otlp.NoTranslation, strategy == "NoTranslation");
-        Need(context, VersionGates.Otlp.UnderscoresWithoutSuffixes, strategy == "UnderscoreEscapingWithoutSuffixes");
+        RequireSupport(context, VersionGates.Otlp.Section, isUsed: true);
+        RequireSupport(context, VersionGates.Otlp.NoTranslation, strategy == "NoTranslation");
+        RequireSupport(context, VersionGates.Otlp.UnderscoresWithoutSuffixes, strategy == "UnderscoreEscapingWithoutSuffixes");
         if (strategy == "NoUTF8EscapingWithSuffixes" && context.Spec["nameValidationScheme"].Text == "Legacy")
         {
             context.Refuse(
@@ -51,7 +51,7 @@ internal static class OtlpSection
             );
         }
 
-        if (!VersionGates.Otlp.PromoteAllAttributes.Admits(context.Version))
+        if (!VersionGates.Otlp.PromoteAllAttributes.Supports(context.Version))
         {
             return;
         }
@@ -68,9 +68,9 @@ internal static class OtlpSection
         }
     }
 
-    private static void Need(RenderingContext context, VersionGate gate, bool desired)
+    private static void RequireSupport(RenderingContext context, VersionGate gate, bool isUsed)
     {
-        if (desired && !gate.Admits(context.Version))
+        if (isUsed && !gate.Supports(context.Version))
         {
             context.Refuse($"{gate.Name} requires Prometheus {gate.Since} or later (current version: {context.Version})");
         }

@@ -16,13 +16,13 @@ internal static class RemoteWriteSection
 
     private static ConfigMapping Render(RenderingContext context, SpecNode target, int index)
     {
-        var space = context.Input.Namespace;
+        var namespaceName = context.Input.Namespace;
         context.Job = $"remoteWrite[{index}]";
         var rendered = new ConfigMapping { { "url", target["url"].Text ?? "" } };
         rendered.Copy("remote_timeout", target["remoteTimeout"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteWrite.Headers, target["headers"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteWrite.Name, target["name"]);
-        if (target["messageVersion"].Text is { } message && context.Admits(VersionGates.RemoteWrite.ProtobufMessage))
+        if (target["messageVersion"].Text is { } message && context.CheckSupport(VersionGates.RemoteWrite.ProtobufMessage))
         {
             rendered.Add(
                 VersionGates.RemoteWrite.ProtobufMessage.Name,
@@ -37,51 +37,51 @@ internal static class RemoteWriteSection
             rendered.Add("write_relabel_configs", Relabeling.FromDocument(target["writeRelabelConfigs"]));
         }
 
-        AddAccess(rendered, context, space, target);
-        rendered.AddSigv4(context, VersionGates.RemoteWrite.Sigv4, space, target["sigv4"]);
-        AddAzureAd(rendered, context, space, target["azureAd"]);
+        AddAccess(rendered, context, namespaceName, target);
+        rendered.AddSigv4(context, VersionGates.RemoteWrite.Sigv4, namespaceName, target["sigv4"]);
+        AddAzureAd(rendered, context, namespaceName, target["azureAd"]);
         rendered.Copy(context, VersionGates.FollowRedirects, target["followRedirects"]);
         rendered.Copy(context, VersionGates.EnableHttp2, target["enableHTTP2"]);
         AddQueue(rendered, context, target["queueConfig"]);
-        AddMetadata(rendered, context, target["metadataConfig"], hasOwn: target["messageVersion"].Text == "V2.0");
+        AddMetadata(rendered, context, target["metadataConfig"], hasInlineMetadata: target["messageVersion"].Text == "V2.0");
         rendered.Copy(context, VersionGates.RemoteWrite.RoundRobinDns, target["roundRobinDNS"]);
         return rendered;
     }
 
     /// <summary>Adds the authentication, TLS and proxy settings. The <c>remote_read</c> section also uses this method.</summary>
-    public static void AddAccess(ConfigMapping rendered, RenderingContext context, string space, SpecNode target)
+    public static void AddAccess(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode target)
     {
-        rendered.AddBasicAuth(context, space, target["basicAuth"]);
+        rendered.AddBasicAuth(context, namespaceName, target["basicAuth"]);
         rendered.CopyNonEmpty("bearer_token", target["bearerToken"]);
         rendered.CopyNonEmpty("bearer_token_file", target["bearerTokenFile"]);
-        rendered.AddOAuth2(context, space, target["oauth2"]);
-        TlsSettings.WithFiles(target["tlsConfig"]).AddTo(rendered, context, space);
-        rendered.AddAuthorization(context, space, target["authorization"]);
-        rendered.AddProxy(context, space, target);
+        rendered.AddOAuth2(context, namespaceName, target["oauth2"]);
+        TlsSettings.WithFiles(target["tlsConfig"]).AddTo(rendered, context, namespaceName);
+        rendered.AddAuthorization(context, namespaceName, target["authorization"]);
+        rendered.AddProxy(context, namespaceName, target);
     }
 
-    private static void AddAzureAd(ConfigMapping rendered, RenderingContext context, string space, SpecNode azure)
+    private static void AddAzureAd(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode azure)
     {
-        if (!azure.Exists || !context.Admits(VersionGates.RemoteWrite.AzureAd))
+        if (!azure.Exists || !context.CheckSupport(VersionGates.RemoteWrite.AzureAd))
         {
             return;
         }
 
-        var ad = new ConfigMapping();
-        if (azure["managedIdentity"] is { Exists: true } managed)
+        var azureAd = new ConfigMapping();
+        if (azure["managedIdentity"] is { Exists: true } managedIdentity)
         {
             var identity = new ConfigMapping();
-            identity.CopyNonEmpty("client_id", managed["clientId"]);
-            ad.Add("managed_identity", identity);
+            identity.CopyNonEmpty("client_id", managedIdentity["clientId"]);
+            azureAd.Add("managed_identity", identity);
         }
 
         if (
             azure["oauth"] is { Exists: true } oauth
-            && context.Secret(space, oauth["clientSecret"]) is { } secret
-            && context.Admits(VersionGates.RemoteWrite.AzureOAuth)
+            && context.ReadSecret(namespaceName, oauth["clientSecret"]) is { } secret
+            && context.CheckSupport(VersionGates.RemoteWrite.AzureOAuth)
         )
         {
-            ad.Add(
+            azureAd.Add(
                 "oauth",
                 new ConfigMapping
                 {
@@ -92,22 +92,22 @@ internal static class RemoteWriteSection
             );
         }
 
-        if (azure["sdk"] is { Exists: true } sdk && context.Admits(VersionGates.RemoteWrite.AzureSdk))
+        if (azure["sdk"] is { Exists: true } sdk && context.CheckSupport(VersionGates.RemoteWrite.AzureSdk))
         {
-            ad.Add("sdk", new ConfigMapping { { "tenant_id", sdk["tenantId"].Text ?? "" } });
+            azureAd.Add("sdk", new ConfigMapping { { "tenant_id", sdk["tenantId"].Text ?? "" } });
         }
 
-        if (azure["workloadIdentity"] is { Exists: true } workload && context.Admits(VersionGates.RemoteWrite.AzureWorkloadIdentity))
+        if (azure["workloadIdentity"] is { Exists: true } workload && context.CheckSupport(VersionGates.RemoteWrite.AzureWorkloadIdentity))
         {
-            ad.Add(
+            azureAd.Add(
                 "workload_identity",
                 new ConfigMapping { { "client_id", workload["clientId"].Text ?? "" }, { "tenant_id", workload["tenantId"].Text ?? "" } }
             );
         }
 
-        ad.Copy("cloud", azure["cloud"]);
-        ad.CopyNonEmpty(context, VersionGates.RemoteWrite.AzureScope, azure["scope"]);
-        rendered.Add(VersionGates.RemoteWrite.AzureAd.Name, ad);
+        azureAd.Copy("cloud", azure["cloud"]);
+        azureAd.CopyNonEmpty(context, VersionGates.RemoteWrite.AzureScope, azure["scope"]);
+        rendered.Add(VersionGates.RemoteWrite.AzureAd.Name, azureAd);
     }
 
     private static void AddQueue(ConfigMapping rendered, RenderingContext context, SpecNode settings)
@@ -131,15 +131,15 @@ internal static class RemoteWriteSection
         rendered.Add("queue_config", queue);
     }
 
-    /// <param name="hasOwn">
+    /// <param name="hasInlineMetadata">
     /// True if the remote write message format already includes metadata with the samples. In that case, Prometheus sends no separate
     /// metadata requests.
     /// </param>
-    private static void AddMetadata(ConfigMapping rendered, RenderingContext context, SpecNode settings, bool hasOwn)
+    private static void AddMetadata(ConfigMapping rendered, RenderingContext context, SpecNode settings, bool hasInlineMetadata)
     {
-        if (settings.Exists && context.Admits(VersionGates.RemoteWrite.MetadataConfig))
+        if (settings.Exists && context.CheckSupport(VersionGates.RemoteWrite.MetadataConfig))
         {
-            var metadata = new ConfigMapping { { "send", !hasOwn && settings["send"].Boolean == true } };
+            var metadata = new ConfigMapping { { "send", !hasInlineMetadata && settings["send"].Boolean == true } };
             metadata.CopyNonEmpty("send_interval", settings["sendInterval"]);
             metadata.Copy(context, VersionGates.RemoteWrite.MetadataMaxSamples, settings["maxSamplesPerSend"]);
             rendered.Add(VersionGates.RemoteWrite.MetadataConfig.Name, metadata);

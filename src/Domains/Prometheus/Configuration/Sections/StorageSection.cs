@@ -15,15 +15,15 @@ internal static class StorageSection
         context.Job = "storage";
         var spec = context.Spec;
         var storage = new ConfigMapping();
-        if (spec["exemplars"]["maxSize"] is { Exists: true } exemplars && context.Admits(VersionGates.Storage.Exemplars))
+        if (spec["exemplars"]["maxSize"] is { Exists: true } exemplars && context.CheckSupport(VersionGates.Storage.Exemplars))
         {
             storage.Add("exemplars", new ConfigMapping { { "max_exemplars", CopiedFields.Copy(exemplars) } });
         }
 
-        var tsdb = Tsdb(context, spec["tsdb"]);
-        if (!context.Input.IsAgent && VersionGates.Storage.Retention.Admits(context.Version))
+        var tsdb = RenderTsdb(context, spec["tsdb"]);
+        if (!context.Input.IsAgent && VersionGates.Storage.Retention.Supports(context.Version))
         {
-            tsdb.Add("retention", Retention(spec));
+            tsdb.Add("retention", RenderRetention(spec));
         }
 
         if (tsdb.Count > 0)
@@ -31,13 +31,13 @@ internal static class StorageSection
             storage.Add("tsdb", tsdb);
         }
 
-        if (storage.Count > 0 && context.Admits(VersionGates.Storage.Section))
+        if (storage.Count > 0 && context.CheckSupport(VersionGates.Storage.Section))
         {
             configuration.Add("storage", storage);
         }
     }
 
-    private static ConfigMapping Tsdb(RenderingContext context, SpecNode settings)
+    private static ConfigMapping RenderTsdb(RenderingContext context, SpecNode settings)
     {
         var tsdb = new ConfigMapping();
         tsdb.Copy(
@@ -47,7 +47,7 @@ internal static class StorageSection
         );
         if (
             settings["staleSeriesCompactionThreshold"].Quantity is { } threshold
-            && context.Admits(VersionGates.Storage.StaleSeriesCompaction)
+            && context.CheckSupport(VersionGates.Storage.StaleSeriesCompaction)
         )
         {
             tsdb.Add(VersionGates.Storage.StaleSeriesCompaction.Name, threshold);
@@ -63,16 +63,16 @@ internal static class StorageSection
                 );
             }
 
-            if (context.Admits(VersionGates.Storage.ChunkEncoding))
+            if (context.CheckSupport(VersionGates.Storage.ChunkEncoding))
             {
-                tsdb.Add(VersionGates.Storage.ChunkEncoding.Name, new ConfigMapping { { "floats", CopiedFields.Lower(floats) } });
+                tsdb.Add(VersionGates.Storage.ChunkEncoding.Name, new ConfigMapping { { "floats", CopiedFields.ToLower(floats) } });
             }
         }
 
         return tsdb;
     }
 
-    private static ConfigMapping Retention(SpecNode spec)
+    private static ConfigMapping RenderRetention(SpecNode spec)
     {
         var time = spec["retention"].NonEmptyText;
         var size = spec["retentionSize"].NonEmptyText;

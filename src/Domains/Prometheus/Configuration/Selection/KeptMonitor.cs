@@ -16,5 +16,5 @@ public sealed record KeptMonitor(
     public string FullName => $"{Kind} {Name}";
 
     /// <summary>Returns a copy with secrets masked, for display to users.</summary>
-    public KeptMonitor Masked() => this with { Jobs = [.. Jobs.Select(job => (ConfigMapping)ConfigurationSecrets.Mask(job))] };
+    public KeptMonitor WithMaskedSecrets() => this with { Jobs = [.. Jobs.Select(job => (ConfigMapping)ConfigurationSecrets.Mask(job))] };
 }

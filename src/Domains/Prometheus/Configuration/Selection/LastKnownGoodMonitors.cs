@@ -13,33 +13,37 @@ internal static class LastKnownGoodMonitors
     private static readonly ImmutableDictionary<string, KeptMonitor> None = ImmutableDictionary<string, KeptMonitor>.Empty;
 
     /// <summary>Caches the monitors, so that each set of files is parsed only once.</summary>
-    private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableDictionary<string, KeptMonitor>> Known = [];
+    private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableDictionary<string, KeptMonitor>> Cache = [];
 
     /// <summary>Returns the monitors, keyed by <c>Kind namespace/name</c>.</summary>
     public static ImmutableDictionary<string, KeptMonitor> FromFiles(PrometheusFiles? files) =>
-        files is null ? None : Known.GetValue(files, one => Read(one).ToImmutableDictionary(monitor => monitor.FullName));
+        files is null ? None : Cache.GetValue(files, source => ReadMonitors(source).ToImmutableDictionary(monitor => monitor.FullName));
 
-    private static IEnumerable<KeptMonitor> Read(PrometheusFiles files)
+    private static IEnumerable<KeptMonitor> ReadMonitors(PrometheusFiles files)
     {
-        var first = files.Shards[0];
+        var firstShard = files.Shards[0];
         return files
             .Jobs.Select(jobs => jobs.Text)
-            .Prepend(first.Text)
-            .SelectMany(JobsIn)
-            .GroupBy(job => RenderingWithValues.MonitorOf(JobText.NameOf(job)))
+            .Prepend(firstShard.Text)
+            .SelectMany(ParseJobs)
+            .GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
             .Where(jobs => jobs.Key is not null)
-            .Select(jobs => MonitorOf(jobs.Key!, [.. jobs], first.Assets));
+            .Select(jobs => CreateMonitor(jobs.Key!, [.. jobs], firstShard.Assets));
     }
 
-    private static IEnumerable<ConfigMapping> JobsIn(string text) =>
+    private static IEnumerable<ConfigMapping> ParseJobs(string text) =>
         ConfigReader.Read(text) is ConfigMapping root && root["scrape_configs"] is ConfigSequence jobs ? jobs.OfType<ConfigMapping>() : [];
 
-    private static KeptMonitor MonitorOf(string name, ImmutableArray<ConfigMapping> jobs, ImmutableSortedDictionary<string, string> assets)
+    private static KeptMonitor CreateMonitor(
+        string name,
+        ImmutableArray<ConfigMapping> jobs,
+        ImmutableSortedDictionary<string, string> assets
+    )
     {
         var text = string.Concat(jobs.Select(ConfigWriter.Write));
         var kind = name[..name.IndexOf(' ')];
-        var rest = name[(name.IndexOf(' ') + 1)..];
-        var named = assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal));
-        return new(kind, rest, jobs, named.ToImmutableSortedDictionary(StringComparer.Ordinal));
+        var namespacedName = name[(name.IndexOf(' ') + 1)..];
+        var usedAssets = assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal));
+        return new(kind, namespacedName, jobs, usedAssets.ToImmutableSortedDictionary(StringComparer.Ordinal));
     }
 }

@@ -13,14 +13,14 @@ internal sealed class LoadedRuleFiles
     private readonly Dictionary<string, string> _texts;
     private readonly Dictionary<string, ClusterKey> _owners = [];
 
-    /// <param name="listed">The PrometheusRules in the stored sources.</param>
-    public LoadedRuleFiles(PrometheusFiles? confirmed, IEnumerable<ClusterKey> listed)
+    /// <param name="listedRules">The PrometheusRules in the stored sources.</param>
+    public LoadedRuleFiles(PrometheusFiles? confirmed, IEnumerable<ClusterKey> listedRules)
     {
         _texts = (confirmed?.Rules ?? [])
             .SelectMany(map => map.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
-        foreach (var rule in listed.OrderBy(rule => rule.Namespace.Length))
+        foreach (var rule in listedRules.OrderBy(rule => rule.Namespace.Length))
         {
             _owners.TryAdd(GetFileName(rule), rule);
         }
@@ -28,7 +28,7 @@ internal sealed class LoadedRuleFiles
 
     /// <summary>Returns the file that a rule would have if it was loaded. Several rules can compete for one name.</summary>
     public string GetFileName(ClusterKey rule) =>
-        _texts.ContainsKey(RuleFile.AlternativeNameOf(rule)) ? RuleFile.AlternativeNameOf(rule) : RuleFile.NameOf(rule);
+        _texts.ContainsKey(RuleFile.GetAlternativeName(rule)) ? RuleFile.GetAlternativeName(rule) : RuleFile.GetName(rule);
 
     /// <summary>Returns the text of a rule's file, or null if the file does not exist or belongs to another listed rule.</summary>
     public string? FindText(ClusterKey rule)
@@ -38,12 +38,12 @@ internal sealed class LoadedRuleFiles
     }
 
     /// <summary>Returns a key for each file that no listed rule owns.</summary>
-    /// <param name="known">Rules that exist, which are preferred to a key that is derived from the file name.</param>
+    /// <param name="knownRules">Rules that exist, which are preferred to a key that is derived from the file name.</param>
     /// <param name="namespace">The namespace of the Prometheus, which is the most likely namespace of its rules.</param>
-    public IEnumerable<ClusterKey> GuessUnlisted(IEnumerable<ClusterKey> known, string @namespace) =>
+    public IEnumerable<ClusterKey> GuessUnlisted(IEnumerable<ClusterKey> knownRules, string @namespace) =>
         _texts
             .Keys.Where(file => !_owners.ContainsKey(file))
-            .SelectMany(file => known.Concat(ListKeys(file, @namespace)).Where(rule => GetFileName(rule) == file).Take(1));
+            .SelectMany(file => knownRules.Concat(ListKeys(file, @namespace)).Where(rule => GetFileName(rule) == file).Take(1));
 
     /// <summary>A name with several hyphens has several possible keys.</summary>
     private static IEnumerable<ClusterKey> ListKeys(string file, string @namespace)

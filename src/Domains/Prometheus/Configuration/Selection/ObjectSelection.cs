@@ -6,14 +6,14 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal static class ObjectSelection
 {
     /// <summary>Returns true if the monitor filters targets on the API server instead of with relabeling rules.</summary>
-    public static bool ByApiServer(SpecNode monitor) => monitor["selectorMechanism"].NonEmptyText is not (null or "RelabelConfig");
+    public static bool IsServerSide(SpecNode monitor) => monitor["selectorMechanism"].NonEmptyText is not (null or "RelabelConfig");
 
     /// <param name="kind">The kind as it appears in Prometheus meta labels: <c>service</c>, <c>pod</c> or <c>ingress</c>.</param>
-    public static IEnumerable<ConfigNode> AsRules(string kind, SpecNode selector)
+    public static IEnumerable<ConfigNode> ToRelabelings(string kind, SpecNode selector)
     {
         foreach (var (label, value) in selector["matchLabels"].SortedFields)
         {
-            yield return Rule("keep", $"({value.Text});true", Value(label), Presence(label));
+            yield return CreateRule("keep", $"({value.Text});true", GetValueLabel(label), GetPresenceLabel(label));
         }
 
         foreach (var expression in selector["matchExpressions"].Items)
@@ -23,34 +23,37 @@ internal static class ObjectSelection
             switch (expression["operator"].Text)
             {
                 case "In":
-                    yield return Rule("keep", anyOf, Value(label), Presence(label));
+                    yield return CreateRule("keep", anyOf, GetValueLabel(label), GetPresenceLabel(label));
                     break;
                 case "NotIn":
-                    yield return Rule("drop", anyOf, Value(label), Presence(label));
+                    yield return CreateRule("drop", anyOf, GetValueLabel(label), GetPresenceLabel(label));
                     break;
                 case "Exists":
-                    yield return Rule("keep", "true", Presence(label));
+                    yield return CreateRule("keep", "true", GetPresenceLabel(label));
                     break;
                 case "DoesNotExist":
-                    yield return Rule("drop", "true", Presence(label));
+                    yield return CreateRule("drop", "true", GetPresenceLabel(label));
                     break;
             }
         }
 
-        string Value(string label) => $"__meta_kubernetes_{kind}_label_{Relabeling.LabelName(label)}";
-        string Presence(string label) => $"__meta_kubernetes_{kind}_labelpresent_{Relabeling.LabelName(label)}";
+        string GetValueLabel(string label) => $"__meta_kubernetes_{kind}_label_{Relabeling.ToLabelName(label)}";
+        string GetPresenceLabel(string label) => $"__meta_kubernetes_{kind}_labelpresent_{Relabeling.ToLabelName(label)}";
     }
 
     /// <summary>Formats a selector for the API server, sorted by label. An example is <c>app=web,tier in (a,b)</c>.</summary>
-    public static string AsQuery(SpecNode selector)
+    public static string ToQuery(SpecNode selector)
     {
-        var equal = selector["matchLabels"].SortedFields.Select(pair => (Label: pair.Key, Query: $"{pair.Key}={pair.Value.Text}"));
+        var equalities = selector["matchLabels"].SortedFields.Select(pair => (Label: pair.Key, Query: $"{pair.Key}={pair.Value.Text}"));
         var expressions = selector["matchExpressions"]
-            .Items.Select(expression => (Label: expression["key"].Text ?? "", Query: Query(expression)));
-        return string.Join(',', equal.Concat(expressions).OrderBy(part => part.Label, StringComparer.Ordinal).Select(part => part.Query));
+            .Items.Select(expression => (Label: expression["key"].Text ?? "", Query: FormatExpression(expression)));
+        return string.Join(
+            ',',
+            equalities.Concat(expressions).OrderBy(part => part.Label, StringComparer.Ordinal).Select(part => part.Query)
+        );
     }
 
-    private static string Query(SpecNode expression)
+    private static string FormatExpression(SpecNode expression)
     {
         var label = expression["key"].Text;
         var values = string.Join(',', expression["values"].Texts.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
@@ -63,11 +66,11 @@ internal static class ObjectSelection
         };
     }
 
-    private static ConfigMapping Rule(string action, string regex, params string[] labels) =>
+    private static ConfigMapping CreateRule(string action, string regex, params string[] labels) =>
         new()
         {
             { "action", action },
-            { "source_labels", Relabeling.Labels(labels) },
+            { "source_labels", Relabeling.ToLabelList(labels) },
             { "regex", regex },
         };
 }

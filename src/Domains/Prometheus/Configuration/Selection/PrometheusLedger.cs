@@ -15,7 +15,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
 
     /// <summary>The value of <see cref="PrometheusFiles.Sources"/> for the included resources.</summary>
     public ImmutableSortedDictionary<string, string> Sources =>
-        List(ResourceForm.Current, ResourceForm.LastKnownGood)
+        ListResources(ResourceForm.Current, ResourceForm.LastKnownGood)
             .Where(resource => resource.Path is not null)
             .ToImmutableSortedDictionary(resource => resource.Name, resource => resource.Path!, StringComparer.Ordinal);
 
@@ -24,11 +24,11 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
     public static bool IsRule(Candidate resource) => resource.Kind == MonitoringKind.PrometheusRule.Name;
 
     /// <summary>Adds every monitor and rule that the Prometheus can select.</summary>
-    public void Select(PrometheusDocument document, ISelectableObjects? cluster)
+    public void SelectResources(PrometheusDocument document, ISelectableObjects? cluster)
     {
-        if (cluster is { WatchesObjects: false } && document.TakesFromCluster == true)
+        if (cluster is { WatchesObjects: false } && document.SelectsFromCluster == true)
         {
-            Warn([
+            AddWarnings([
                 $"{PrometheusDocument.ObjectsFromAnnotation} requests monitors and rules from the Kubernetes cluster, but the "
                     + "operator is not configured to watch them. Enable prometheus.objectsFromCluster",
             ]);
@@ -38,16 +38,16 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
         var selectors = kinds.Values.ToDictionary(kind => kind, kind => MonitorSelection.CreateSelector(document.Prometheus, kind));
         var sources = new CandidateSources(document, cluster)
         {
-            InGit = document.Objects,
-            Broken = document.BrokenObjects,
+            GitManifests = document.Objects,
+            InvalidKeys = document.BrokenObjects,
             Unread = document.Unread,
             ListLoaded = () => ListLoaded(document),
             FindKind = key => kinds.GetValueOrDefault(key.Domain),
-            IncludesCluster = document.TakesFromCluster != false,
+            IncludesCluster = document.SelectsFromCluster != false,
         };
-        AddAll(
+        AddCandidates(
             sources,
-            WithoutGuessedDuplicates([.. sources.Collect()]),
+            WithoutGuessedDuplicates([.. sources.CollectCandidates()]),
             selectors.Values,
             (candidate, namespaceLabels) =>
                 candidate.Document is MonitoringDocument manifest
@@ -59,8 +59,10 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
     /// <summary>Removes the skipped monitors from an input, and replaces the rejected monitors with their last known good jobs.</summary>
     public RenderingInput Apply(RenderingInput input) =>
         input
-            .Without(List(ResourceForm.Skipped).Select(resource => resource.Name))
-            .With(List(ResourceForm.LastKnownGood).Where(resource => !IsRule(resource)).Select(resource => Monitors[resource.Name]));
+            .WithoutMonitors(ListResources(ResourceForm.Skipped).Select(resource => resource.Name))
+            .WithLastKnownGood(
+                ListResources(ResourceForm.LastKnownGood).Where(resource => !IsRule(resource)).Select(resource => Monitors[resource.Name])
+            );
 
     /// <summary>Returns the last known good file of a PrometheusRule, or null if there is none.</summary>
     public string? FindRuleFile(Candidate rule) => _ruleFiles.FindText(rule.Key);
@@ -70,18 +72,18 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
 
     private Dictionary<ClusterKey, string?> ListLoaded(PrometheusDocument document)
     {
-        var loaded = Monitors.Keys.ToDictionary(ParseName, string? (_) => null);
+        var loadedPaths = Monitors.Keys.ToDictionary(ParseName, string? (_) => null);
         foreach (var (name, path) in confirmed?.Sources ?? ImmutableSortedDictionary<string, string>.Empty)
         {
-            loaded[ParseName(name)] = path;
+            loadedPaths[ParseName(name)] = path;
         }
 
         foreach (var rule in _ruleFiles.GuessUnlisted(document.BrokenObjects.Where(IsRule), document.Key.Namespace))
         {
-            loaded[rule] = null;
+            loadedPaths[rule] = null;
         }
 
-        return loaded;
+        return loadedPaths;
     }
 
     private static ClusterKey ParseName(string name)
@@ -94,8 +96,8 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
 
     private IEnumerable<Candidate> WithoutGuessedDuplicates(Candidate[] candidates)
     {
-        var known = candidates.Where(one => IsRule(one) && one.Path is not null);
-        var files = known.Select(rule => _ruleFiles.GetFileName(rule.Key)).ToHashSet();
-        return candidates.Where(one => !IsRule(one) || one.Path is not null || !files.Contains(_ruleFiles.GetFileName(one.Key)));
+        var rulesWithPath = candidates.Where(item => IsRule(item) && item.Path is not null);
+        var files = rulesWithPath.Select(rule => _ruleFiles.GetFileName(rule.Key)).ToHashSet();
+        return candidates.Where(item => !IsRule(item) || item.Path is not null || !files.Contains(_ruleFiles.GetFileName(item.Key)));
     }
 }

@@ -16,27 +16,29 @@ public static class SelectedObjects
     private static readonly ConditionalWeakTable<MonitoringDocument, MonitorObject> Monitors = [];
 
     /// <param name="prometheus">The Prometheus or PrometheusAgent manifest.</param>
-    /// <param name="selected">
+    /// <param name="resources">
     /// The selected resources (see <see cref="MonitorSelection"/>). Rules are ignored, because they have separate files.
     /// </param>
-    /// <param name="running">The running version, which is used if the manifest does not specify a version.</param>
-    public static RenderingInput InputOf(
+    /// <param name="liveVersion">The running version, which is used if the manifest does not specify a version.</param>
+    public static RenderingInput CreateInput(
         MonitoringDocument prometheus,
-        IReadOnlyCollection<MonitoringDocument> selected,
-        PrometheusVersion? running = null
+        IReadOnlyCollection<MonitoringDocument> resources,
+        PrometheusVersion? liveVersion = null
     ) =>
         new()
         {
             Namespace = prometheus.Key.Namespace,
             Name = prometheus.Key.Name,
             Spec = prometheus.Spec,
-            Version = PrometheusVersion.TryParse(prometheus.Spec["version"].Text, out var version) ? version : running ?? DefaultVersion,
+            Version = PrometheusVersion.TryParse(prometheus.Spec["version"].Text, out var version)
+                ? version
+                : liveVersion ?? DefaultVersion,
             IsAgent = PrometheusMode.FromKey(prometheus.Key).IsAgent,
             OnEachNode = PrometheusMode.FromKey(prometheus.Key).IsAgent && prometheus.Spec["mode"].Text == NodeSet.Kind,
-            ServiceMonitors = CollectByKind(selected, MonitoringKind.ServiceMonitor),
-            PodMonitors = CollectByKind(selected, MonitoringKind.PodMonitor),
-            Probes = CollectByKind(selected, MonitoringKind.Probe),
-            ScrapeConfigs = CollectByKind(selected, MonitoringKind.ScrapeConfig),
+            ServiceMonitors = CollectByKind(resources, MonitoringKind.ServiceMonitor),
+            PodMonitors = CollectByKind(resources, MonitoringKind.PodMonitor),
+            Probes = CollectByKind(resources, MonitoringKind.Probe),
+            ScrapeConfigs = CollectByKind(resources, MonitoringKind.ScrapeConfig),
 
             // EndpointSlices are available in Kubernetes 1.21 and later.
             Options = new() { EndpointSlices = true },
@@ -50,7 +52,7 @@ public static class SelectedObjects
             .Where(document => document.Kind == kind.Name)
             .ToImmutableSortedDictionary(
                 document => $"{document.Key.Namespace}/{document.Key.Name}",
-                document => Monitors.GetValue(document, one => new(one.Key.Namespace, one.Key.Name, one.Spec)),
+                document => Monitors.GetValue(document, manifest => new(manifest.Key.Namespace, manifest.Key.Name, manifest.Spec)),
                 StringComparer.Ordinal
             );
 }

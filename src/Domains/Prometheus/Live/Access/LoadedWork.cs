@@ -27,25 +27,25 @@ public sealed partial record LoadedWork(
             .SelectMany(group => group.GetProperty("rules").EnumerateArray(), (group, rule) => (Group: group, Rule: rule))
             .ToList();
         return new(
-            [.. JobNames().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools)],
-            Alertmanagers().IsMatch(configuration),
+            [.. JobNameRegex().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools)],
+            AlertmanagersRegex().IsMatch(configuration),
             [
                 .. from entry in rules
-                let health = Text(entry.Rule, "health")
+                let health = GetText(entry.Rule, "health")
                 where health is "err" or "unknown"
                 select new UnhealthyRule(
-                    Path.GetFileName(Text(entry.Group, "file")),
-                    Text(entry.Group, "name"),
-                    Text(entry.Rule, "name"),
-                    health == "err" ? Classify(Text(entry.Rule, "lastError")) : null
+                    Path.GetFileName(GetText(entry.Group, "file")),
+                    GetText(entry.Group, "name"),
+                    GetText(entry.Rule, "name"),
+                    health == "err" ? ClassifyError(GetText(entry.Rule, "lastError")) : null
                 ),
             ],
-            rules.Exists(entry => Text(entry.Rule, "state") is "pending" or "firing")
+            rules.Exists(entry => GetText(entry.Rule, "state") is "pending" or "firing")
         );
     }
 
     /// <summary>Prometheus quotes series in its errors. Their labels may be confidential, so only the kind of error is kept.</summary>
-    private static string Classify(string error)
+    private static string ClassifyError(string error)
     {
         (string Fragment, string Kind)[] kinds =
         [
@@ -56,16 +56,16 @@ public sealed partial record LoadedWork(
             ("timed out", "query timeout"),
             ("exceeded limit", "the group's limit is exceeded"),
         ];
-        return Array.Find(kinds, known => error.Contains(known.Fragment, StringComparison.Ordinal)).Kind ?? "evaluation error";
+        return Array.Find(kinds, entry => error.Contains(entry.Fragment, StringComparison.Ordinal)).Kind ?? "evaluation error";
     }
 
-    private static string Text(JsonElement data, string name) => data.TryGetProperty(name, out var value) ? value.GetString() ?? "" : "";
+    private static string GetText(JsonElement data, string name) => data.TryGetProperty(name, out var value) ? value.GetString() ?? "" : "";
 
     [GeneratedRegex(@"^- job_name: (\S+)$", RegexOptions.Multiline)]
-    private static partial Regex JobNames();
+    private static partial Regex JobNameRegex();
 
     [GeneratedRegex(@"^  alertmanagers:\n  - ", RegexOptions.Multiline)]
-    private static partial Regex Alertmanagers();
+    private static partial Regex AlertmanagersRegex();
 }
 
 /// <param name="File">The name of the rule file, without its folder.</param>

@@ -6,21 +6,26 @@ namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 public sealed partial class PrometheusEndpoints
 {
     /// <summary>Returns some of the process's own metrics, or null if the request fails.</summary>
-    public Task<ScrapedValues?> MetricsAsync(
+    public Task<ScrapedValues?> GetMetricsAsync(
         ServerAddress server,
         IReadOnlyCollection<string> names,
         CancellationToken cancellationToken
-    ) => _client.QueryAsync<ScrapedValues>(server, async (session, stop) => await session.MetricsAsync(names, stop), cancellationToken);
+    ) =>
+        _client.QueryAsync<ScrapedValues>(
+            server,
+            async (session, token) => await session.ReadMetricsAsync(names, token),
+            cancellationToken
+        );
 
     /// <summary>Returns the URLs of the active Alertmanagers, or null if the request fails.</summary>
-    public Task<ImmutableSortedSet<string>?> AlertmanagersAsync(ServerAddress server, CancellationToken cancellationToken) =>
+    public Task<ImmutableSortedSet<string>?> ListAlertmanagersAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.QueryAsync<ImmutableSortedSet<string>>(
             server,
-            async (session, stop) =>
-                (await GetAsync(session, "api/v1/alertmanagers", stop))
+            async (session, token) =>
+                (await GetAsync(session, "api/v1/alertmanagers", token))
                     .GetProperty("activeAlertmanagers")
                     .EnumerateArray()
-                    .Select(alertmanager => Text(alertmanager, "url") ?? "")
+                    .Select(alertmanager => GetText(alertmanager, "url") ?? "")
                     .ToImmutableSortedSet(StringComparer.Ordinal),
             cancellationToken
         );
@@ -29,29 +34,31 @@ public sealed partial class PrometheusEndpoints
     internal Task<List<TargetScrape>?> ListScrapesAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.QueryAsync<List<TargetScrape>>(
             server,
-            async (session, stop) =>
-                (await GetAsync(session, "api/v1/targets?state=active", stop))
+            async (session, token) =>
+                (await GetAsync(session, "api/v1/targets?state=active", token))
                     .GetProperty("activeTargets")
                     .EnumerateArray()
                     .Select(target => new TargetScrape(
-                        Text(target, "scrapePool") ?? "",
-                        Text(target, "health"),
-                        target.GetProperty("lastScrape").TryGetDateTimeOffset(out var at) ? (at - DateTimeOffset.UnixEpoch).TotalSeconds : 0
+                        GetText(target, "scrapePool") ?? "",
+                        GetText(target, "health"),
+                        target.GetProperty("lastScrape").TryGetDateTimeOffset(out var start)
+                            ? (start - DateTimeOffset.UnixEpoch).TotalSeconds
+                            : 0
                     ))
                     .ToList(),
             cancellationToken
         );
 
     /// <summary>Returns the discovered labels of each target that a job has dropped, or null if the request fails.</summary>
-    public Task<List<ILookup<string, string>>?> DroppedTargetsAsync(
+    public Task<List<ILookup<string, string>>?> ListDroppedTargetsAsync(
         ServerAddress server,
         string job,
         CancellationToken cancellationToken
     ) =>
         _client.QueryAsync<List<ILookup<string, string>>>(
             server,
-            async (session, stop) =>
-                (await GetAsync(session, $"api/v1/targets?state=dropped&scrapePool={Uri.EscapeDataString(job)}", stop))
+            async (session, token) =>
+                (await GetAsync(session, $"api/v1/targets?state=dropped&scrapePool={Uri.EscapeDataString(job)}", token))
                     .GetProperty("droppedTargets")
                     .EnumerateArray()
                     .Select(target =>
@@ -66,5 +73,5 @@ public sealed partial class PrometheusEndpoints
 }
 
 /// <param name="Health"><c>up</c>, <c>down</c>, or <c>unknown</c> before the first scrape.</param>
-/// <param name="At">The Unix time at which the scrape started.</param>
-internal sealed record TargetScrape(string Job, string? Health, double At);
+/// <param name="StartedAt">The Unix time at which the scrape started.</param>
+internal sealed record TargetScrape(string Job, string? Health, double StartedAt);

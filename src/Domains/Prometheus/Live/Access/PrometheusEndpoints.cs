@@ -15,8 +15,8 @@ namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 /// <param name="connections">See <see cref="ServerClient(TimeProvider, PodConnections)"/>.</param>
 public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgents = false, PodConnections? connections = null) : IDisposable
 {
-    private const string Oldest = "prometheus_tsdb_lowest_timestamp_seconds";
-    private const string Stored = "prometheus_tsdb_storage_blocks_bytes";
+    private const string OldestSampleMetric = "prometheus_tsdb_lowest_timestamp_seconds";
+    private const string BlockBytesMetric = "prometheus_tsdb_storage_blocks_bytes";
 
     private readonly ServerClient _client = new(time, connections);
 
@@ -25,19 +25,19 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// the readiness check, so all other requests have a longer timeout.
     /// </summary>
     /// <exception cref="AccessDeniedException">The process denies access.</exception>
-    public async Task<PrometheusProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken)
+    public async Task<PrometheusProcess?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        var answer = await _client.QueryStatusAsync<object>(
+        var response = await _client.QueryStatusAsync<object>(
             server,
             deadline: null,
-            async (session, stop) => await session.IsOkAsync("-/ready", stop),
+            async (session, token) => await session.IsOkAsync("-/ready", token),
             cancellationToken
         );
-        return answer is bool ready
+        return response is bool ready
             ? await _client.QueryStatusAsync<PrometheusProcess>(
                 server,
                 ServerClient.BusyDeadline,
-                (session, stop) => StatusAsync(session, ready, stop),
+                (session, token) => GetStatusAsync(session, ready, token),
                 cancellationToken
             )
             : null;
@@ -47,19 +47,19 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// Returns the number of scraped targets and the number of healthy targets, or null if the request fails. For a server, the counts come
     /// from the <c>up</c> series. For an agent, they come from the target list.
     /// </summary>
-    public Task<ScrapedTargets?> TargetsAsync(ServerAddress server, CancellationToken cancellationToken)
+    public Task<ScrapedTargets?> CountTargetsAsync(ServerAddress server, CancellationToken cancellationToken)
     {
         return _client.QueryAsync<ScrapedTargets>(
             server,
-            async (session, stop) =>
+            async (session, token) =>
                 areAgents
-                    ? ScrapedByAgent(await GetAsync(session, "api/v1/targets?state=active", stop))
-                    : new(await ValueAsync(session, "count(up)", stop), await ValueAsync(session, "sum(up)", stop)),
+                    ? CountAgentTargets(await GetAsync(session, "api/v1/targets?state=active", token))
+                    : new(await QueryValueAsync(session, "count(up)", token), await QueryValueAsync(session, "sum(up)", token)),
             cancellationToken
         );
 
         // The query returns an empty result if no series exist, which counts as 0.
-        static async Task<int> ValueAsync(ServerSession session, string query, CancellationToken cancellationToken) =>
+        static async Task<int> QueryValueAsync(ServerSession session, string query, CancellationToken cancellationToken) =>
             (await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken))
                 .GetProperty("result")
                 .EnumerateArray()
@@ -72,19 +72,19 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     }
 
     /// <summary>Returns the age and size of the stored data, or null if the request fails or the process has no data.</summary>
-    public Task<HistoryLive?> HistoryAsync(ServerAddress server, CancellationToken cancellationToken) =>
+    public Task<HistoryLive?> GetHistoryAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.QueryAsync<HistoryLive>(
             server,
-            async (session, stop) =>
+            async (session, token) =>
             {
                 // Read the process's own metrics endpoint, because an instant query cannot find samples older than the lookback period.
-                var metrics = await session.MetricsAsync([Oldest, Stored], stop);
+                var metrics = await session.ReadMetricsAsync([OldestSampleMetric, BlockBytesMetric], token);
                 return
-                    metrics[Oldest] is { } seconds
+                    metrics[OldestSampleMetric] is { } seconds
                     && seconds is > 0 and < 1e11
                     && time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds((long)seconds) is var age
                     && age > TimeSpan.Zero
-                    ? new(age, metrics[Stored] is { } bytes and >= 0 and < 1e18 ? (long)bytes : 0)
+                    ? new(age, metrics[BlockBytesMetric] is { } bytes and >= 0 and < 1e18 ? (long)bytes : 0)
                     : null;
             },
             cancellationToken
@@ -96,29 +96,29 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<PrometheusProcess?> StatusAsync(ServerSession session, bool ready, CancellationToken cancellationToken)
+    private async Task<PrometheusProcess?> GetStatusAsync(ServerSession session, bool ready, CancellationToken cancellationToken)
     {
         var build = await GetAsync(session, "api/v1/status/buildinfo", cancellationToken);
         var runtime = await GetAsync(session, "api/v1/status/runtimeinfo", cancellationToken);
         var configuration = await GetAsync(session, "api/v1/status/config", cancellationToken);
 
         // Prometheus does not serve rules while it replays its write-ahead log.
-        var groups = ready && !areAgents ? Groups(await GetAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
+        var groups = ready && !areAgents ? GetGroups(await GetAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
         var ruleMarks = groups
             .Where(IsMarker)
             .SelectMany(group => group.GetProperty("rules").EnumerateArray())
-            .Select(Mark)
+            .Select(ReadMarker)
             .OfType<string>()
             .ToImmutableSortedSet(StringComparer.Ordinal);
-        var text = Text(configuration, "yaml") ?? "";
-        var pools = text.Contains("scrape_config_files:", StringComparison.Ordinal) ? await PoolsAsync(session, cancellationToken) : [];
+        var text = GetText(configuration, "yaml") ?? "";
+        var pools = text.Contains("scrape_config_files:", StringComparison.Ordinal) ? await ListPoolsAsync(session, cancellationToken) : [];
 
         // Search only the configuration section in which the operator places the digest marker. Other sections may contain markers too, if
         // a user copied a monitor from a running configuration.
-        var marks = (areAgents ? AgentJob() : RuleFiles()).Match(text).Value;
-        var marker = ConfigurationMarker().Match(marks);
+        var markerSection = (areAgents ? AgentJobRegex() : RuleFilesRegex()).Match(text).Value;
+        var marker = ConfigurationMarkerRegex().Match(markerSection);
         return new(
-            Text(build, "version") ?? "unknown",
+            GetText(build, "version") ?? "unknown",
             ready,
             marker.Success ? marker.Groups[1].Value : null,
             ruleMarks,
@@ -126,13 +126,15 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup)
         )
         {
-            Retention = Retention.FromRuntimeInfo(Text(runtime, "storageRetention")),
+            Retention = Retention.FromRuntimeInfo(GetText(runtime, "storageRetention")),
             Work = LoadedWork.Read(text, pools, groups.Where(group => !IsMarker(group))),
-            ConfigurationGeneration = GenerationMarker().Match(marks) is { Success: true } generation ? generation.Groups[1].Value : null,
+            ConfigurationGeneration = GenerationRegex().Match(markerSection) is { Success: true } generation
+                ? generation.Groups[1].Value
+                : null,
             JobMarks = [.. pools.Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal))],
             Items = marker.Success ? [] : PrometheusItems.Read(text, groups),
-            ScrapeInterval = LongestInterval(text),
-            Shown = ready ? ReportedFilesDigest.DigestOf(configuration, groups) : null,
+            ScrapeInterval = FindMaxInterval(text),
+            ReportedDigest = ready ? ReportedFilesDigest.Compute(configuration, groups) : null,
             ScrapingShards = marker.Groups[2].Success ? int.Parse(marker.Groups[2].ValueSpan, CultureInfo.InvariantCulture) : 0,
         };
     }
@@ -142,7 +144,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// configuration API omits the content of those files. A successful reload does not prove that the files were loaded, because
     /// Prometheus accepts a file pattern that matches no files.
     /// </summary>
-    private static async Task<List<string>> PoolsAsync(ServerSession session, CancellationToken cancellationToken) =>
+    private static async Task<List<string>> ListPoolsAsync(ServerSession session, CancellationToken cancellationToken) =>
         [
             .. (await GetAsync(session, "api/v1/scrape_pools", cancellationToken))
                 .GetProperty("scrapePools")
@@ -154,53 +156,57 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// Returns the longest scrape interval of any job. If the configuration has no jobs, returns the global interval, which is the first
     /// interval in the text.
     /// </summary>
-    private static TimeSpan LongestInterval(string configuration)
+    private static TimeSpan FindMaxInterval(string configuration)
     {
-        var all = ScrapeIntervals()
+        var intervals = ScrapeIntervalRegex()
             .Matches(configuration)
             .Select(match => PrometheusDuration.TryParse(match.Groups[1].Value, out var interval) ? interval : TimeSpan.Zero)
             .ToList();
-        return all.Skip(1).DefaultIfEmpty(all.FirstOrDefault()).Max();
+        return intervals.Skip(1).DefaultIfEmpty(intervals.FirstOrDefault()).Max();
     }
 
     private static async Task<JsonElement> GetAsync(ServerSession session, string path, CancellationToken cancellationToken) =>
         (await session.GetJsonAsync(path, cancellationToken)).GetProperty("data");
 
-    private static ScrapedTargets ScrapedByAgent(JsonElement targets)
+    private static ScrapedTargets CountAgentTargets(JsonElement targets)
     {
-        var health = targets.GetProperty("activeTargets").EnumerateArray().Select(target => Text(target, "health")).ToLookup(text => text);
+        var health = targets
+            .GetProperty("activeTargets")
+            .EnumerateArray()
+            .Select(target => GetText(target, "health"))
+            .ToLookup(text => text);
         return new(health["up"].Count() + health["down"].Count(), health["up"].Count());
     }
 
-    private static List<JsonElement> Groups(JsonElement data) => [.. data.GetProperty("groups").EnumerateArray()];
+    private static List<JsonElement> GetGroups(JsonElement data) => [.. data.GetProperty("groups").EnumerateArray()];
 
     /// <summary>
     /// Returns true if a rule group is the operator's marker group, based on the group's name and file. Labels cannot identify the marker
     /// group, because a user may have copied the same labels when exporting rules from a running Prometheus.
     /// </summary>
     private static bool IsMarker(JsonElement group) =>
-        Text(group, "name") == PrometheusMarkers.RuleGroup
-        && Text(group, "file")?.EndsWith($"/{PrometheusMarkers.RuleFile}", StringComparison.Ordinal) == true;
+        GetText(group, "name") == PrometheusMarkers.RuleGroup
+        && GetText(group, "file")?.EndsWith($"/{PrometheusMarkers.RuleFile}", StringComparison.Ordinal) == true;
 
-    private static string? Mark(JsonElement rule) =>
+    private static string? ReadMarker(JsonElement rule) =>
         rule.TryGetProperty("labels", out var labels) && labels.ValueKind == JsonValueKind.Object
-            ? PrometheusMarkers.Combine(Text(labels, PrometheusMarkers.RuleLabel), Text(labels, PrometheusMarkers.GenerationLabel))
+            ? PrometheusMarkers.Combine(GetText(labels, PrometheusMarkers.RuleLabel), GetText(labels, PrometheusMarkers.GenerationLabel))
             : null;
 
-    private static string? Text(JsonElement data, string name) => data.TryGetProperty(name, out var value) ? value.GetString() : null;
+    private static string? GetText(JsonElement data, string name) => data.TryGetProperty(name, out var value) ? value.GetString() : null;
 
     [GeneratedRegex(@"^rule_files:\n(?:[ -].*(?:\n|\z))*", RegexOptions.Multiline)]
-    private static partial Regex RuleFiles();
+    private static partial Regex RuleFilesRegex();
 
     [GeneratedRegex("^- job_name: " + PrometheusMarkers.AgentJob + @"\n(?: .*(?:\n|\z))*", RegexOptions.Multiline)]
-    private static partial Regex AgentJob();
+    private static partial Regex AgentJobRegex();
 
     [GeneratedRegex("/" + PrometheusMarkers.ConfigurationPrefix + "([0-9a-f]{16})(?:-of-([0-9]{1,4}))?/")]
-    private static partial Regex ConfigurationMarker();
+    private static partial Regex ConfigurationMarkerRegex();
 
     [GeneratedRegex("/" + PrometheusMarkers.GenerationPrefix + "([0-9a-f]+)/")]
-    private static partial Regex GenerationMarker();
+    private static partial Regex GenerationRegex();
 
     [GeneratedRegex(@"^  scrape_interval: (\w+)$", RegexOptions.Multiline)]
-    private static partial Regex ScrapeIntervals();
+    private static partial Regex ScrapeIntervalRegex();
 }

@@ -27,7 +27,7 @@ internal static partial class PrometheusItems
     /// <summary>Early releases of prometheus-operator spell the prefix of a ScrapeConfig's job in lowercase.</summary>
     public static IEnumerable<ConfiguredItem> ReadJobs(string configuration) =>
         from name in ConfiguredItem.ReadNames(configuration, "scrape_configs", "job_name")
-        select new ConfiguredItem(ConfiguredKind.Job, LowercasePrefix().Replace(name, "scrapeConfig/"));
+        select new ConfiguredItem(ConfiguredKind.Job, LowercasePrefixRegex().Replace(name, "scrapeConfig/"));
 
     /// <summary>
     /// prometheus-operator names a rule file <c>NAMESPACE-NAME-UID.yaml</c>. This operator omits the UID, and separates the namespace with
@@ -36,7 +36,7 @@ internal static partial class PrometheusItems
     public static ConfiguredItem CreateGroup(string file, string name, IEnumerable<string> rules) =>
         new(ConfiguredKind.RuleGroup, name)
         {
-            Source = FileSuffix().Replace(file[(file.LastIndexOf('/') + 1)..], "").Replace('_', '-'),
+            Source = FileSuffixRegex().Replace(file[(file.LastIndexOf('/') + 1)..], "").Replace('_', '-'),
             Rules = [.. rules],
         };
 
@@ -44,8 +44,8 @@ internal static partial class PrometheusItems
         item.TryGetProperty(field, out var value) ? value.GetString() ?? "" : "";
 
     [GeneratedRegex("^scrapeconfig/")]
-    private static partial Regex LowercasePrefix();
+    private static partial Regex LowercasePrefixRegex();
 
     [GeneratedRegex(@"(?:-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})?\.yaml\z")]
-    private static partial Regex FileSuffix();
+    private static partial Regex FileSuffixRegex();
 }

@@ -45,26 +45,26 @@ public static class PrometheusMarkers
     /// Returns the dummy folder name that marks a configuration. The name contains the configuration's digest and the number of shards that
     /// share the targets. The number is 0 for a shard that scrapes no targets.
     /// </summary>
-    public static string Configuration(string digest, int scrapingShards) =>
+    public static string FormatConfiguration(string digest, int scrapingShards) =>
         string.Create(CultureInfo.InvariantCulture, $"{ConfigurationPrefix}{digest}-of-{scrapingShards}");
 
-    /// <summary>Returns the shard count from the <see cref="Configuration"/> marker in a text, or 0 if the text has no marker.</summary>
-    public static int ScrapingShardsIn(string text, string digest)
+    /// <summary>Returns the shard count from the <see cref="FormatConfiguration"/> marker in a text, or 0 if the text has no marker.</summary>
+    public static int ParseShardCount(string text, string digest)
     {
         var marker = $"{ConfigurationPrefix}{digest}-of-";
-        var at = text.IndexOf(marker, StringComparison.Ordinal);
-        if (at < 0)
+        var position = text.IndexOf(marker, StringComparison.Ordinal);
+        if (position < 0)
         {
             return 0;
         }
 
-        var number = text.AsSpan(at + marker.Length);
+        var number = text.AsSpan(position + marker.Length);
         var end = number.IndexOfAnyExceptInRange('0', '9');
         return int.Parse(end < 0 ? number : number[..end], NumberStyles.None, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Returns the name of the dummy job that marks a scrape job file. The name contains the file's digest.</summary>
-    public static string Jobs(int index, string digest, string? generation) =>
+    public static string FormatJobName(int index, string digest, string? generation) =>
         string.Create(CultureInfo.InvariantCulture, $"{JobPrefix}{index}-{digest}{(generation is null ? "" : "-")}{generation}");
 
     /// <summary>Combines a digest and a generation into one marker. Returns null if the digest is null.</summary>
@@ -73,21 +73,21 @@ public static class PrometheusMarkers
 
     /// <summary>Adds a generation marker to a file, on the line after the digest marker.</summary>
     /// <param name="generation">The generation, or null for the first write, which has no generation marker.</param>
-    public static string Write(string text, string digest, string? generation)
+    public static string WithGeneration(string text, string digest, string? generation)
     {
         if (generation is null)
         {
             return text;
         }
 
-        var at = text.IndexOf(digest, StringComparison.Ordinal);
-        if (at < 0)
+        var position = text.IndexOf(digest, StringComparison.Ordinal);
+        if (position < 0)
         {
             throw new ArgumentException($"The file does not contain its digest {digest}", nameof(text));
         }
 
-        var start = text.LastIndexOf('\n', at) + 1;
-        var end = text.IndexOf('\n', at) + 1;
+        var start = text.LastIndexOf('\n', position) + 1;
+        var end = text.IndexOf('\n', position) + 1;
         var line = text[start..end];
         var folder = line.IndexOf(ConfigurationPrefix, StringComparison.Ordinal);
         return text.Insert(

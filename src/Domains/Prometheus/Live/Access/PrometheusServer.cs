@@ -15,5 +15,5 @@ internal static class PrometheusServer
     public const string WebFolder = "/etc/prometheus/web_config";
 
     /// <summary>Renders the web configuration file. Returns null if the manifest has no settings that require the file.</summary>
-    public static PodFile? Web(SpecNode spec) => WebConfiguration.Render(spec, WebFolder);
+    public static PodFile? RenderWebConfig(SpecNode spec) => WebConfiguration.Render(spec, WebFolder);
 }

@@ -26,22 +26,22 @@ internal static class ReportedFilesDigest
 
     /// <param name="configuration">The response from <c>/api/v1/status/config</c>.</param>
     /// <param name="groups">The rule groups from <c>/api/v1/rules</c>.</param>
-    public static string DigestOf(JsonElement configuration, IEnumerable<JsonElement> groups)
+    public static string Compute(JsonElement configuration, IEnumerable<JsonElement> groups)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        Add(configuration, "yaml");
+        HashField(configuration, "yaml");
         foreach (var group in groups)
         {
             foreach (var field in GroupFields)
             {
-                Add(group, field);
+                HashField(group, field);
             }
 
             foreach (var rule in group.GetProperty("rules").EnumerateArray())
             {
                 foreach (var field in RuleFields)
                 {
-                    Add(rule, field);
+                    HashField(rule, field);
                 }
             }
         }
@@ -49,9 +49,9 @@ internal static class ReportedFilesDigest
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..Digests.Length];
 
         // Hash the raw JSON. A closing quote or bracket delimits each value, so no separator is needed.
-        void Add(JsonElement of, string field)
+        void HashField(JsonElement element, string field)
         {
-            if (of.TryGetProperty(field, out var value))
+            if (element.TryGetProperty(field, out var value))
             {
                 hash.AppendData(Encoding.ASCII.GetBytes(field));
                 hash.AppendData(JsonMarshal.GetRawUtf8Value(value));

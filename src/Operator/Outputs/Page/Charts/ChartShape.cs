@@ -17,43 +17,43 @@ internal static class ChartShape
     /// Returns the SVG path of a series, with gaps for missing samples. If the series has a limit, the vertical axis starts at 0 and
     /// includes the limit. Otherwise, the axis spans the lowest to the highest sample.
     /// </summary>
-    public static string Path(FigureSeries series)
+    public static string RenderPath(FigureSeries series)
     {
-        var (least, most) = Range(series);
+        var (min, max) = GetRange(series);
         var path = new StringBuilder();
-        var isOn = false;
+        var isDrawing = false;
         for (var i = 0; i < series.Values.Length; i++)
         {
             if (series.Values[i] is not { } value)
             {
-                isOn = false;
+                isDrawing = false;
                 continue;
             }
 
             // A single sample is drawn as a zero-length line, which appears as a dot because of its round caps.
-            var x = X(i, series.Values.Length);
-            var y = Y(value, least, most);
-            path.Append(CultureInfo.InvariantCulture, $"{(isOn ? "L" : $"M{x} {y}L")}{x} {y}");
-            isOn = true;
+            var x = ComputeX(i, series.Values.Length);
+            var y = ComputeY(value, min, max);
+            path.Append(CultureInfo.InvariantCulture, $"{(isDrawing ? "L" : $"M{x} {y}L")}{x} {y}");
+            isDrawing = true;
         }
 
         return path.ToString();
     }
 
     /// <summary>Returns the Y coordinate of the limit, or null if the series has no limit.</summary>
-    public static string? LimitAt(FigureSeries series) =>
-        series.Limit is { } limit && Range(series) is var (least, most) ? Y(limit, least, most) : null;
+    public static string? GetLimitY(FigureSeries series) =>
+        series.Limit is { } limit && GetRange(series) is var (min, max) ? ComputeY(limit, min, max) : null;
 
-    private static (double Least, double Most) Range(FigureSeries series)
+    private static (double Min, double Max) GetRange(FigureSeries series)
     {
-        var known = series.Values.OfType<float>().Select(value => (double)value).DefaultIfEmpty(0).ToImmutableArray();
-        return series.Limit is { } limit ? (0, Math.Max(limit, known.Max())) : (known.Min(), known.Max());
+        var samples = series.Values.OfType<float>().Select(value => (double)value).DefaultIfEmpty(0).ToImmutableArray();
+        return series.Limit is { } limit ? (0, Math.Max(limit, samples.Max())) : (samples.Min(), samples.Max());
     }
 
-    private static string X(int index, int count) => Number(count < 2 ? Width : (double)index / (count - 1) * Width);
+    private static string ComputeX(int index, int count) => FormatNumber(count < 2 ? Width : (double)index / (count - 1) * Width);
 
-    private static string Y(double value, double least, double most) =>
-        Number(Height - Margin - ((most > least ? (value - least) / (most - least) : 0) * (Height - (2 * Margin))));
+    private static string ComputeY(double value, double min, double max) =>
+        FormatNumber(Height - Margin - ((max > min ? (value - min) / (max - min) : 0) * (Height - (2 * Margin))));
 
-    private static string Number(double value) => value.ToString("0.#", CultureInfo.InvariantCulture);
+    private static string FormatNumber(double value) => value.ToString("0.#", CultureInfo.InvariantCulture);
 }

@@ -27,13 +27,13 @@ internal sealed class FigureHistory
     private int _count;
 
     /// <summary>Records the next sample of every cluster, and discards the history of clusters that no longer exist.</summary>
-    public void Record(IReadOnlyCollection<ClusterReport> clusters)
+    public void RecordSamples(IReadOnlyCollection<ClusterReport> clusters)
     {
         lock (_lock)
         {
-            foreach (var gone in _clusters.Keys.Except(clusters.Select(report => report.Cluster)).ToList())
+            foreach (var removedCluster in _clusters.Keys.Except(clusters.Select(report => report.Cluster)).ToList())
             {
-                _clusters.Remove(gone);
+                _clusters.Remove(removedCluster);
             }
 
             foreach (var report in clusters)
@@ -48,7 +48,7 @@ internal sealed class FigureHistory
                     _clusters[report.Cluster] = rings = [];
                 }
 
-                foreach (var (name, value, limit, _) in Figures(report))
+                foreach (var (name, value, limit, _) in ListMeasurements(report))
                 {
                     if (!rings.TryGetValue(name, out var ring))
                     {
@@ -73,7 +73,7 @@ internal sealed class FigureHistory
     public ImmutableArray<FigureSeries> GetSeries(ClusterReport report)
     {
         // A sample can be a minute old, so the captions come from the current report.
-        var captions = Figures(report).ToLookup(figure => figure.Name, figure => figure.Text);
+        var captions = ListMeasurements(report).ToLookup(figure => figure.Name, figure => figure.Text);
         lock (_lock)
         {
             return _clusters.TryGetValue(report.Cluster, out var rings)
@@ -94,7 +94,7 @@ internal sealed class FigureHistory
     /// Returns a cluster's measurements. Each measurement is the highest value among the cluster's members, because the member with that
     /// value is the first to reach a limit or the last to catch up.
     /// </summary>
-    private static IEnumerable<Figure> Figures(ClusterReport report) =>
+    private static IEnumerable<Figure> ListMeasurements(ClusterReport report) =>
         report
             .Members.SelectMany(member => member.Figures)
             .GroupBy(figure => figure.Name)

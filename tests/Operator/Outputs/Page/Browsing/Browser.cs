@@ -63,7 +63,7 @@ internal sealed class Browser : IAsyncDisposable
             using var client = new HttpClient();
             var address = new Uri(line["DevTools listening on ".Length..]);
             var pages = JsonNode.Parse(await client.GetStringAsync(new Uri($"http://{address.Authority}/json/list"), Token))!.AsArray();
-            var page = pages.First(one => (string?)one!["type"] == "page")!;
+            var page = pages.First(target => (string?)target!["type"] == "page")!;
             await browser._page.ConnectAsync(new((string)page["webSocketDebuggerUrl"]!), Token);
             return browser;
         }
@@ -101,7 +101,7 @@ internal sealed class Browser : IAsyncDisposable
     /// <summary>Evaluates a script in the page and returns its result. Awaits the result if it is a promise.</summary>
     public async Task<JsonNode?> EvaluateAsync(string script)
     {
-        var answer = await SendAsync(
+        var response = await SendAsync(
             "Runtime.evaluate",
             new()
             {
@@ -110,9 +110,9 @@ internal sealed class Browser : IAsyncDisposable
                 ["returnByValue"] = true,
             }
         );
-        return answer["exceptionDetails"] is { } error
+        return response["exceptionDetails"] is { } error
             ? throw new InvalidOperationException(error.ToJsonString())
-            : answer["result"]!["value"];
+            : response["result"]!["value"];
     }
 
     public Task UntilAsync(string condition) =>
@@ -121,8 +121,8 @@ internal sealed class Browser : IAsyncDisposable
     /// <summary>Captures the whole page, including the content below the viewport.</summary>
     public async Task ScreenshotAsync(string path)
     {
-        var answer = await SendAsync("Page.captureScreenshot", new() { ["captureBeyondViewport"] = true });
-        await File.WriteAllBytesAsync(path, Convert.FromBase64String((string)answer["data"]!), Token);
+        var response = await SendAsync("Page.captureScreenshot", new() { ["captureBeyondViewport"] = true });
+        await File.WriteAllBytesAsync(path, Convert.FromBase64String((string)response["data"]!), Token);
     }
 
     public async ValueTask DisposeAsync()
@@ -155,11 +155,11 @@ internal sealed class Browser : IAsyncDisposable
                 message.Write(buffer, 0, received.Count);
             } while (!received.EndOfMessage);
 
-            var answer = JsonNode.Parse(message.ToArray())!;
-            if ((int?)answer["id"] == id)
+            var response = JsonNode.Parse(message.ToArray())!;
+            if ((int?)response["id"] == id)
             {
-                return answer["result"]
-                    ?? throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"{method}: {answer["error"]}"));
+                return response["result"]
+                    ?? throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"{method}: {response["error"]}"));
             }
         }
     }

@@ -5,11 +5,11 @@ namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Describes a cluster change during which a test injects a fault. The <c>idle</c> case changes no settings.</summary>
 /// <param name="Held">The resource whose write the API server holds to pause a step. Null if there is no change.</param>
-/// <param name="Question">The arguments of the <c>kubectl get</c> command that checks the step's progress.</param>
+/// <param name="Query">The arguments of the <c>kubectl get</c> command that checks the step's progress.</param>
 /// <param name="NotOver">Returns true if the output of that command shows that the step has not finished.</param>
-internal sealed record ChangeUnderWay(int From, int To, bool Upgrades, string? Held, string[] Question, Func<string, bool> NotOver)
+internal sealed record ChangeInProgress(int From, int To, bool Upgrades, string? Held, string[] Query, Func<string, bool> NotOver)
 {
-    public static readonly IReadOnlyDictionary<string, ChangeUnderWay> All = new Dictionary<string, ChangeUnderWay>
+    public static readonly IReadOnlyDictionary<string, ChangeInProgress> All = new Dictionary<string, ChangeInProgress>
     {
         ["idle"] = new(3, 3, false, null, [], _ => true),
         ["grow"] = new(
@@ -53,20 +53,20 @@ internal sealed record ChangeUnderWay(int From, int To, bool Upgrades, string? H
     /// before the step finishes.
     /// </summary>
     /// <returns>The commit at which the cluster must converge.</returns>
-    public async Task<string> DisturbAsync(EtcdRun run, string before, Func<Task> fault, CancellationToken cancellationToken)
+    public async Task<string> DisturbAsync(EtcdRun run, string before, Func<Task> inject, CancellationToken cancellationToken)
     {
         if (Held is not { } resource)
         {
-            await fault();
+            await inject();
             return before;
         }
 
         using var hold = await run.HoldAsync(HoldPoint.Before, resource, cancellationToken);
         var commit = await run.CommitAsync(To, Binaries.Etcd(Upgrades ? Binaries.Newest : Binaries.Newer), cancellationToken);
         await hold.UntilHeldAsync(cancellationToken);
-        await fault();
-        var said = await run.KubectlAsync(["get", .. Question], cancellationToken);
-        Assert.True(NotOver(said), $"At {EtcdRun.Now()} the fault was in effect and the step over already: {said}");
+        await inject();
+        var output = await run.KubectlAsync(["get", .. Query], cancellationToken);
+        Assert.True(NotOver(output), $"At {EtcdRun.Now()} the fault was in effect and the step over already: {output}");
         return commit;
     }
 

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>The groups of pending settings that a repair may apply outside the maintenance window.</summary>
 [Flags]
-internal enum Cures
+internal enum RepairSettings
 {
     None = 0,
 
@@ -21,44 +21,44 @@ internal enum Cures
 }
 
 /// <summary>Selects the settings of a postponed rollout that may cure a current outage. The etcd version is never such a setting.</summary>
-internal static class PendingCures
+internal static class PendingRepairs
 {
     /// <summary>Every distinct combination that successive repairs of one member can produce.</summary>
-    public static readonly ImmutableArray<Cures> Combinations =
+    public static readonly ImmutableArray<RepairSettings> Combinations =
     [
-        Cures.None,
-        Cures.Pod,
-        Cures.Quota,
-        Cures.Pod | Cures.Quota,
-        Cures.Pod | Cures.Options,
+        RepairSettings.None,
+        RepairSettings.Pod,
+        RepairSettings.Quota,
+        RepairSettings.Pod | RepairSettings.Quota,
+        RepairSettings.Pod | RepairSettings.Options,
     ];
 
     /// <summary>Returns the cures for a member that has been stopped for a long time. Options matter only if etcd itself exits.</summary>
-    public static Cures NeededBy(MemberLive member)
+    public static RepairSettings FindNeeded(MemberLive member)
     {
         if (!MemberHealth.IsStopped(member))
         {
-            return Cures.None;
+            return RepairSettings.None;
         }
 
-        if (member.Pod is not { Fault: not null, WaitingReason: null })
+        if (member.Pod is not { Problem: not null, WaitingReason: null })
         {
-            return Cures.Pod;
+            return RepairSettings.Pod;
         }
 
         // A container also shows an exit after a node outage, so it must keep failing for a full grace period.
-        return MemberHealth.IsUnresponsiveBeyondGrace(member) ? Cures.Pod | Cures.Options : Cures.None;
+        return MemberHealth.IsUnresponsiveBeyondGrace(member) ? RepairSettings.Pod | RepairSettings.Options : RepairSettings.None;
     }
 
     /// <summary>
     /// Returns the cure for a full database, if the accepted manifest raises the quota. The cure is still needed after the alarm has been
     /// disarmed, because a member that starts with the previous quota would stop all writes again.
     /// </summary>
-    public static Cures NeededBy(EtcdLive live, EtcdSpec earlier, EtcdTarget accepted)
+    public static RepairSettings FindNeeded(EtcdLive live, EtcdSpec earlier, EtcdTarget accepted)
     {
-        var quota = accepted.QuotaOf(earlier);
-        var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.Status(member)?.DbSizeBytes >= quota);
-        return isFull && accepted.Quota > quota ? Cures.Quota : Cures.None;
+        var quota = accepted.ComputeQuota(earlier);
+        var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.GetStatus(member)?.DbSizeBytes >= quota);
+        return isFull && accepted.Quota > quota ? RepairSettings.Quota : RepairSettings.None;
     }
 
     /// <summary>Returns whether a NOSPACE alarm is active and the accepted quota is larger than that of a waiting member.</summary>
@@ -68,35 +68,35 @@ internal static class PendingCures
         && (waiting.Intermediate ?? [])
             .Select(source => source.Spec)
             .Prepend(accepted.PreviousSpec)
-            .Any(earlier => NeededBy(live, earlier, accepted) == Cures.Quota);
+            .Any(earlier => FindNeeded(live, earlier, accepted) == RepairSettings.Quota);
 
     private static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
 
     /// <summary>Returns the previous spec with the selected settings of the accepted spec.</summary>
-    public static EtcdSpec Apply(EtcdSpec previous, EtcdSpec accepted, Cures cures)
+    public static EtcdSpec Apply(EtcdSpec previous, EtcdSpec accepted, RepairSettings repairs)
     {
         var spec = previous;
-        if (cures.HasFlag(Cures.Pod))
+        if (repairs.HasFlag(RepairSettings.Pod))
         {
             // An image that is pinned by tag or digest contains the accepted version.
             var isPinned = accepted.ImageDetails is { Tag: not null } or { Digest: not null };
-            var image = isPinned && accepted.Version != previous.Version ? previous : accepted;
+            var imageSource = isPinned && accepted.Version != previous.Version ? previous : accepted;
             spec = spec with
             {
                 Pods = accepted.Pods,
                 Resources = accepted.Resources,
-                ImageRepository = image.ImageRepository,
-                ImageDetails = image.ImageDetails,
+                ImageRepository = imageSource.ImageRepository,
+                ImageDetails = imageSource.ImageDetails,
             };
         }
 
-        if (cures.HasFlag(Cures.Options))
+        if (repairs.HasFlag(RepairSettings.Options))
         {
-            var supported = EtcdFlags.TakenBy(spec.Version, accepted.Options.ExtraFlags);
-            return spec with { Options = accepted.Options with { ExtraFlags = supported } };
+            var supportedFlags = EtcdFlags.FilterSupported(spec.Version, accepted.Options.ExtraFlags);
+            return spec with { Options = accepted.Options with { ExtraFlags = supportedFlags } };
         }
 
-        return cures.HasFlag(Cures.Quota)
+        return repairs.HasFlag(RepairSettings.Quota)
             ? spec with
             {
                 Options = spec.Options with { QuotaBackendBytes = accepted.Options.QuotaBackendBytes },

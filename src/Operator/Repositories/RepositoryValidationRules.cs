@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>The validation rules that compare a repository's manifests with the existing clusters.</summary>
-internal static class RepositoryRules
+internal static class RepositoryValidationRules
 {
     public static readonly Rule OtherRepository = new(
         "cluster-of-another-repository",
@@ -58,7 +58,7 @@ internal static class RepositoryRules
         PreviousReadingKept,
     ];
 
-    /// <param name="why">The description of the conflict, including how to resolve it.</param>
-    public static Finding CreateOwnershipConflict(ClusterDocument document, string why) =>
-        new(FindingSeverity.Error, document.Location, "metadata.name", why, OtherRepository.Id, document.Key);
+    /// <param name="reason">The description of the conflict, including how to resolve it.</param>
+    public static Finding CreateOwnershipConflict(ClusterDocument document, string reason) =>
+        new(FindingSeverity.Error, document.Location, "metadata.name", reason, OtherRepository.Id, document.Key);
 }

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>The validation rules for prometheus-operator manifests, which apply in addition to the rules for all manifests.</summary>
-public static class PrometheusRules
+public static class PrometheusValidationRules
 {
     public static readonly Rule UnsupportedField = new(
         "unsupported-field",
@@ -46,6 +46,6 @@ public static class PrometheusRules
         ServiceAccount,
         Agent,
         PortNumberAsName,
-        .. ServerRules.All,
+        .. ServerValidationRules.All,
     ];
 }

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>The validation rules that apply to an EtcdCluster in addition to <see cref="DocumentRules"/>.</summary>
-public static class EtcdRules
+public static class EtcdValidationRules
 {
     public static readonly Rule SizeRange = new("size-range", "An etcd cluster must have 1 to 7 voting members.");
     public static readonly Rule SizeEven = new(

@@ -5,7 +5,7 @@ using GitOpsOperator.Operator.Hosting;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Defines the flags that a command uses to locate the running operator.</summary>
-internal sealed class OperatorOptions(Command command)
+internal sealed class OperatorConnectionOptions(Command command)
 {
     /// <summary>The default namespace of the operator, which matches the manifests in <c>deploy/</c>.</summary>
     public const string Namespace = "gitops-operator-system";
@@ -33,7 +33,7 @@ internal sealed class OperatorOptions(Command command)
     private readonly Option<string?> _context = command.AddContext();
 
     /// <summary>Returns whether a flag or an environment variable explicitly identifies the operator.</summary>
-    public bool IsNamed(ParseResult parsed) =>
+    public bool IsOperatorSpecified(ParseResult parsed) =>
         parsed.GetResult(_operator) is { Implicit: false }
         || parsed.GetResult(_server) is { Implicit: false }
         || EnvironmentSetting.Read("GITOPS_OPERATOR") is not null
@@ -47,12 +47,12 @@ internal sealed class OperatorOptions(Command command)
     /// The kubeconfig from a configuration file. It applies only if no flag or environment variable sets a kubeconfig.
     /// </param>
     /// <param name="timeout">The timeout for each request, or null for the default.</param>
-    public OperatorShards Find(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null)
+    public OperatorShards CreateClient(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null)
     {
         var name = id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}";
         var server = (parsed.GetValue(_server) ?? EnvironmentSetting.Read(ServerVariable)) is { } url ? new Uri(url) : null;
         var file = parsed.GetValue(_kubeconfig) ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? kubeconfig ?? "";
         var context = parsed.GetValue(_context);
-        return new(new(name, server, file, context, TimeProvider.System) { AnswerTimeout = timeout ?? KubernetesAccess.Timeout });
+        return new(new(name, server, file, context, TimeProvider.System) { ResponseTimeout = timeout ?? KubernetesAccess.Timeout });
     }
 }

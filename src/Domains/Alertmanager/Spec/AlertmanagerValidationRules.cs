@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>The validation rules that are specific to Alertmanager and AlertmanagerConfig manifests.</summary>
-public static class AlertmanagerRules
+public static class AlertmanagerValidationRules
 {
     public static readonly Rule WithoutEffect = new(
         "alertmanager-unsupported-field",

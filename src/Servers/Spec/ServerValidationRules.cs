@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Servers.Spec;
 
 /// <summary>The validation rules that Prometheus and Alertmanager share.</summary>
-public static class ServerRules
+public static class ServerValidationRules
 {
     public static readonly Rule ConflictingSettings = new(
         "conflicting-settings",

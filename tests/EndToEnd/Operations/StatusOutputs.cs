@@ -5,7 +5,7 @@ using GitOpsOperator.Demo;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Captures how each of the operator's outputs describes the cluster <c>orders</c> at one point in time.</summary>
-internal sealed partial class SeenPlaces
+internal sealed partial class StatusOutputs
 {
     /// <summary>The address on which the operator must serve its web UI.</summary>
     public const string Listen = "127.0.0.1:18080";
@@ -14,16 +14,16 @@ internal sealed partial class SeenPlaces
 
     private readonly Dictionary<string, string> _texts = [];
 
-    private SeenPlaces() { }
+    private StatusOutputs() { }
 
-    public string this[string place] => _texts[place];
+    public string this[string location] => _texts[location];
 
-    public static async Task<SeenPlaces> LookAsync(EtcdRun run, CancellationToken cancellationToken)
+    public static async Task<StatusOutputs> LookAsync(EtcdRun run, CancellationToken cancellationToken)
     {
-        var places = new Dictionary<string, Func<Task<string>>>
+        var readers = new Dictionary<string, Func<Task<string>>>
         {
-            ["status CLUSTER"] = () => run.AskOperatorAsync(["status", "etcd/orders"], cancellationToken),
-            ["status"] = () => run.AskOperatorAsync(["status"], cancellationToken),
+            ["status CLUSTER"] = () => run.QueryOperatorAsync(["status", "etcd/orders"], cancellationToken),
+            ["status"] = () => run.QueryOperatorAsync(["status"], cancellationToken),
             ["explain"] = () => run.OperatorAsync(["explain", "etcd/orders"], cancellationToken),
             ["plan"] = async () => (await run.TryOperatorAsync(["plan"], cancellationToken)).Output,
             ["page"] = () => GetAsync($"{Listen}/clusters/etcd/default/orders"),
@@ -38,11 +38,11 @@ internal sealed partial class SeenPlaces
             ["drift"] = async () => await run.FileAsync("drift/default/orders.md", cancellationToken) ?? "",
             ["commits"] = async () => string.Join('\n', await run.SubjectsAsync(cancellationToken)),
         };
-        var seen = new SeenPlaces();
-        foreach (var (place, look) in places)
+        var seen = new StatusOutputs();
+        foreach (var (location, readOutput) in readers)
         {
-            seen._texts[place] = OneLine().Replace(WebUtility.HtmlDecode(await AnswerAsync(look)), " ");
-            TestContext.Current.TestOutputHelper?.WriteLine($"{place}: {seen._texts[place]}\n");
+            seen._texts[location] = OneLine().Replace(WebUtility.HtmlDecode(await ReadOutputAsync(readOutput)), " ");
+            TestContext.Current.TestOutputHelper?.WriteLine($"{location}: {seen._texts[location]}\n");
         }
 
         return seen;
@@ -51,13 +51,13 @@ internal sealed partial class SeenPlaces
     }
 
     /// <summary>Retries a command that timed out while waiting for the operator, which can happen on a busy machine.</summary>
-    private static async Task<string> AnswerAsync(Func<Task<string>> look)
+    private static async Task<string> ReadOutputAsync(Func<Task<string>> readOutput)
     {
         while (true)
         {
             try
             {
-                return await look();
+                return await readOutput();
             }
             catch (DemoFailedException late) when (late.Message.Contains("timed out after", StringComparison.Ordinal))
             {

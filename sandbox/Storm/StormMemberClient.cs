@@ -12,11 +12,11 @@ namespace GitOpsOperator.Sandbox.Storm;
 /// <param name="Id">The member's own ID.</param>
 /// <param name="Applied">The index of the last log entry that the member applied.</param>
 /// <param name="Committed">The highest log index that the member knows to be committed.</param>
-internal sealed record MemberAnswer(ulong Id, ulong Leader, ulong Term, ulong Applied, ulong Committed, bool IsLearner);
+internal sealed record MemberResponse(ulong Id, ulong Leader, ulong Term, ulong Applied, ulong Committed, bool IsLearner);
 
 /// <summary>Queries individual etcd members through the sandbox's control socket. The requests originate from the node's address.</summary>
 /// <param name="certificates">The <see cref="StormOptions.Certificates"/> directory, or null to connect without TLS.</param>
-internal sealed class MemberAnswers(string controlSocket, string? certificates, TimeProvider time)
+internal sealed class StormMemberClient(string controlSocket, string? certificates, TimeProvider time)
 {
     public const int ClientPort = 2379;
 
@@ -62,23 +62,23 @@ internal sealed class MemberAnswers(string controlSocket, string? certificates, 
     }
 
     /// <summary>Returns a member's status, or null if the member does not respond.</summary>
-    public Task<MemberAnswer?> StatusAsync(string address, CancellationToken cancellationToken) =>
-        AskAsync(
+    public Task<MemberResponse?> StatusAsync(string address, CancellationToken cancellationToken) =>
+        QueryAsync(
             address,
             async channel =>
             {
-                var answer = await new Maintenance.MaintenanceClient(channel).StatusAsync(
+                var response = await new Maintenance.MaintenanceClient(channel).StatusAsync(
                     new(),
                     deadline: DeadlineFromNow(),
                     cancellationToken: cancellationToken
                 );
-                return new MemberAnswer(
-                    answer.Header.MemberId,
-                    answer.Leader,
-                    answer.RaftTerm,
-                    answer.RaftAppliedIndex,
-                    answer.RaftIndex,
-                    answer.IsLearner
+                return new MemberResponse(
+                    response.Header.MemberId,
+                    response.Leader,
+                    response.RaftTerm,
+                    response.RaftAppliedIndex,
+                    response.RaftIndex,
+                    response.IsLearner
                 );
             },
             cancellationToken
@@ -87,27 +87,27 @@ internal sealed class MemberAnswers(string controlSocket, string? certificates, 
     /// <summary>Returns a member's member list, or null if the member does not respond.</summary>
     /// <param name="agreed">Whether to use a linearizable read, which requires quorum. If false, the member returns its local list.</param>
     public Task<IReadOnlyList<Member>?> ListAsync(string address, bool agreed, CancellationToken cancellationToken) =>
-        AskAsync(
+        QueryAsync(
             address,
             async channel =>
             {
-                var answer = await new Cluster.ClusterClient(channel).MemberListAsync(
+                var response = await new Cluster.ClusterClient(channel).MemberListAsync(
                     new() { Linearizable = agreed },
                     deadline: DeadlineFromNow(),
                     cancellationToken: cancellationToken
                 );
-                return (IReadOnlyList<Member>)answer.Members;
+                return (IReadOnlyList<Member>)response.Members;
             },
             cancellationToken
         );
 
-    private async Task<T?> AskAsync<T>(string address, Func<GrpcChannel, Task<T>> ask, CancellationToken cancellationToken)
+    private async Task<T?> QueryAsync<T>(string address, Func<GrpcChannel, Task<T>> query, CancellationToken cancellationToken)
         where T : class
     {
         using var channel = Connect(address);
         try
         {
-            return await ask(channel);
+            return await query(channel);
         }
         catch (RpcException)
         {

@@ -4,7 +4,7 @@ using System.Net;
 namespace GitOpsOperator.Sandbox.Dns;
 
 /// <summary>A DNS response and its wire encoding.</summary>
-internal sealed record DnsAnswer(DnsQuery Query, DnsCode Code)
+internal sealed record DnsResponse(DnsQuery Query, DnsCode Code)
 {
     // Disable caching, because the addresses change whenever a pod's readiness changes.
     private const uint TimeToLive = 0;
@@ -34,8 +34,8 @@ internal sealed record DnsAnswer(DnsQuery Query, DnsCode Code)
     public byte[] ToDatagram()
     {
         var limit = Math.Clamp((int)(Query.Extension?.DatagramSize ?? MinDatagram), MinDatagram, DnsExtension.Own.DatagramSize);
-        var whole = ToBytes();
-        return whole.Length <= limit ? whole : Write(truncated: true);
+        var fullMessage = ToBytes();
+        return fullMessage.Length <= limit ? fullMessage : Write(truncated: true);
     }
 
     private byte[] Write(bool truncated)
@@ -59,7 +59,7 @@ internal sealed record DnsAnswer(DnsQuery Query, DnsCode Code)
         Number(bytes, (ushort)records);
         Number(bytes, (ushort)(hasNothing ? 1 : 0));
         Number(bytes, (ushort)(Query.Extension is null ? 0 : 1));
-        bytes.AddRange(Query.Question.Span);
+        bytes.AddRange(Query.QuerySection.Span);
         foreach (var address in truncated ? [] : Addresses)
         {
             Record(bytes, DnsType.Address, content => content.AddRange(address.GetAddressBytes()));

@@ -7,41 +7,41 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// Remembers the operations that Kubernetes or etcd rejected for a cluster, so that the operator can run other steps until a retry is due.
 /// The retry delay grows with each attempt. This state is held in memory, so a restarted operator retries without waiting.
 /// </summary>
-internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
+internal sealed class RefusalCache(Backoff retry, TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private readonly BackoffTable<string, GrowthFault> _growths = new(retry, time);
+    private readonly BackoffTable<string, ExpansionError> _expansions = new(retry, time);
     private readonly BackoffTable<int, DefragmentationFailure> _defragmentations = new(retry, time);
 
     /// <summary>The rejection of the client Service, by the hash of the desired Service. The table has at most one entry.</summary>
     private readonly BackoffTable<string, Blocker> _services = new(retry, time);
-    private readonly HashSet<int> _sets = [];
+    private readonly HashSet<int> _refusedSets = [];
     private (string File, string Reason)? _snapshot;
     private volatile string? _serviceHash;
 
     /// <summary>Records a failed volume expansion.</summary>
-    public void NoteGrowth(string claimUid, GrowthFault fault) => _growths.Record(claimUid, fault);
+    public void RecordExpansionError(string claimUid, ExpansionError error) => _expansions.RecordFailure(claimUid, error);
 
     /// <summary>Adds the last expansion error to a PVC's state, unless a retry is due.</summary>
     public ClaimLive? WithExpansionError(ClaimLive? claim) =>
-        claim is not null && _growths.FindActive(claim.Uid) is { } last ? claim with { GrowthFault = last.Reason } : claim;
+        claim is not null && _expansions.FindActive(claim.Uid) is { } refusal ? claim with { ExpansionError = refusal.Reason } : claim;
 
     /// <summary>Records a failed defragmentation.</summary>
     /// <param name="claim">The member's current PVC.</param>
-    public void NoteDefragmentation(int index, ClaimLive? claim, string reason) =>
-        _defragmentations.Record(index, new(claim?.Capacity ?? claim?.Size, reason));
+    public void RecordDefragmentationError(int index, ClaimLive? claim, string reason) =>
+        _defragmentations.RecordFailure(index, new(claim?.Capacity ?? claim?.Size, reason));
 
     /// <summary>
     /// Returns the reason why a member could not be defragmented. Returns null if no error is known or a retry is due. Also returns null if
     /// the volume's capacity changed after the failure.
     /// </summary>
-    public string? FindDefragmentation(int index, ClaimLive? claim) =>
-        _defragmentations.FindActive(index)?.Reason is { } last && Equals(last.Capacity, claim?.Capacity ?? claim?.Size)
-            ? last.Reason
+    public string? FindDefragmentationError(int index, ClaimLive? claim) =>
+        _defragmentations.FindActive(index)?.Reason is { } refusal && Equals(refusal.Capacity, claim?.Capacity ?? claim?.Size)
+            ? refusal.Reason
             : null;
 
     /// <summary>Records that a requested snapshot could not be started.</summary>
-    public void NoteSnapshot(string file, string reason)
+    public void RecordSnapshotError(string file, string reason)
     {
         lock (_lock)
         {
@@ -64,38 +64,38 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     }
 
     /// <summary>Returns the reason why a requested snapshot could not be started, or null if there is no known error.</summary>
-    public string? FindSnapshot(string? file)
+    public string? FindSnapshotError(string? file)
     {
         lock (_lock)
         {
-            return _snapshot is { } last && last.File == file ? last.Reason : null;
+            return _snapshot is { } refusal && refusal.File == file ? refusal.Reason : null;
         }
     }
 
     /// <summary>Records that Kubernetes rejected the client Service.</summary>
     /// <param name="hash">The hash of the desired Service.</param>
-    public void NoteClientService(string hash, Blocker why)
+    public void RecordServiceRefusal(string hash, Blocker blocker)
     {
         _services.KeepOnly(other => other == hash);
-        _services.Record(hash, why);
+        _services.RecordFailure(hash, blocker);
         _serviceHash = hash;
     }
 
     /// <summary>Clears the recorded error after Kubernetes has accepted the client Service.</summary>
-    public void ForgetClientService() => _services.KeepOnly(_ => false);
+    public void ClearServiceRefusal() => _services.KeepOnly(_ => false);
 
     /// <summary>
     /// Returns the rejection of the client Service by Kubernetes. Returns null if the Service was not rejected or a retry is due.
     /// </summary>
-    public RefusedService? FindClientService() =>
-        _serviceHash is { } hash && _services.FindActive(hash) is { } last ? new(hash, last.Reason) : null;
+    public RefusedService? FindServiceRefusal() =>
+        _serviceHash is { } hash && _services.FindActive(hash) is { } refusal ? new(hash, refusal.Reason) : null;
 
     /// <summary>Records that Kubernetes rejected the attempt to recreate a member's StatefulSet.</summary>
-    public void NoteSet(int index)
+    public void RecordSetRefusal(int index)
     {
         lock (_lock)
         {
-            _sets.Add(index);
+            _refusedSets.Add(index);
         }
     }
 
@@ -106,10 +106,10 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         {
             if (set is not null)
             {
-                _sets.Remove(index);
+                _refusedSets.Remove(index);
             }
 
-            return _sets.Contains(index);
+            return _refusedSets.Contains(index);
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     {
         lock (_lock)
         {
-            _sets.IntersectWith(indexes);
+            _refusedSets.IntersectWith(indexes);
         }
 
         _defragmentations.KeepOnly(indexes.Contains);

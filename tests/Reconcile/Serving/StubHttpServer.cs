@@ -4,19 +4,19 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Reconcile.Tests.Serving;
 
 /// <summary>Simulates a server in a pod that can return arbitrary responses.</summary>
-internal sealed class ServerAnswers : IAsyncDisposable
+internal sealed class StubHttpServer : IAsyncDisposable
 {
     private readonly HttpListener _listener = new();
     private readonly CancellationTokenSource _over = new();
     private readonly Task _serving;
 
-    /// <param name="answer">Writes the response to each request.</param>
-    public ServerAnswers(Func<HttpListenerResponse, Task> answer)
+    /// <param name="handler">Writes the response to each request.</param>
+    public StubHttpServer(Func<HttpListenerResponse, Task> handler)
     {
         Root = new($"http://127.0.0.1:{LoopbackPorts.Free()}/");
         _listener.Prefixes.Add(Root.ToString());
         _listener.Start();
-        _serving = ServeAsync(answer);
+        _serving = ServeAsync(handler);
     }
 
     public Uri Root { get; }
@@ -43,7 +43,7 @@ internal sealed class ServerAnswers : IAsyncDisposable
         _over.Dispose();
     }
 
-    private async Task ServeAsync(Func<HttpListenerResponse, Task> answer)
+    private async Task ServeAsync(Func<HttpListenerResponse, Task> handler)
     {
         while (!_over.IsCancellationRequested)
         {
@@ -52,7 +52,7 @@ internal sealed class ServerAnswers : IAsyncDisposable
                 var context = await _listener.GetContextAsync().WaitAsync(_over.Token);
                 using var response = context.Response;
                 response.SendChunked = true;
-                await answer(response);
+                await handler(response);
             }
             catch (Exception e)
                 when (e

@@ -8,10 +8,10 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// The state of a pull request that the operator caches between polls. If this state is lost, the operator searches the pull request for
 /// its own comment again.
 /// </summary>
-internal sealed class PullRequestMemory
+internal sealed class PullRequestCache
 {
     /// <summary>The head commit that was last fetched into the local Git mirror.</summary>
-    public string? Fetched { get; set; }
+    public string? FetchedHead { get; set; }
 
     public Proposal? Proposal { get; set; }
 
@@ -19,7 +19,7 @@ internal sealed class PullRequestMemory
     /// The reviewed changes, including any changes on the target branch that the bulk change limit still blocks. Null until the first
     /// review.
     /// </summary>
-    public Proposal? WithHeld { get; set; }
+    public Proposal? FullProposal { get; set; }
 
     /// <summary>
     /// The time at which to retry reading a pull request that exceeded the memory or CPU time budget. Null if the pull request is within
@@ -33,10 +33,10 @@ internal sealed class PullRequestMemory
     public (AlertPreview Alerts, DateTimeOffset Time)? Preview { get; set; }
 
     /// <summary>The published text of the review.</summary>
-    public string? Reviewed { get; set; }
+    public string? ReviewText { get; set; }
 
     /// <summary>True if the operator has already searched the pull request for its own comment.</summary>
-    public bool Searched { get; set; }
+    public bool HasSearched { get; set; }
 
     public ForgeComment? Comment { get; set; }
 
@@ -44,7 +44,7 @@ internal sealed class PullRequestMemory
     public string? Digest { get; set; }
 
     /// <summary>The time when the comment was last written or checked for edits.</summary>
-    public DateTimeOffset CommentSeen { get; set; }
+    public DateTimeOffset CommentCheckedAt { get; set; }
 
     /// <summary>Whether the Git provider reports the conversation as locked.</summary>
     public bool IsLocked { get; private set; }
@@ -63,21 +63,21 @@ internal sealed class PullRequestMemory
     /// <summary>The value from <see cref="IForge.ReadStatusActivityAsync"/> when the target was last read.</summary>
     public string? StatusActivity { get; private set; }
 
-    public DateTimeOffset StatusTargetSeen { get; private set; }
+    public DateTimeOffset StatusTargetCheckedAt { get; private set; }
 
     /// <summary>The error from the last attempt to process the pull request, or null if the attempt succeeded.</summary>
     public string? Error { get; set; }
 
     /// <summary>The backoff after a failure, or null if the last attempt succeeded.</summary>
-    public PullRequestBackoff? Pause { get; set; }
+    public PullRequestBackoff? Backoff { get; set; }
 
     /// <summary>
     /// The pull request as the Git provider reported it after the merge, or null if the pull request has not been merged.
     /// </summary>
-    public PullRequest? Merged { get; set; }
+    public PullRequest? MergedPull { get; set; }
 
     /// <summary>True if <see cref="Proposal"/> contains the manifests from the merge commit.</summary>
-    public bool IsAsMerged { get; set; }
+    public bool HasMergedManifests { get; set; }
 
     /// <summary>Records where the commit status is stored. If that location has changed, the operator sets the status again.</summary>
     public void RecordStatusTarget(string? target, string? activity, DateTimeOffset now)
@@ -86,7 +86,7 @@ internal sealed class PullRequestMemory
         StatusTarget = target;
 
         // GitLab selects the head pipeline asynchronously, so the target is read once more after any activity.
-        StatusTargetSeen = activity == StatusActivity ? now : default;
+        StatusTargetCheckedAt = activity == StatusActivity ? now : default;
         StatusActivity = activity;
     }
 
